@@ -182,16 +182,21 @@ internal sealed class Incarnation(
 
     private HttpSettings Http => HttpSettings.From(new Settings(system.Settings.Config, "eos.http"));
 
-    private CapabilityKeys Keys => _keys ?? throw new EosException(Errno.TryAgain, "the node is starting");
+    private CapabilityKeys Keys => _keys ?? throw Starting();
 
-    private EosClient Client => _client ?? throw new EosException(Errno.TryAgain, "the node is starting");
+    /// <summary>Until the filesystems are there, a capability for them would look like one for another node.</summary>
+    private CapabilityKeys DataKeys => _filesystems.Count > 0 ? Keys : throw Starting();
+
+    private EosClient Client => _client ?? throw Starting();
+
+    private static EosException Starting() => new(Errno.TryAgain, "the node is starting");
 
     private async Task OpenDoorsAsync()
     {
         if (_roles.Contains(EosNode.Qdb))
             _redis = await RespDoor.OpenAsync(system);
         var data = _roles.Contains(EosNode.Fst)
-            ? new DataParts(id => _filesystems.GetValueOrDefault(id)?.Gate, () => Keys, SystemClock.Instance)
+            ? new DataParts(id => _filesystems.GetValueOrDefault(id)?.Gate, () => DataKeys, SystemClock.Instance)
             : null;
         var root = RootSettings.From(new Settings(system.Settings.Config, "eos.root")) with
         {

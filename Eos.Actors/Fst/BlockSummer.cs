@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Numerics;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -19,6 +19,10 @@ internal sealed class BlockSummer(ChecksumType type) : IDisposable
     private ChecksumStream? _sum;
     private uint _crc = Castagnoli.Start;
     private int _inBlock;
+    private uint _crcOfCrcs = Castagnoli.Start;
+
+    /// <summary>A checksum of the bytes so far, which does not depend on the pieces that they came in.</summary>
+    public uint SoFar => BitOperations.Crc32C(_crcOfCrcs, _crc);
 
     private bool Joins => ChecksumJoiner.Joins(type);
 
@@ -55,6 +59,7 @@ internal sealed class BlockSummer(ChecksumType type) : IDisposable
     private void EndBlock()
     {
         _crcs.Add(~_crc);
+        _crcOfCrcs = SoFar;
         if (Joins)
         {
             var sum = type == ChecksumType.Crc32C ? ~_crc : TakeSum();

@@ -31,10 +31,19 @@ public interface IDisk
     /// <param name="reserve">Bytes to reserve at once; ENOSPC if they are not there beside the headroom. What comes
     /// beyond them is reserved while it comes.</param>
     /// <param name="sum">Type of the file's checksum.</param>
-    IUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum);
+    IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum);
 
     /// <summary>The same for bytes that take the place of the file's, which are missing or broken.</summary>
-    IUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum);
+    IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum);
+
+    /// <summary>
+    /// Takes the bytes that an upload had noted when its server stopped, so that the open can begin again. They are
+    /// gone when the result is disposed. Null: there are none, or the upload still runs.
+    /// </summary>
+    IInterruptedUpload? TakeInterrupted(FileId file, OpenId open);
+
+    /// <summary>Removes interrupted uploads that have noted no progress since then.</summary>
+    void DropInterrupted(Instant since);
 
     /// <summary>
     /// Begins to change the bytes that an open wrote. They stay as they are until the update is kept. Their blocks must
@@ -93,6 +102,33 @@ public interface IUpload : IDisposable
     /// <summary>Bytes, record and names are on stable storage when it returns.</summary>
     /// <param name="record">Without its blocks, whose checksums are added here.</param>
     void Complete(ReplicaRecord record);
+}
+
+/// <summary>An upload whose bytes can outlast its server, for a client that does not send them again.</summary>
+public interface IResumableUpload : IUpload
+{
+    UploadProgress Progress { get; }
+
+    /// <summary>Writes down <see cref="Progress"/>, without a sync: it survives the process, not a power cut.</summary>
+    void NoteProgress();
+
+    /// <summary>Takes the note back.</summary>
+    void ForgetProgress();
+
+    /// <summary>Has disposing leave the bytes as a crash would. False: no progress is noted, so they go.</summary>
+    bool Suspend();
+}
+
+/// <summary>How many bytes an upload has, and a checksum by which they are recognized.</summary>
+public readonly record struct UploadProgress(long Length, uint Sum);
+
+/// <summary>Bytes of an upload whose server stopped. They were never synced: the caller compares them.</summary>
+public interface IInterruptedUpload : IDisposable
+{
+    UploadProgress Noted { get; }
+
+    /// <summary>Reads at the offset; 0 at the end.</summary>
+    int Read(Span<byte> into, long offset);
 }
 
 /// <summary>

@@ -293,10 +293,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 Run(() => Attach(disk, x.Labelled), refusal => new Attached(default, refusal));
                 break;
             case FilesystemEffect.Measure:
-                Run(
-                    () => new Measured(disk.Space(), null) { System = _parts.System() },
-                    refusal => new Measured(default, refusal)
-                );
+                Run(() => Measure(disk), refusal => new Measured(default, refusal));
                 break;
             case FilesystemEffect.Keep x:
                 Run(() => Keep(disk, x), refusal => new Kept(x.Transfer, refusal));
@@ -319,6 +316,12 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     {
         disk.Attach(_parts.Identity.Id, _parts.Identity.Uuid, labelled);
         return new Attached(disk.Space(), null);
+    }
+
+    private Measured Measure(IDisk disk)
+    {
+        disk.DropInterrupted(_parts.Clock.Now + -_settings.InterruptedLife);
+        return new Measured(disk.Space(), null) { System = _parts.System() };
     }
 
     private static Kept Keep(IDisk disk, FilesystemEffect.Keep x)

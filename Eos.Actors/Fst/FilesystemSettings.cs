@@ -37,6 +37,9 @@ public sealed record FilesystemSettings
     /// <summary>Transfers that run when the node is stopped may go on for so long.</summary>
     public TimeSpan LeaveTimeout { get; private init; }
 
+    /// <summary>How long the bytes of an upload wait for its client after their server has stopped.</summary>
+    public TimeSpan InterruptedLife { get; private init; }
+
     public static FilesystemSettings From(Settings s) =>
         new(
             s.Int("filesystems"),
@@ -50,6 +53,7 @@ public sealed record FilesystemSettings
         )
         {
             LeaveTimeout = s.Duration("leave-timeout"),
+            InterruptedLife = s.Duration("interrupted-life"),
         };
 
     /// <summary>Filesystems of a node, each with a folder of its own.</summary>

@@ -66,7 +66,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         });
 
     /// <inheritdoc />
-    public IUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
+    public IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         Guarded(() =>
         {
             if (File.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open == open)
@@ -75,8 +75,8 @@ public sealed partial class FolderDisk(string root) : IDisk
         });
 
     /// <inheritdoc />
-    public IUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
-        Guarded<IUpload>(() =>
+    public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
+        Guarded<IResumableUpload>(() =>
         {
             if (File.Exists(RecordPath(file, open)))
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");

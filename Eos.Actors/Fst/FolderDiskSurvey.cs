@@ -64,6 +64,7 @@ public sealed partial class FolderDisk
             }
         }
 
+        partial.RemoveAll(upload => File.Exists(NotePath(upload.File, upload.Open))); // their clients may come back
         return new FoundFolder(kept, complete, partial, strange);
     }
 

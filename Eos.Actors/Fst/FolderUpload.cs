@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Fst;
 
 /// <summary>A temporary file that becomes a replica, or nothing.</summary>
-internal sealed class FolderUpload : IUpload
+internal sealed class FolderUpload : IResumableUpload
 {
     private const long WriteBackEvery = 16 << 20;
 
@@ -25,7 +25,8 @@ internal sealed class FolderUpload : IUpload
     private long _written;
     private long _writtenBack;
     private DiskFault? _failure;
-    private bool _complete;
+    private ProgressNote? _note;
+    private bool _stays;
     private (Checksum Whole, BlockTable Blocks)? _sums;
 
     public FolderUpload(FolderDisk disk, FileId file, OpenId open, string path, ulong reserve, ChecksumType sum)
@@ -86,6 +87,20 @@ internal sealed class FolderUpload : IUpload
 
     public void Sync() => Attempt(() => StableStorage.FlushFile(_handle, _path));
 
+    public UploadProgress Progress => new(_written, _summer.SoFar);
+
+    public void NoteProgress() =>
+        Attempt(() => (_note ??= ProgressNote.Create(_disk.NotePath(_file, _open))).Write(Progress));
+
+    public void ForgetProgress() =>
+        Attempt(() =>
+        {
+            _note?.Remove();
+            _note = null;
+        });
+
+    public bool Suspend() => _stays |= _note is not null && _failure is null;
+
     public Checksum Sum() => (_sums ??= _summer.Finish()).Whole;
 
     public void Complete(ReplicaRecord record) =>
@@ -97,7 +112,8 @@ internal sealed class FolderUpload : IUpload
                 RandomAccess.SetLength(_handle, _written);
             StableStorage.FlushFile(_handle, _path);
             _disk.WriteRecord(record with { Blocks = _sums.Value.Blocks });
-            _complete = true;
+            ForgetProgress();
+            _stays = true;
         });
 
     private void ReserveAhead(long end)
@@ -154,10 +170,10 @@ internal sealed class FolderUpload : IUpload
     {
         _handle.Dispose();
         _summer.Dispose();
-        if (_complete)
+        _note?.Dispose();
+        if (_stays)
             return;
-        FolderDisk.Remove(_path);
-        FolderDisk.Remove(_disk.RecordPath(_file, _open) + StableStorage.NewSuffix);
-        FolderDisk.Remove(_disk.RecordPath(_file, _open));
+        _disk.Discard(_file, _open);
+        _note?.Remove();
     }
 }

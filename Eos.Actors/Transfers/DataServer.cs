@@ -43,6 +43,16 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         CancellationToken cancel
     ) => TransferStep.Run(FileWriter.OpenAsync(parts, settings, to, checks, modified, cancel));
 
+    /// <summary>
+    /// The same at the head, for a client that comes back after this server has stopped. The writer has the bytes that
+    /// were noted before (<see cref="FileWriter.NoteProgress"/>), or none.
+    /// </summary>
+    public Task<TransferOutcome<FileWriter>> ResumeWriteAsync(
+        Admission to,
+        UploadChecks checks,
+        CancellationToken cancel
+    ) => TransferStep.Run(FileWriter.ResumeAsync(parts, settings, to, checks, cancel));
+
     /// <summary>Opens a file to change it in place, which the capability must allow.</summary>
     /// <param name="modified">As of <see cref="OpenWriteAsync"/>.</param>
     public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(

@@ -128,7 +128,8 @@ public sealed class FileUpdater : IAsyncDisposable
         if (_changes is not null)
             await _changes.DisposeAsync();
         _gate.End(_transfer);
-        if (IsHead)
+        // If it could not begin, what the others hold is of an earlier try, which may be committed.
+        if (IsHead && _changes is not null)
             _commit.Settle(Settlement.Drop);
     }
 

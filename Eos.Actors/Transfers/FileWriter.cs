@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
@@ -14,7 +13,7 @@ namespace Eos.Transfers;
 /// <remarks>
 /// Whatever goes wrong anywhere before the commit leaves nothing on any disk, once the writer is disposed.
 /// </remarks>
-public sealed class FileWriter : IAsyncDisposable
+public sealed partial class FileWriter : IAsyncDisposable
 {
     private readonly DataServerParts _parts;
     private readonly TransferSettings _settings;
@@ -29,8 +28,9 @@ public sealed class FileWriter : IAsyncDisposable
     private ChainLink? _next;
     private StripeSender? _stripes;
     private ChecksumStream[] _sums = [];
-    private IUpload? _upload;
+    private IResumableUpload? _upload;
     private long _size;
+    private bool _hasBegun;
     private bool _isOver;
 
     private FileWriter(
@@ -65,6 +65,9 @@ public sealed class FileWriter : IAsyncDisposable
     /// </summary>
     private TimeSpan Patience => IsHead ? _settings.ClientTimeout : _settings.ClientTimeout + _settings.PeerTimeout;
 
+    /// <summary>Bytes that it has.</summary>
+    public long Length => _size;
+
     internal static async Task<FileWriter> OpenAsync(
         DataServerParts parts,
         TransferSettings settings,
@@ -75,19 +78,8 @@ public sealed class FileWriter : IAsyncDisposable
     )
     {
         var writer = new FileWriter(parts, settings, to, checks, modified);
-        if (checks.Size > writer._limit)
-            throw writer.TooLarge();
-        writer._transfer = await to.Gate.BeginAsync(to.Grant.Capability, cancel);
-        try
-        {
-            await writer.BeginAsync();
-            return writer;
-        }
-        catch
-        {
-            await writer.DisposeAsync();
-            throw;
-        }
+        await writer.BeginTransferAsync(writer.BeginAsync, cancel);
+        return writer;
     }
 
     /// <summary>Takes the next bytes. Null: it has them, and takes more.</summary>
@@ -118,8 +110,26 @@ public sealed class FileWriter : IAsyncDisposable
         _isOver = true;
         await ReleaseAsync();
         _gate.End(_transfer);
-        if (IsHead)
+        // If it could not begin, what the others hold is of an earlier try, which may be committed.
+        if (IsHead && _hasBegun)
             _commit.Settle(Settlement.Drop);
+    }
+
+    private async Task BeginTransferAsync(Func<Task> begin, CancellationToken cancel)
+    {
+        if (_checks.Size > _limit)
+            throw TooLarge();
+        _transfer = await _gate.BeginAsync(_here.Capability, cancel);
+        try
+        {
+            await begin();
+            _hasBegun = true;
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
     }
 
     private async Task BeginAsync()
@@ -168,6 +178,12 @@ public sealed class FileWriter : IAsyncDisposable
 
     private async Task StoreAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
+        await DistributeAsync(bytes, cancel);
+        await _pacer.WentAsync(bytes.Length, cancel);
+    }
+
+    private async Task DistributeAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)
+    {
         foreach (var piece in bytes)
         {
             if ((ulong)_size + (ulong)piece.Length > _limit)
@@ -192,7 +208,6 @@ public sealed class FileWriter : IAsyncDisposable
             _stripes?.Sync();
             _upload?.Sync();
         }
-        await _pacer.WentAsync(bytes.Length, cancel);
     }
 
     private async Task<ReplicaRecord> FinishAsync(CancellationToken cancel)

@@ -33,11 +33,13 @@ internal sealed class HeadCommit(
     }
 
     /// <summary>Nobody waits for the others. What those have that are lost is of no use.</summary>
-    public void Settle(Settlement settlement)
-    {
-        foreach (var other in here.Others)
-            _ = TellAsync(other, Lost.Contains(other.Place.Fs) ? Settlement.Drop : settlement);
-    }
+    public void Settle(Settlement settlement) => _ = SettleAsync(settlement);
+
+    /// <summary>Returns when the others are told, or can't be.</summary>
+    public Task SettleAsync(Settlement settlement) =>
+        Task.WhenAll(
+            here.Others.Select(other => TellAsync(other, Lost.Contains(other.Place.Fs) ? Settlement.Drop : settlement))
+        );
 
     /// <summary>EIO unless another place has stored the same as this one.</summary>
     public static void Compare(PeerReplica other, ReplicaRecord mine, FsId fs)

@@ -27,26 +27,29 @@ internal sealed partial class DataRequests
             request.Code == RequestCode.Write
                 ? await ReceivePlainAsync(request, open, bytes, cancel)
                 : await ReceivePagesAsync(request, open, bytes, cancel);
-        if (open.File.IsComplete)
-            return CommitAsync(open, stored);
-        open.HasAnswer |= stored.Status is ResponseStatus.Ok or ResponseStatus.Status;
-        return Task.FromResult(stored);
+        return ConfirmAsync([open], stored);
     }
 
-    /// <summary>Closes a file whose bytes are all here, before the client knows it.</summary>
-    private async Task<Reply> CommitAsync(OpenFile open, Reply stored)
+    /// <summary>Gives the answer to a write when its files are ready for it.</summary>
+    private async Task<Reply> ConfirmAsync(IEnumerable<OpenFile> files, Reply stored)
     {
-        await open.File.Turn.WaitAsync(CancellationToken.None);
-        try
+        if (stored.Status is not (ResponseStatus.Ok or ResponseStatus.Status))
+            return stored;
+        foreach (var open in files)
         {
-            return await open.File.CloseAsync(CancellationToken.None) is { } refusal
-                ? open.Refuse(refusal, session.Manager)
-                : stored;
+            await open.File.Turn.WaitAsync(CancellationToken.None);
+            try
+            {
+                if (await open.File.PrepareAnswerAsync() is { } refusal)
+                    return open.Refuse(refusal, session.Manager);
+                open.HasAnswer = true;
+            }
+            finally
+            {
+                open.File.Turn.Release();
+            }
         }
-        finally
-        {
-            open.File.Turn.Release();
-        }
+        return stored;
     }
 
     private async Task<Reply> ReceivePlainAsync(
@@ -62,17 +65,27 @@ internal sealed partial class DataRequests
         // without the lengths nobody knows where the next request begins
         var ranges = FileRange.ParseAll(request.Payload.Span) ?? throw new InvalidDataException(FileRange.Rule);
         var refusal = default(Reply);
+        var written = new HashSet<OpenFile>(ReferenceEqualityComparer.Instance);
         foreach (var range in ranges)
         {
             if (refusal is null && _files.TryGetValue(range.Handle, out var open))
+            {
+                written.Add(open);
                 refusal = await StoreAsync(open, range.At, range.Length, bytes, cancel);
+            }
             else
             {
                 refusal ??= NotOpen;
                 await bytes.SkipAsync(range.Length);
             }
         }
-        return refusal ?? Reply.Done;
+
+        const int withSync = 1;
+        if (refusal is null && (request.Byte(4) & withSync) != 0)
+            foreach (var open in written)
+                if (await SyncAsync(open.File, cancel) is { Status: not ResponseStatus.Ok } failure)
+                    return failure;
+        return refusal ?? await ConfirmAsync(written, Reply.Done);
     }
 
     /// <summary>Stores as many bytes as come; null: it has. All of them are taken from the connection.</summary>

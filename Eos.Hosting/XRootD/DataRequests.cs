@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -58,91 +57,6 @@ internal sealed partial class DataRequests(
         foreach (var handle in _files.Keys)
             if (_files.TryRemove(handle, out var open))
                 await waiting.AddAsync(open.Open, open.File);
-    }
-
-    private async Task<Reply> OpenAsync(Request request, CancellationToken cancel)
-    {
-        var path = RootPath.Parse(request.Text);
-        var options = (OpenOptions)request.UInt16(6);
-        var isWriting = (options & OpenOptions.Writing) != 0;
-        if (RootHost.Parse(path.Value(RedirectKeys.Manager)) is { } manager)
-            session.Manager = manager;
-        if (_files.Count >= mostFiles)
-            return Reply.Error(RootError.NoMemory, $"a client may have {mostFiles} files open");
-
-        var operation = isWriting ? CapabilityOperation.Write : CapabilityOperation.Read;
-        var capability = path.Value(FstProtocol.CapabilityQuery);
-        var copyKey = path.Value("tpc.key");
-        if (capability.Length == 0 && copyKey.Length > 0)
-            capability = await grants.TakeAsync(copyKey, path.Path, cancel) ?? "";
-        var order = isWriting ? CopyOrder.Find(path, session) : null;
-        var admitted = server.Admit(capability, operation, null);
-        if (admitted.Value is not { } admission)
-            return Refused(admitted.Refusal!);
-        var opened = isWriting
-            ? await OpenToWriteAsync(admission, path, options, cancel)
-            : await OpenToReadAsync(admission, cancel);
-        if (opened.Value is not { } file)
-        {
-            var refusal = opened.Refusal!;
-            // a client that comes back after its connection has broken takes any error for the end of the copy
-            var isBack = isWriting && (options & OpenOptions.Fresh) == 0;
-            var back =
-                isBack && (refusal.Failed is not null || refusal.Why == Errno.Busy)
-                    ? OpenFile.SendBack(path, admission.Grant.Capability.File, refusal, session.Manager)
-                    : null;
-            return back ?? Refused(refusal);
-        }
-
-        file.Order = order;
-        if (!isWriting && path.Value("tpc.dst").Length > 0)
-            grants.Add(copyKey, path.Path, capability);
-        var handle = (uint)Interlocked.Increment(ref _lastHandle);
-        _files[handle] = new OpenFile(file, admission.Grant.Capability.Open, path);
-        return Reply.Opened(handle, options.HasFlag(OpenOptions.ReturnStat) ? StatText.Of(file) : null);
-    }
-
-    private async Task<TransferOutcome<ServedFile>> OpenToReadAsync(Admission from, CancellationToken cancel)
-    {
-        var opened = await server.OpenReadAsync(from, alone: false, cancel);
-        return new(opened.Value is { } reader ? new ReadFile(reader) : null, opened.Refusal);
-    }
-
-    private async Task<TransferOutcome<ServedFile>> OpenToWriteAsync(
-        Admission to,
-        RootPath path,
-        OpenOptions options,
-        CancellationToken cancel
-    )
-    {
-        var capability = to.Grant.Capability;
-        var isFresh = (options & OpenOptions.Fresh) != 0;
-        if (waiting.Take(capability.Open) is { } before)
-        {
-            if (!isFresh)
-            {
-                before.Resume();
-                return new(before, null);
-            }
-            await before.DisposeAsync();
-        }
-        if (capability.Updates is null)
-        {
-            var checks = UploadChecks.Read(capability, path.Value, [], null);
-            var upload = await server.OpenWriteAsync(to, checks, null, cancel);
-            if (upload.Value is not { } writer)
-                return new(null, upload.Refusal);
-            long? length = long.TryParse(path.AnnouncedLength, NumberStyles.None, null, out var known) ? known : null;
-            return new(new UploadedFile(writer, capability.File, clock.Now, length, _early), null);
-        }
-        var update = await server.OpenUpdateAsync(to, null, cancel);
-        if (update.Value is not { } updater)
-            return new(null, update.Refusal);
-        var file = new UpdatedFile(updater, capability.File, clock.Now);
-        if (!isFresh || await file.SetLengthAsync(0, cancel) is not { } refusal)
-            return new(file, null);
-        await file.DisposeAsync();
-        return new(null, refusal);
     }
 
     private static Reply Stat(ServedFile file) => Reply.Text(StatText.Of(file));

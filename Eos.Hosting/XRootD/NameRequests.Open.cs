@@ -16,7 +16,7 @@ internal sealed partial class NameRequests
     private async Task<Reply> OpenAsync(Request request, CancellationToken cancel)
     {
         var path = RootPath.Parse(request.Text);
-        var options = (OpenOptions)request.UInt16(6) | PurposeOf(path);
+        var options = (OpenOptions)request.UInt16(6) | path.FirstOptions;
         var caller = ClientFor(path);
         var refused = RefusedBefore(path);
         if ((options & OpenOptions.Writing) == 0)
@@ -37,11 +37,6 @@ internal sealed partial class NameRequests
         }
     }
 
-    private static OpenOptions PurposeOf(RootPath path) =>
-        Enum.TryParse<OpenOptions>(path.Value(RedirectKeys.Purpose), out var purpose)
-            ? purpose & OpenOptions.Fresh
-            : OpenOptions.None;
-
     private async Task<GatewayProtocol.Redirect> OpenToWriteAsync(
         EosClient caller,
         RootPath path,
@@ -51,7 +46,16 @@ internal sealed partial class NameRequests
     )
     {
         if ((options & OpenOptions.Fresh) == 0)
-            return await caller.OpenUpdateAsync(path.Path, cancel);
+        {
+            try
+            {
+                return await caller.OpenUpdateAsync(path.Path, cancel);
+            }
+            catch (EosException missing) when (missing.Why == Errno.NoEntry && path.AnnouncedLength.Length > 0)
+            {
+                // An interrupted upload leaves no file: `xrdcp --continue` goes on from the first byte.
+            }
+        }
         var query = path.Options;
         if (path.AnnouncedLength is { Length: > 0 } size && !query.ContainsKey(Booking))
             query = query.SetItem(Booking, size);
@@ -150,8 +154,8 @@ internal sealed partial class NameRequests
             $"{FstProtocol.CapabilityQuery}={redirect.Capability}&{RedirectKeys.Manager}={RootHost.Write(session.Here)}"
             + $"&{RedirectKeys.Filesystem}={redirect.Locations.FirstOrDefault()}"
             + $"&{RedirectKeys.Refused}={string.Join(',', refused)}";
-        if ((options & OpenOptions.Fresh) != 0)
-            query += $"&{RedirectKeys.Purpose}={(int)(options & OpenOptions.Fresh)}";
+        if ((options & OpenOptions.FirstOnly) != 0)
+            query += $"&{RedirectKeys.Purpose}={(int)(options & OpenOptions.FirstOnly)}";
         return Reply.Redirect(RootHost.Write(host), port, query);
     }
 

@@ -34,7 +34,7 @@ internal sealed record OpenFile(ServedFile File, OpenId Open, RootPath Path)
     {
         // who is busy with what came before the connection broke can take the new file
         var lost = refusal.Why == Errno.Busy ? null : refusal.Failed;
-        if (names is not { } place || path.Value(RedirectKeys.Purpose).Length == 0)
+        if (names is not { } place || (path.FirstOptions & OpenOptions.Fresh) == 0)
             return null;
         var query = path
             .Query.Remove(FstProtocol.CapabilityQuery)

@@ -15,9 +15,7 @@ internal static class RedirectKeys
     /// <summary>Filesystems that have refused it before, by comma.</summary>
     public const string Refused = "mgm.refused";
 
-    /// <summary>
-    /// The <see cref="OpenOptions"/> for a fresh file. Clients leave them out when they open it once more.
-    /// </summary>
+    /// <summary>Which of <see cref="OpenOptions.FirstOnly"/> a writer has given.</summary>
     public const string Purpose = "mgm.for";
 
     /// <summary>The file of an upload that begins anew. It may have been stored: then it is replaced.</summary>

@@ -68,4 +68,7 @@ internal enum OpenOptions : ushort
 
     /// <summary>The bytes that are there do not count.</summary>
     Fresh = Delete | New,
+
+    /// <summary>Clients leave these out when they open a file again after their connection has broken.</summary>
+    FirstOnly = Fresh | ReturnStat,
 }

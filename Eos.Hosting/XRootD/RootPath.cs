@@ -16,6 +16,12 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
     /// <summary>What a client says of the length of its file; empty: it does not know.</summary>
     public string AnnouncedLength => Value("oss.asize");
 
+    /// <summary>The value of <see cref="RedirectKeys.Purpose"/>.</summary>
+    public OpenOptions FirstOptions =>
+        ushort.TryParse(Value(RedirectKeys.Purpose), out var given)
+            ? (OpenOptions)given & OpenOptions.FirstOnly
+            : OpenOptions.None;
+
     /// <summary>What EOS's own keys ask for, and what is said of bytes that come.</summary>
     public ImmutableSortedDictionary<string, string> Options =>
         Query.RemoveRange(Query.Keys.Where(key => !RequestOptions.IsKey(key)));

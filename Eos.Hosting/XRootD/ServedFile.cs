@@ -44,12 +44,6 @@ internal abstract class ServedFile : IAsyncDisposable
     public virtual Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
         Task.FromResult<TransferRefusal?>(null);
 
-    /// <summary>
-    /// All bytes that were announced are here. Clients whose connection breaks from now on take the file for stored,
-    /// because the end of a connection closes files: it is closed before the last bytes are answered.
-    /// </summary>
-    public virtual bool IsComplete => false;
-
     /// <summary>Null: what was written counts, and is on stable storage. May be asked again.</summary>
     public virtual Task<TransferRefusal?> CloseAsync(CancellationToken cancel) =>
         Task.FromResult<TransferRefusal?>(null);
@@ -61,6 +55,16 @@ internal abstract class ServedFile : IAsyncDisposable
 
     /// <summary>The client is back: it sends again what it has had no answer for.</summary>
     public virtual void Resume() { }
+
+    /// <summary>A write is about to be answered: the client will not send it again. Null: it may be.</summary>
+    /// <remarks>
+    /// A client whose connection breaks after its last write takes the file for stored, because the end of a
+    /// connection closes files. So the last bytes of an announced length are committed here.
+    /// </remarks>
+    public virtual Task<TransferRefusal?> PrepareAnswerAsync() => Task.FromResult<TransferRefusal?>(null);
+
+    /// <summary>The server stops: keeps what its next run can go on with. The file is disposed afterwards.</summary>
+    public virtual ValueTask SuspendAsync() => ValueTask.CompletedTask;
 
     public void AddBad(BadPiece piece) => _bad[piece.Offset] = piece.Length;
 

@@ -5,7 +5,8 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <summary>A file that is there and is changed anywhere; the changes count together when it is closed.</summary>
-internal sealed class UpdatedFile(FileUpdater updater, FileId id, Instant opened) : ServedFile
+/// <param name="announced">How long a copier says that it will be (`xrdcp --continue`); null: nobody says.</param>
+internal sealed class UpdatedFile(FileUpdater updater, FileId id, Instant opened, long? announced) : ServedFile
 {
     public override FileId Id => id;
 
@@ -25,6 +26,9 @@ internal sealed class UpdatedFile(FileUpdater updater, FileId id, Instant opened
         updater.SetLengthAsync(length, cancel);
 
     public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => updater.SyncAsync(cancel);
+
+    public override async Task<TransferRefusal?> PrepareAnswerAsync() =>
+        Length == announced && BadPieces == 0 ? await SyncAsync(CancellationToken.None) : null;
 
     public override async Task<TransferRefusal?> CloseAsync(CancellationToken cancel) =>
         (await updater.CloseAsync(cancel)).Refusal;

@@ -15,13 +15,17 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
     : ServedFile
 {
     private readonly SortedDictionary<long, byte[]> _early = [];
-    private long _next;
+    private long _next = writer.Length;
+    private bool _hasWritten;
 
     /// <summary>Null: it takes more bytes.</summary>
     private TransferOutcome<ReplicaRecord>? _end;
 
     /// <summary>Bytes below were there when the client came back after its connection had broken.</summary>
-    private long _resumedAt;
+    private long _resumedAt = writer.Length;
+
+    /// <summary>The client has written to this file before, and this server may have lost some of that.</summary>
+    public bool IsReopened { get; init; }
 
     public override FileId Id => id;
 
@@ -31,14 +35,13 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
 
     public override bool CanWait => true;
 
-    public override bool IsComplete => _next == announced && _early.Count == 0 && BadPieces == 0;
-
     public override async Task<TransferRefusal?> WriteAsync(
         long at,
         ReadOnlyMemory<byte> bytes,
         CancellationToken cancel
     )
     {
+        _hasWritten = true;
         if (at > _next)
             return Keep(at, bytes);
         if (at < _next)
@@ -70,11 +73,29 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
             return new TransferRefusal(Errno.Invalid, $"bytes {_next} to {_early.First().Key - 1} have not come");
         if (_end is null && _next == 0 && announced > 0)
             return new TransferRefusal(Errno.Invalid, $"none of {announced} bytes have come");
+        // Without a length, only a further write shows where the client is.
+        if (_end is null && IsReopened && (announced is null ? !_hasWritten : _next < announced))
+            return new TransferRefusal(
+                Errno.InputOutput,
+                $"the upload was interrupted: bytes from {_next} on may be lost"
+            );
         _end ??= await writer.CloseAsync(cancel);
         return _end.Value.Refusal;
     }
 
+    public override async Task<TransferRefusal?> PrepareAnswerAsync()
+    {
+        if (_end is { } end)
+            return end.Refusal;
+        var hasNoGap = _early.Count == 0 && BadPieces == 0;
+        return hasNoGap && _next == announced
+            ? await CloseAsync(CancellationToken.None)
+            : writer.NoteProgress(hasNoGap);
+    }
+
     public override void Resume() => _resumedAt = _next;
+
+    public override ValueTask SuspendAsync() => writer.SuspendAsync();
 
     public override ValueTask DisposeAsync()
     {

@@ -26,12 +26,17 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
     /// <summary>The file that waits for the holder of that capability; null: none.</summary>
     public ServedFile? Take(OpenId open) => _files.TryRemove(open, out var file) ? file : null;
 
+    /// <summary>The server stops.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
         foreach (var open in _files.Keys)
-            if (Take(open) is { } file)
-                await file.DisposeAsync();
+        {
+            if (Take(open) is not { } file)
+                continue;
+            await file.SuspendAsync();
+            await file.DisposeAsync();
+        }
+        await _end.CancelAsync();
     }
 
     private async Task DropLaterAsync(OpenId open, ServedFile file)

@@ -123,15 +123,18 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
     [XRootDFact]
     public async Task An_upload_is_completed_when_its_server_is_back_in_time()
     {
-        var bytes = HttpFiles.Bytes(3, 6_000_000);
+        var bytes = HttpFiles.Bytes(3, 50_000_000);
         await File.WriteAllBytesAsync(_folder.Of("f"), bytes);
-        await NoTransferAsync();
         var writing = Tools.TryCopyAsync(
+            "-C",
+            "adler32",
             _folder.Of("f"),
-            Tools.Url($"/eos/dev/resumed?{ElsewhereOnly}&eos.layout.nstripes=1&eos.iobw=1")
+            Tools.Url($"/eos/dev/resumed?{ElsewhereOnly}&eos.layout.nstripes=2&eos.iobw=8")
         );
-        var server = await ServerOfTransferAsync();
+        // The client has forgotten its first chunk of 8 MiB by then.
+        var server = await Eventually.Is(() => Task.FromResult(HeadWith(12_000_000, bytes)), i => i > 0, "bytes come");
         await Nodes[server].KillAsync();
+        Assert.False(writing.IsCompleted);
         await Nodes.StartAsync(server);
         var outcome = await writing;
         Assert.True(outcome.Code == 0, $"{outcome}");
@@ -160,6 +163,22 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
     /// <summary>The node that alone reads or writes a large file.</summary>
     private async Task<int> ServerOfTransferAsync() =>
         (await Eventually.Is(ServersOfTransfers, found => found.Length == 1, "one node has a large file open"))[0];
+
+    /// <summary>The node that has noted an upload of these bytes, and has so many of them; -1: none.</summary>
+    private int HeadWith(int count, byte[] bytes) =>
+        Nodes
+            .All.ToList()
+            .FindIndex(node =>
+                new DirectoryInfo(node.Data)
+                    .GetFiles("*.part", SearchOption.AllDirectories)
+                    .GroupBy(file => file.Name)
+                    .Where(bytesAndNote => bytesAndNote.Count() == 2)
+                    .SelectMany(files => files)
+                    .Any(file =>
+                        file.Length > count
+                        && File.ReadAllBytes(file.FullName).AsSpan().StartsWith(bytes.AsSpan(0, count))
+                    )
+            );
 
     private Task NoTransferAsync() =>
         Eventually.Is(ServersOfTransfers, found => found.Length == 0, "no node has a large file open");

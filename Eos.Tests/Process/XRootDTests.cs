@@ -39,6 +39,21 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
             Assert.Equal(name, await File.ReadAllTextAsync(_folder.Of("down/tree/" + name)));
     }
 
+    /// <summary>`xrdcp` 5.5 itself refuses to continue a target that is named as a file.</summary>
+    [XRootDFact]
+    public async Task Xrdcp_continues_files()
+    {
+        var bytes = HttpFiles.Bytes(2, 10_000_000);
+        foreach (var length in new[] { 700_001, bytes.Length })
+        {
+            await File.WriteAllBytesAsync(_folder.Of("continued"), bytes[..length]);
+            await _tools.CopyAsync("--continue", _folder.Of("continued"), _tools.Url("/eos/dev/"));
+        }
+        await File.WriteAllBytesAsync(_folder.Of("back"), bytes[..5000]);
+        await _tools.CopyAsync("--continue", _tools.Url("/eos/dev/continued"), _folder.Of("back"));
+        Assert.Equal(bytes, await File.ReadAllBytesAsync(_folder.Of("back")));
+    }
+
     [XRootDFact]
     public Task Xrdfs_has_its_commands() => XRootDCommands.RunAllAsync(_tools, "/eos/dev/fs", _folder);
 

@@ -15,6 +15,7 @@ internal sealed record RootAnswer(ushort Stream, int Status, byte[] Body, byte[]
         Attention = 4001,
         Error = 4003,
         Redirect = 4004,
+        Wait = 4005,
         WaitResponse = 4006,
         StatusOf = 4007;
 

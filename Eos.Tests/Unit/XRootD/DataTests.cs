@@ -27,6 +27,7 @@ public sealed partial class DataTests : IAsyncLifetime
         WriteVector = 3031;
     private const string ForNew = "01a4 0468",
         ForReading = "0000 0450",
+        ForChange = "0000 0460",
         Again = "0000 0020";
 
     private readonly TemporaryFolder _folder = new();

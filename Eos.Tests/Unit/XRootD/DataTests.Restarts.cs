@@ -1,0 +1,144 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Unit.XRootD;
+
+/// <remarks>Writers that come back to a server which was stopped and started again.</remarks>
+public sealed partial class DataTests
+{
+    [Theory]
+    [InlineData("&oss.asize=900000")]
+    [InlineData("")]
+    public async Task An_upload_goes_on_after_restarts_and_all_replicas_get_all_bytes(string announced)
+    {
+        await using var behind = await DataPort.StartAsync(_folder.Of("behind"), id: 2);
+        var bytes = HttpFiles.Bytes(30, 900_000);
+        var written = _port.ToWrite(30, behind);
+        await _client.AskAsync(Open, ForNew, PathOf(written) + announced);
+        await WritePagesAsync(0, bytes[..300_000]);
+        await WritePagesAsync(300_000, bytes[300_000..600_000]);
+        for (var i = 0; i < 2; i++)
+        {
+            await RestartAsync();
+            Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Open, Again, PathOf(written) + announced)).Status);
+        }
+
+        await WritePagesAsync(300_000, bytes[300_000..]); // the second answer did not arrive
+        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Close, "00000000")).Status);
+        await Eventually.True(() => behind.Gate.Settled.Contains((written.Open, Settlement.Keep)), "it is kept");
+        foreach (var port in new[] { _port, behind })
+            Assert.Equal(bytes, await File.ReadAllBytesAsync(((FolderDisk)port.Gate.Disk).PathOf(written.File)));
+        Assert.Empty(PartFiles());
+    }
+
+    [Theory]
+    [InlineData("some\0\0\0\0\0\0")]
+    [InlineData("some")]
+    public async Task An_upload_does_not_go_on_with_what_a_power_cut_has_left(string left)
+    {
+        var written = await InterruptAsync();
+        await File.WriteAllTextAsync(Directory.GetFiles(_folder.Of("00000000")).Single(), left);
+        Assert.Equal("bytes that came before the server stopped are lost", (await OpenAsync(Again, written)).Message);
+        Assert.Empty(PartFiles());
+    }
+
+    [Fact]
+    public async Task Interrupted_uploads_are_left_by_the_sweep_and_go_when_their_time_is_over()
+    {
+        var written = await InterruptAsync();
+        var disk = _port.Gate.Disk;
+        disk.DropInterrupted(SystemClock.Instance.Now + TimeSpan.FromHours(-1));
+        Assert.Equal(2, PartFiles().Length);
+        Assert.Empty(disk.Survey().Single().Partial);
+
+        disk.DropInterrupted(SystemClock.Instance.Now + TimeSpan.FromHours(1));
+        Assert.Empty(PartFiles());
+        await OpenAsync(Again, written);
+        Assert.Equal(3007, (await _client.AskAsync(Close, "00000000")).Number);
+        Assert.Empty(_port.Gate.Committed);
+    }
+
+    [Fact]
+    public async Task A_running_upload_is_not_taken_for_an_interrupted_one()
+    {
+        var written = _port.ToWrite(32);
+        await OpenAsync(ForNew, written);
+        await _client.AskAsync(Write, At(0, 0), "some bytes");
+        _port.Gate.Disk.DropInterrupted(SystemClock.Instance.Now + TimeSpan.FromHours(1));
+        Assert.Equal(RootAnswer.Error, (await OpenAsync(Again, written)).Status);
+        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Close, "00000000")).Status);
+        Assert.Equal("some bytes", await _port.Client.GetStringAsync(DataPort.Url(_port.ToRead(written))));
+    }
+
+    [Fact]
+    public async Task A_writer_that_comes_back_waits_for_a_filesystem_that_boots()
+    {
+        var written = await InterruptAsync();
+        _port.Gate.Admission = _ => new EosException(Errno.TryAgain, "it is booting");
+        Assert.Equal(RootAnswer.Wait, (await OpenAsync(Again, written)).Status);
+        _port.Gate.Admission = _ => null;
+        await OpenAsync(Again, written);
+        await _client.AskAsync(Write, At(0, 10), "!");
+        await _client.AskAsync(Close, "00000000");
+        Assert.Equal("some bytes!", await _port.Client.GetStringAsync(DataPort.Url(_port.ToRead(written))));
+    }
+
+    [Fact]
+    public async Task A_change_in_place_does_not_go_on_without_its_first_part()
+    {
+        var path = await PathToChangeAsync();
+        await _client.AskAsync(Open, ForChange, path);
+        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 0), "more")).Status);
+        await RestartAsync();
+        Assert.Equal("changes since the last sync are lost", (await _client.AskAsync(Open, Again, path)).Message);
+    }
+
+    [Fact]
+    public async Task A_continued_copy_is_stored_when_its_last_byte_is_answered()
+    {
+        await _client.AskAsync(Open, ForChange, await PathToChangeAsync() + "&oss.asize=12");
+        await _client.AskAsync(Write, At(0, 10), "!");
+        Assert.Equal(10ul, _port.Gate.Committed.Last().Size);
+        await _client.AskAsync(Write, At(0, 11), "!");
+        Assert.Equal(12ul, _port.Gate.Committed.Last().Size);
+    }
+
+    [Fact]
+    public async Task Opening_a_committed_upload_again_drops_no_replica_of_it()
+    {
+        await using var behind = await DataPort.StartAsync(_folder.Of("behind"), id: 2);
+        var written = _port.ToWrite(34, behind);
+        _port.Gate.AfterCommit = _ => new EosException(Errno.TryAgain, "the outcome is not known");
+        await OpenAsync(ForNew, written);
+        await _client.AskAsync(Write, At(0, 0), "some bytes");
+        await _client.AskAsync(Close, "00000000");
+
+        Assert.Equal(RootAnswer.Error, (await OpenAsync(Again, written)).Status);
+        await Eventually.Stays(() => !behind.Gate.Held.IsEmpty, TimeSpan.FromMilliseconds(500), "it is dropped");
+    }
+
+    private async Task<string> PathToChangeAsync()
+    {
+        var stored = await _port.StoreAsync(33, "some bytes"u8.ToArray());
+        return PathOf(_port.ToWrite(33) with { Updates = stored.Open, Generation = 1 }) + "&mgm.for=1024";
+    }
+
+    private async Task<Capability> InterruptAsync()
+    {
+        var written = _port.ToWrite(31);
+        await OpenAsync(ForNew, written);
+        await _client.AskAsync(Write, At(0, 0), "some bytes");
+        await RestartAsync();
+        return written;
+    }
+
+    private async Task RestartAsync()
+    {
+        await _port.DisposeAsync();
+        _client.Dispose();
+        await InitializeAsync();
+    }
+
+    private string[] PartFiles() => Directory.GetFiles(_folder.Path, "*.part", SearchOption.AllDirectories);
+}
