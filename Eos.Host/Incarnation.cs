@@ -30,6 +30,9 @@ public sealed record NodePorts(int Remoting, int Mgm, int Fst, int Redis)
 
     /// <summary>Contents of files by `root://`.</summary>
     public int RootFst { get; init; }
+
+    /// <summary>Both also take `roots://`.</summary>
+    public bool HasRootTls { get; init; }
 }
 
 /// <summary>
@@ -219,6 +222,7 @@ internal sealed class Incarnation(
         {
             Root = _doors.RootPort,
             RootFst = _doors.RootFstPort,
+            HasRootTls = Http.Tls is not null,
         };
         SayIfMoved(root.Port, Ports.Root);
         SayIfMoved(root.FstPort, Ports.RootFst);

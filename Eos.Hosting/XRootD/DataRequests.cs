@@ -47,6 +47,11 @@ internal sealed partial class DataRequests(
                 request.Text,
                 "server"
             ),
+            // Sent to the port for names, the client would open its file there and come back without end.
+            RequestCode.Attributes when request.Payload.Span is [] or [0, ..] => Reply.Error(
+                RootError.Unsupported,
+                "attributes are asked by path, not of an open file"
+            ),
             _ when IsForNames(request) => AskForNames(),
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
         };

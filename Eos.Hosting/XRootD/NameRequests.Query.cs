@@ -18,6 +18,7 @@ internal sealed partial class NameRequests
             QueryType.Attributes => await AttributeTextAsync(RootPath.Parse(request.Text), cancel),
             QueryType.Prepare => await PreparedAsync(request.Text, cancel),
             QueryType.OpaqueFile => await AskOfEosAsync(RootPath.Parse(request.Text), cancel),
+            QueryType.Opaque => await AskOfEosAsync(new RootPath("/", RootPath.ParseQuery(request.Text)), cancel),
             var other => Reply.Error(RootError.Unsupported, $"query {(int)other} is not supported"),
         };
 

@@ -6,11 +6,16 @@ using Eos.Scheduling;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// A path and what stands behind its `?`, as a client asks for it. Nothing of it is escaped. The query may have tokens:
-/// it is not for logs or error texts.
+/// A path and what stands behind its `?`, as a client asks for it. Only `eos.encodepath` escapes anything. The query
+/// may have tokens: it is not for logs or error texts.
 /// </summary>
 internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, string> Query)
 {
+    /// <summary>With this key in the query, paths are percent-encoded.</summary>
+    public const string EncodedKey = "eos.encodepath";
+
+    /// <summary>EOS's programs put this before a path that they have encoded.</summary>
+    private const string EncodedMark = "/#curl#";
     private const int MostBytes = 4096;
 
     /// <summary>What a client says of the length of its file; empty: it does not know.</summary>
@@ -36,7 +41,20 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
         if (!path.StartsWith('/'))
             throw new EosException(Errno.Invalid, "a path begins with a slash");
         var query = mark < 0 ? GatewayProtocol.NoOptions : ParseQuery(text[(mark + 1)..]);
+        if (query.ContainsKey(EncodedKey))
+            path = Decode(path);
         return new RootPath(query.GetValueOrDefault("eos.lfn") is { Length: > 0 } meant ? meant : Fold(path), query);
+    }
+
+    /// <summary>The path that a percent-encoded one stands for.</summary>
+    /// <exception cref="EosException">EINVAL: it has a NUL.</exception>
+    public static string Decode(string encoded)
+    {
+        var isMarked = encoded.StartsWith(EncodedMark, StringComparison.Ordinal);
+        var path = Uri.UnescapeDataString(isMarked ? encoded[EncodedMark.Length..] : encoded);
+        return path.Contains('\0', StringComparison.Ordinal)
+            ? throw new EosException(Errno.Invalid, "there is a NUL within the path")
+            : path;
     }
 
     /// <summary>The value of a key; empty: it is not there.</summary>

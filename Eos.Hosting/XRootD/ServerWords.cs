@@ -14,6 +14,7 @@ internal enum QueryType
     Configuration = 7,
 
     /// <summary>EOS's own questions about a path: `mgm.pcmd`.</summary>
+    Opaque = 16,
     OpaqueFile = 32,
 }
 

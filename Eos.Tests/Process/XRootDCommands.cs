@@ -32,6 +32,11 @@ internal static class XRootDCommands
             await IsAsync("", "prepare", option, file);
         await IsAsync("", "prepare", "-a", "id", file);
 
+        await tools.CopyAsync(scratch.Of("f"), tools.Url($"{parent}/why%3F?eos.encodepath=1"));
+        await HasAsync($"{parent}/why?", "ls", parent);
+        await IsAsync(Content.Trim(), "cat", $"/#curl#{parent}/why%3F?eos.encodepath=1");
+        await HasAsync("SUCCESS", "rm", $"{parent}/why%3F?eos.encodepath=1");
+
         await IsAsync("", "truncate", file, "5");
         await IsAsync("hello", "cat", file);
         await IsAsync("", "mv", file, $"{sub}/g h");
@@ -66,6 +71,8 @@ internal static class XRootDCommands
             ("oss.free=", ["query", "space", folder]),
             ("pgm=\"eos\"", ["query", "stats", "a"]),
             ("oss.used=13&", ["query", "xattr", file]),
+            ("OK", ["query", "opaque", "mgm.pcmd=is_master"]),
+            ("checksum: 23dd04df", ["query", "opaquefile", $"{file}?mgm.pcmd=checksum"]),
             ("Server ReadWrite", ["locate", file]),
             ("Server ReadWrite", ["locate", "-d", file]),
         ];

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Eos.Gateway;
-using Eos.Kernel;
 
 namespace Eos.Host.XRootD.Commands;
 
@@ -33,15 +32,8 @@ internal sealed class CommandKeys
     public string Text(string key) => ClientCommand.Decode(this[key].Replace("#AND#", "&", StringComparison.Ordinal));
 
     /// <summary>A path, which may be percent-encoded.</summary>
-    public string Path(string key = "mgm.path")
-    {
-        if (this["eos.encodepath"].Length == 0)
-            return Text(key);
-        var path = Uri.UnescapeDataString(this[key]);
-        return path.Contains('\0', StringComparison.Ordinal)
-            ? throw new EosException(Errno.Invalid, "there is a NUL within the path")
-            : path;
-    }
+    public string Path(string key = "mgm.path") =>
+        this[RootPath.EncodedKey].Length == 0 ? Text(key) : RootPath.Decode(this[key]);
 
     private static int EndOf(string query, int from)
     {

@@ -38,7 +38,7 @@ public sealed class CommandFileTests : IDisposable
         Assert.Equal((99u, 7u), (claim.Uid, claim.RoleUid!.Value));
         Assert.Equal(
             "mgm.proc.stdout=c#and#d\n&mgm.proc.stderr=&mgm.proc.retc=0\n",
-            await RunAsync(client, "/proc/user/?mgm.cmd=ls&mgm.path=/eos/dev/a%26b&eos.encodepath=1")
+            await RunAsync(client, "/proc/user/?mgm.cmd=ls&mgm.path=/#curl#/eos/dev/a%26b&eos.encodepath=1")
         );
         Assert.Equal(
             "mgm.proc.stdout=&mgm.proc.stderr=error: List: no such file or directory&mgm.proc.retc=2\n",
