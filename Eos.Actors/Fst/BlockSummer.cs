@@ -8,8 +8,10 @@ namespace Eos.Fst;
 /// Sums bytes that come in order: each block, and the whole. Not thread-safe.
 /// </summary>
 /// <param name="type">Of the whole's checksum.</param>
-internal sealed class BlockSummer(ChecksumType type) : IDisposable
+/// <param name="pages">Gets the row of each full block.</param>
+internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : IDisposable
 {
+    private readonly uint[] _row = new uint[PageSums.PagesOfBlock];
     private readonly ImmutableArray<uint>.Builder _crcs = ImmutableArray.CreateBuilder<uint>(1);
     private readonly ImmutableArray<ulong>.Builder _sums = ImmutableArray.CreateBuilder<ulong>(1);
     private readonly ChecksumJoiner _joiner = new(type);
@@ -31,10 +33,9 @@ internal sealed class BlockSummer(ChecksumType type) : IDisposable
         while (!bytes.IsEmpty)
         {
             var piece = bytes[..Math.Min(bytes.Length, BlockTable.UsualBlockSize - _inBlock)];
-            _crc = Castagnoli.Update(_crc, piece);
+            AppendPages(piece);
             if (type != ChecksumType.Crc32C)
                 (_sum ??= ChecksumStream.Create(type)).Append(piece);
-            _inBlock += piece.Length;
             if (_inBlock == BlockTable.UsualBlockSize)
                 EndBlock();
             bytes = bytes[piece.Length..];
@@ -56,8 +57,22 @@ internal sealed class BlockSummer(ChecksumType type) : IDisposable
 
     public void Dispose() => _sum?.Dispose();
 
+    private void AppendPages(ReadOnlySpan<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            var (page, inPage) = Math.DivRem(_inBlock, PageSums.PageSize);
+            var length = Math.Min(bytes.Length, PageSums.PageSize - inPage);
+            _row[page] = _crc = Castagnoli.Update(_crc, bytes[..length]);
+            _inBlock += length;
+            bytes = bytes[length..];
+        }
+    }
+
     private void EndBlock()
     {
+        if (_inBlock == BlockTable.UsualBlockSize)
+            pages?.Write(_crcs.Count, _row);
         _crcs.Add(~_crc);
         _crcOfCrcs = SoFar;
         if (Joins)

@@ -7,13 +7,7 @@ namespace Eos.Fst;
 
 /// <summary>A mount that is a folder of the operating system.</summary>
 /// <remarks>
-/// <code>
-/// &lt;mount&gt;/.eosfsid .eosfsuuid                      the label
-/// &lt;mount&gt;/&lt;fid/10000&gt;/&lt;fid&gt;                        the bytes            (hexadecimal, at least eight
-/// digits: EOS's layout) /&lt;fid&gt;.rec                    their record /&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part
-/// bytes of an open      (client and n: the open id) /&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.rec       their record; its
-/// presence says that the bytes are complete
-/// </code>
+/// docs/data-path.md lists its files. The record of an open says that its bytes are complete.
 /// Keeping renames the bytes, then the record; a crash in between leaves the open's record without its bytes, which
 /// says that the file's bytes are that open's.
 /// </remarks>
@@ -23,6 +17,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         UuidLabel = ".eosfsuuid",
         Orphans = ".eosorphans";
     private const string PartSuffix = ".part",
+        PagesSuffix = ".pages",
         RecordSuffix = ".rec";
     private const string NewSuffix = StableStorage.NewSuffix;
     private const ulong FilesPerFolder = 10_000;
@@ -124,6 +119,8 @@ public sealed partial class FolderDisk(string root) : IDisk
     public void Discard(FileId file, OpenId open) =>
         Guarded(() =>
         {
+            if (!File.Exists(PathOf(file)))
+                Remove(PagesPath(file));
             Remove(PartPath(file, open));
             Remove(RecordPath(file, open) + NewSuffix);
             Remove(RecordPath(file, open));
@@ -149,6 +146,7 @@ public sealed partial class FolderDisk(string root) : IDisk
                         never.Add(file.ToString());
                     lock (LockOf(file))
                     {
+                        Remove(PagesPath(file));
                         Remove(PathOf(file));
                         Remove(RecordPath(file));
                     }
@@ -263,7 +261,8 @@ public sealed partial class FolderDisk(string root) : IDisk
             if (ReadRecord(recordPath) is { } record && record.Open == open)
             {
                 basis = record.Update is null ? null : OpenToRead(PathOf(record.File));
-                var stored = new StoredFile(handle, basis, record, () => IsThere(record.File, open));
+                var pages = new PageSums(PagesPath(record.File));
+                var stored = new StoredFile(handle, basis, pages, record, () => IsThere(record.File, open));
                 handle = basis = null;
                 return stored;
             }
@@ -345,6 +344,8 @@ public sealed partial class FolderDisk(string root) : IDisk
 
     private string FolderOf(FileId file) =>
         Path.Combine(Root, (file.Value / FilesPerFolder).ToString("x8", CultureInfo.InvariantCulture));
+
+    internal string PagesPath(FileId file) => PathOf(file) + PagesSuffix;
 
     private string RecordPath(FileId file) => PathOf(file) + RecordSuffix;
 

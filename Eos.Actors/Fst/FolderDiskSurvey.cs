@@ -29,6 +29,7 @@ public sealed partial class FolderDisk
         var names = Directory
             .GetFiles(folder)
             .Select(path => Path.GetFileName(path)!)
+            .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // they go with their bytes
             .ToHashSet(StringComparer.Ordinal);
         foreach (var name in names)
         {

@@ -53,7 +53,10 @@ public sealed partial class FolderDisk
                 lock (LockOf(record.File))
                 {
                     if (kept is not null && !File.Exists(RecordPath(record.File)))
+                    {
+                        Remove(PagesPath(record.File));
                         throw new DiskFault(Errno.NoEntry, $"file {record.File} was deleted while it was updated");
+                    }
                     StableStorage.WriteFile(
                         RecordPath(record.File),
                         ReplicaRecordWire.Write(record with { Update = null })
@@ -72,6 +75,7 @@ public sealed partial class FolderDisk
         var update = record.Update!;
         using var from = OpenToRead(PartPath(record.File, record.Open));
         using var to = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        using var pages = new PageSums(PagesPath(record.File));
         var size = record.Blocks!.BlockSize;
         var buffer = ArrayPool<byte>.Shared.Rent(size);
         try
@@ -79,7 +83,8 @@ public sealed partial class FolderDisk
             if (RandomAccess.GetLength(to) > update.BasisEnd)
                 RandomAccess.SetLength(to, update.BasisEnd);
             foreach (var block in update.Written) // where nobody wrote, the file grows by zeros that take no room
-                Copy(from, to, block * size, buffer.AsSpan(0, size));
+                if (Copy(from, to, block * size, buffer.AsSpan(0, size)) == BlockTable.UsualBlockSize)
+                    pages.Add(block, buffer);
             RandomAccess.SetLength(to, (long)record.Size);
             StableStorage.FlushFile(to, path);
         }
@@ -94,16 +99,18 @@ public sealed partial class FolderDisk
         }
     }
 
-    private static void Copy(SafeFileHandle from, SafeFileHandle to, long start, Span<byte> buffer)
+    /// <summary>Returns how many bytes there were; they stay in the buffer.</summary>
+    private static int Copy(SafeFileHandle from, SafeFileHandle to, long start, Span<byte> buffer)
     {
         for (var at = 0; at < buffer.Length; )
         {
             var read = RandomAccess.Read(from, buffer[at..], start + at);
             if (read == 0)
-                return;
+                return at;
             RandomAccess.Write(to, buffer.Slice(at, read), start + at);
             at += read;
         }
+        return buffer.Length;
     }
 
     /// <summary>What a file has before anything is written.</summary>

@@ -21,6 +21,7 @@ internal sealed class FolderUpload : IResumableUpload
     private readonly string _path;
     private readonly SafeFileHandle _handle;
     private readonly BlockSummer _summer;
+    private readonly PageSums _pages;
     private long _reserved;
     private long _written;
     private long _writtenBack;
@@ -31,7 +32,8 @@ internal sealed class FolderUpload : IResumableUpload
 
     public FolderUpload(FolderDisk disk, FileId file, OpenId open, string path, ulong reserve, ChecksumType sum)
     {
-        _summer = new BlockSummer(sum);
+        _pages = new PageSums(disk.PagesPath(file));
+        _summer = new BlockSummer(sum, _pages);
         _disk = disk;
         _file = file;
         _open = open;
@@ -170,6 +172,7 @@ internal sealed class FolderUpload : IResumableUpload
     {
         _handle.Dispose();
         _summer.Dispose();
+        _pages.Dispose();
         _note?.Dispose();
         if (_stays)
             return;

@@ -5,14 +5,16 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Fst;
 
 /// <summary>
-/// An open file for reading, with its record. Blocks with checksums are checked whenever they are read from the disk,
-/// so a small read takes a whole block, and keeps it for the next one. Not thread-safe.
+/// An open file for reading, with its record. Blocks with checksums are checked whenever they are read from the disk.
+/// A small read takes its pages where they have checksums. Else it takes a whole block, and keeps it for the next
+/// one. Not thread-safe.
 /// </summary>
 /// <param name="basis">Has the blocks that an update did not change; null: all are in the first.</param>
 /// <param name="isStillThere">Whether the disk has these bytes yet: an update may have changed them meanwhile.</param>
 internal sealed class StoredFile(
     SafeFileHandle handle,
     SafeFileHandle? basis,
+    PageSums pages,
     ReplicaRecord record,
     Func<bool> isStillThere
 ) : IStoredBytes
@@ -39,15 +41,17 @@ internal sealed class StoredFile(
             return length;
         }
 
+        var inBlock = (int)(offset - start);
+        var count = Math.Min(into.Length, length - inBlock);
         if (_blockStart != start)
         {
             _blockStart = -1;
             _block ??= ArrayPool<byte>.Shared.Rent((int)Math.Min(blocks.BlockSize, Length));
+            if (length == BlockTable.UsualBlockSize && TryReadPages(blocks, start, inBlock, into[..count]))
+                return count;
             ReadBlock(blocks, start, _block.AsSpan(0, length));
             _blockStart = start;
         }
-        var inBlock = (int)(offset - start);
-        var count = Math.Min(into.Length, length - inBlock);
         _block.AsSpan(inBlock, count).CopyTo(into);
         return count;
     }
@@ -73,9 +77,25 @@ internal sealed class StoredFile(
     {
         handle.Dispose();
         basis?.Dispose();
+        pages.Dispose();
         if (_block is not null)
             ArrayPool<byte>.Shared.Return(_block);
         _block = null;
+    }
+
+    /// <summary>False: the pages have no checksums, or not these bytes. The whole block tells which.</summary>
+    private bool TryReadPages(BlockTable blocks, long start, int inBlock, Span<byte> into)
+    {
+        Span<uint> row = stackalloc uint[PageSums.PagesOfBlock];
+        if (!pages.TryRead(blocks, start / blocks.BlockSize, row))
+            return false;
+        var (first, inPage) = Math.DivRem(inBlock, PageSums.PageSize);
+        var count = (inPage + into.Length + PageSums.PageSize - 1) / PageSums.PageSize;
+        var bytes = _block.AsSpan(0, count * PageSums.PageSize);
+        if (ReadUnchecked(bytes, start + inBlock - inPage) < bytes.Length || !PageSums.Match(row, first, bytes))
+            return false;
+        bytes.Slice(inPage, into.Length).CopyTo(into);
+        return true;
     }
 
     private void ReadBlock(BlockTable blocks, long start, Span<byte> into)

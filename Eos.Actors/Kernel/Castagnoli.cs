@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Eos.Kernel;
@@ -10,15 +11,61 @@ public static class Castagnoli
     /// <summary>What a sum starts from; its complement at the end is the value.</summary>
     public const uint Start = uint.MaxValue;
 
+    /// <summary>Words of each of three lanes. Together they are almost a page of 4 KiB.</summary>
+    private const int Lane = 170;
+
+    /// <summary>For each byte of a sum, and each value of it: what becomes of it behind a lane of zeros.</summary>
+    private static readonly uint[] BehindLane = CreateTable();
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static uint Update(uint crc, ReadOnlySpan<byte> bytes)
     {
         var words = MemoryMarshal.Cast<byte, ulong>(bytes);
-        foreach (var w in words)
-            crc = BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? w : BinaryPrimitives.ReverseEndianness(w));
-        foreach (var x in bytes[(words.Length * 8)..])
+        var rest = bytes[(words.Length * sizeof(ulong))..];
+
+        // The instruction takes three cycles, but one can start in each: three independent sums cost as much as one.
+        for (; words.Length >= 3 * Lane; words = words[(3 * Lane)..])
+        {
+            ref var start = ref MemoryMarshal.GetReference(words);
+            var second = 0u;
+            var third = 0u;
+            for (nint i = 0; i < Lane; i++)
+            {
+                crc = Add(crc, Unsafe.Add(ref start, i));
+                second = Add(second, Unsafe.Add(ref start, Lane + i));
+                third = Add(third, Unsafe.Add(ref start, (2 * Lane) + i));
+            }
+            crc = SkipLane(SkipLane(crc) ^ second) ^ third;
+        }
+        foreach (var word in words)
+            crc = Add(crc, word);
+        foreach (var x in rest)
             crc = BitOperations.Crc32C(crc, x);
         return crc;
     }
 
     public static uint Compute(ReadOnlySpan<byte> bytes) => ~Update(Start, bytes);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint Add(uint crc, ulong word) =>
+        BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+
+    private static uint SkipLane(uint crc) =>
+        BehindLane[(byte)crc]
+        ^ BehindLane[256 + (byte)(crc >> 8)]
+        ^ BehindLane[512 + (byte)(crc >> 16)]
+        ^ BehindLane[768 + (crc >> 24)];
+
+    private static uint[] CreateTable()
+    {
+        var table = new uint[4 * 256];
+        for (var i = 0; i < table.Length; i++)
+        {
+            var crc = (uint)(i % 256) << (8 * (i / 256));
+            for (var word = 0; word < Lane; word++)
+                crc = Add(crc, 0);
+            table[i] = crc;
+        }
+        return table;
+    }
 }

@@ -1,0 +1,75 @@
+using System.Runtime.InteropServices;
+using Eos.Kernel;
+using Microsoft.Win32.SafeHandles;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// The file <c>&lt;fid&gt;.pages</c>, by which a small read checks a few pages instead of a block. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// Each full block has a row: its running crc32c at the end of each page. A row counts only if it ends with the
+/// block's checksum in the record. Otherwise the whole block is read, so the file needs no sync and may be missing.
+/// </remarks>
+internal sealed class PageSums(string path) : IDisposable
+{
+    public const int PageSize = 4096;
+    public const int PagesOfBlock = BlockTable.UsualBlockSize / PageSize;
+    private const int RowBytes = PagesOfBlock * sizeof(uint);
+
+    /// <summary>Earlier blocks have no rows, so that small files take no further inode.</summary>
+    private const int FirstBlock = 4;
+
+    private SafeFileHandle? _handle;
+    private bool _isUnusable;
+
+    /// <summary>Sums a full block, and writes its row.</summary>
+    public void Add(long block, ReadOnlySpan<byte> bytes)
+    {
+        Span<uint> row = stackalloc uint[PagesOfBlock];
+        var crc = Castagnoli.Start;
+        for (var page = 0; page < row.Length; page++)
+            row[page] = crc = Castagnoli.Update(crc, bytes.Slice(page * PageSize, PageSize));
+        Write(block, row);
+    }
+
+    public void Write(long block, ReadOnlySpan<uint> row)
+    {
+        if (block < FirstBlock || _isUnusable)
+            return;
+        try
+        {
+            _handle ??= File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
+            RandomAccess.Write(_handle, MemoryMarshal.AsBytes(row), block * RowBytes);
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            _isUnusable = true;
+        }
+    }
+
+    /// <summary>False: there is no row of the block as the table has it.</summary>
+    public bool TryRead(BlockTable blocks, long block, Span<uint> row)
+    {
+        if (block < FirstBlock || block >= blocks.Crcs.Length || _isUnusable)
+            return false;
+        try
+        {
+            _handle ??= File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            return RandomAccess.Read(_handle, MemoryMarshal.AsBytes(row), block * RowBytes) == RowBytes
+                && ~row[^1] == blocks.Crcs[(int)block];
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            _isUnusable = true;
+            return false;
+        }
+    }
+
+    /// <summary>Whether whole pages, from that one of their block on, are those that were stored.</summary>
+    public static bool Match(ReadOnlySpan<uint> row, int first, ReadOnlySpan<byte> pages) =>
+        Castagnoli.Update(first == 0 ? Castagnoli.Start : row[first - 1], pages)
+        == row[first + (pages.Length / PageSize) - 1];
+
+    public void Dispose() => _handle?.Dispose();
+}
