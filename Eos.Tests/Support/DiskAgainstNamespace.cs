@@ -3,8 +3,8 @@ using Eos.Fst;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Compares what lies below a filesystem with what a listing says: for each file its bytes and its record, and nothing
-/// else.
+/// Compares what lies below a filesystem with what a listing says: for each file its bytes, its record, perhaps the
+/// checksums of its pages, and nothing else.
 /// </summary>
 internal static class DiskAgainstNamespace
 {
@@ -21,6 +21,7 @@ internal static class DiskAgainstNamespace
             '\n',
             found
                 .Except(wanted)
+                .Except(listed.Select(f => disk.PagesPath(f.Id)))
                 .Select(f => $"too much: {f}")
                 .Concat(wanted.Except(found).Select(f => $"missing: {f}"))
                 .Order(StringComparer.Ordinal)

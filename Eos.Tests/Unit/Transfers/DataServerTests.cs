@@ -127,7 +127,7 @@ public sealed class DataServerTests : IDisposable
             Assert.Equal(Errno.ReadOnly, (await file.CloseAsync(default)).Refusal!.Why);
         }
         Assert.Equal(changed, await ReadAllAsync(ToRead));
-        Assert.Equal(4, _folder.Files().Length);
+        Assert.Equal(["", ".pages", ".rec", "", ".pages", ".rec"], _folder.Files().Select(Path.GetExtension));
     }
 
     [Fact]
