@@ -28,6 +28,7 @@ public sealed class SqliteFile : IDisposable
     /// <param name="patience">How long to wait for another process that has it open.</param>
     public static SqliteFile Open(string path, bool create, TimeSpan patience)
     {
+        LostBlocks.Clear(path + "-wal");
         var code = raw.sqlite3_open_v2(
             path,
             out var handle,

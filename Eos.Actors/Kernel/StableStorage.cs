@@ -148,7 +148,10 @@ public static partial class StableStorage
         if (!OperatingSystem.IsLinux())
             return;
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        Forget(file);
+        // Only what is not about to be written can be forgotten; whether that write succeeds shows in what is read.
+        _ = fsync(file);
+        _ = posix_fadvise(file, 0, 0, DoNotNeed);
+        LostBlocks.Clear(path);
     }
 
     /// <summary>
@@ -159,21 +162,11 @@ public static partial class StableStorage
     public static void WriteAgain(string path)
     {
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-        if (OperatingSystem.IsLinux())
-            Forget(file);
+        Forget(path);
         var buffer = new byte[CopySize];
         for (long at = 0; RandomAccess.Read(file, buffer, at) is var read and > 0; at += read)
             RandomAccess.Write(file, buffer.AsSpan(0, read), at);
         FlushFile(file, path);
-    }
-
-    /// <summary>
-    /// Only what is not about to be written can be forgotten; whether that write succeeds shows in what is read then.
-    /// </summary>
-    private static void Forget(SafeFileHandle file)
-    {
-        _ = fsync(file);
-        _ = posix_fadvise(file, 0, 0, DoNotNeed);
     }
 
     private static void Flush(int handle, string path)

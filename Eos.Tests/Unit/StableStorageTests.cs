@@ -35,6 +35,34 @@ public sealed class StableStorageTests : IDisposable
         Assert.Equal(bytes, File.ReadAllBytes(_folder.Of("file")));
     }
 
+    [ThinDiskFact]
+    public void After_a_failed_sync_what_was_synced_is_read_and_what_was_lost_is_zero()
+    {
+        using var disk = new ThinDisk(40);
+        var path = Path.Combine(disk.Path, "file");
+        var bytes = HttpFiles.Bytes(1, 16384);
+        StableStorage.WriteFile(path, bytes);
+        disk.Starve();
+        using (var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write))
+        {
+            RandomAccess.Write(file, bytes, bytes.Length);
+            Assert.Throws<IOException>(() => StableStorage.FlushFile(file, path));
+        }
+        disk.Feed();
+        StableStorage.Forget(path);
+        Assert.Equal([.. bytes, .. new byte[bytes.Length]], File.ReadAllBytes(path));
+    }
+
+    [Fact]
+    public void Bytes_that_wait_for_their_first_sync_are_not_taken_for_lost()
+    {
+        var bytes = HttpFiles.Bytes(1, 100_000);
+        using var file = File.OpenHandle(_folder.Of("file"), FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite);
+        RandomAccess.Write(file, bytes, 0);
+        LostBlocks.Clear(_folder.Of("file"));
+        Assert.Equal(bytes, File.ReadAllBytes(_folder.Of("file")));
+    }
+
     [Fact]
     public void A_folder_is_made_with_those_above_it_and_may_be_there()
     {

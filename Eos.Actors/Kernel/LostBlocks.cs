@@ -1,0 +1,100 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Eos.Kernel;
+
+/// <summary>
+/// Blocks of a file whose first write to the disk has failed. Some kernels answer reads of them with EIO until the
+/// disk is mounted again, and with zeros from then on. SQLite takes such a file for damaged.
+/// </summary>
+internal static partial class LostBlocks
+{
+    private const int PageSize = 4096;
+
+    // Linux's FS_IOC_FIEMAP, FIEMAP_EXTENT_DELALLOC, and FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE
+    private const uint MapExtents = 0xc020660b;
+    private const uint HasNoPlace = 4;
+    private const int PunchHole = 3;
+
+    /// <summary>
+    /// Has them read as zeros now. Only what has no place on the disk and can't be read is touched: a bad sector under
+    /// bytes that were synced stays an error. Closing the file here ends all locks that this process has on it.
+    /// </summary>
+    public static void Clear(string path)
+    {
+        if (!OperatingSystem.IsLinux() || !File.Exists(path))
+            return;
+        try
+        {
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            for (var at = 0L; FindExtent(file, at) is { } extent; at = extent.Start + extent.Length)
+                if ((extent.Flags & HasNoPlace) != 0)
+                    ClearUnreadable(file, extent);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The file is as it was, and its reader hears what is wrong with it.
+        }
+    }
+
+    private static void ClearUnreadable(SafeFileHandle file, ExtentMap extent)
+    {
+        Span<byte> probe = stackalloc byte[1];
+        var end = extent.Start + extent.Length;
+        for (var at = extent.Start; at < end; at += PageSize)
+        {
+            try
+            {
+                RandomAccess.Read(file, probe, at);
+            }
+            catch (IOException failure) when (failure.HResult == (int)Errno.InputOutput)
+            {
+                _ = fallocate(file, PunchHole, at, Math.Min(PageSize, end - at));
+            }
+        }
+    }
+
+    /// <summary>The first one from there on; null: there is none, or the file system does not say.</summary>
+    private static ExtentMap? FindExtent(SafeFileHandle file, long from)
+    {
+        var map = new ExtentMap
+        {
+            AskedStart = from,
+            AskedLength = long.MaxValue - from,
+            Room = 1,
+        };
+        return ioctl(file, MapExtents, ref map) == 0 && map.Found == 1 && map.Start + map.Length > from ? map : null;
+    }
+
+    [LibraryImport("libc")]
+    private static partial int ioctl(SafeFileHandle file, nuint request, ref ExtentMap map);
+
+    [LibraryImport("libc")]
+    private static partial int fallocate(SafeFileHandle file, int mode, long offset, long length);
+
+    /// <summary>Linux's struct fiemap, with room for one struct fiemap_extent.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 88)]
+    private struct ExtentMap
+    {
+        [FieldOffset(0)]
+        public long AskedStart;
+
+        [FieldOffset(8)]
+        public long AskedLength;
+
+        [FieldOffset(20)]
+        public uint Found;
+
+        [FieldOffset(24)]
+        public uint Room;
+
+        [FieldOffset(32)]
+        public long Start;
+
+        [FieldOffset(48)]
+        public long Length;
+
+        [FieldOffset(72)]
+        public uint Flags;
+    }
+}
