@@ -8,12 +8,14 @@ namespace Eos.Raft;
 internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimits limits)
 {
     private const ulong Piece = 1 << 20;
+    private const ulong MostGathered = 256;
 
     private readonly Queue<(LogIndex Last, long Bytes)> _ahead = new();
     private LogIndex _handed = files.Start.AppliedUpTo;
     private LogIndex _told = files.Start.CommitTold;
     private long _bytes;
     private bool _reading;
+    private bool _hasHandedSinceTick;
     private SnapshotChunk? _installing;
 
     public void Commit(LogIndex upTo) => _told = LogIndex.Max(_told, upTo);
@@ -24,15 +26,24 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
             _bytes -= _ahead.Dequeue().Bytes;
     }
 
+    public void Tick() => _hasHandedSinceTick = false;
+
     /// <summary>Hands on what may go.</summary>
-    public void Go(LogView log)
+    /// <param name="isAwaited">
+    /// False: no client waits, as on a follower. A few entries then wait for the next tick, which saves waking the
+    /// state's thread for each.
+    /// </param>
+    public void Go(LogView log, bool isAwaited)
     {
+        if (!isAwaited && _hasHandedSinceTick && _told.Value < _handed.Value + MostGathered)
+            return;
         while (_handed < _told && !_reading && _installing is null && _bytes < limits.ApplyAhead)
         {
             if (log.After(_handed, Piece) is { } batches)
             {
                 foreach (var batch in batches)
                     Hand(batch);
+                _hasHandedSinceTick = true;
                 continue;
             }
             _reading = true;

@@ -88,11 +88,13 @@ internal sealed class EffectRunner
             _readers.Asked(tag);
             Input(new AskRead(Now, tag));
         }
-        _applier.Go(State.Log);
+        _applier.Go(State.Log, isAwaited: State.Lead is not null);
     }
 
     public void Input(IInput input)
     {
+        if (input is Tick)
+            _applier.Tick();
         _inputs.Enqueue(input);
         if (_stepping)
             return;

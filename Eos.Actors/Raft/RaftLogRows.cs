@@ -38,9 +38,10 @@ internal sealed partial class RaftLogRows(SqliteFile db)
 
     public static void Create(SqliteFile db)
     {
+        // With rowids an append writes one page. Logs of earlier versions have none, and take the same statements.
         db.Run(
             "CREATE TABLE batches (first INTEGER PRIMARY KEY, count INTEGER NOT NULL, term INTEGER NOT NULL, time "
-                + "INTEGER NOT NULL, kind INTEGER NOT NULL, payload BLOB NOT NULL, crc INTEGER NOT NULL) WITHOUT ROWID"
+                + "INTEGER NOT NULL, kind INTEGER NOT NULL, payload BLOB NOT NULL, crc INTEGER NOT NULL)"
         );
         db.Run($"CREATE INDEX memberships ON batches (first) WHERE kind = {(int)BatchKind.Membership}");
         db.Run("CREATE TABLE terms (term INTEGER PRIMARY KEY, first INTEGER NOT NULL) WITHOUT ROWID");

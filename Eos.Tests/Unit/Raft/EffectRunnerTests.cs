@@ -129,6 +129,24 @@ public sealed class EffectRunnerTests : IDisposable
         Assert.Equal(2, read);
     }
 
+    [Fact]
+    public async Task A_follower_applies_what_it_has_gathered_at_the_next_tick()
+    {
+        var term = new Term(1);
+        var last = LogPosition.Start;
+        for (var i = 0; i < 3; i++)
+        {
+            var batch = new LogBatch(term, last.Index.Next, 1, TimeSpan.Zero, BatchKind.Marker, default, null);
+            _sent.Clear();
+            Round(new Append(term, last, [batch], batch.Last, _runner.Now));
+            await Said<Appended>();
+            last = batch.Position;
+        }
+        await Eventually.True(() => Listens(() => _runner.State.AppliedUpTo.Value == 1), "the first alone is applied");
+        _runner.Round([now => new Tick(now)]);
+        await Eventually.True(() => Listens(() => _runner.State.AppliedUpTo == last.Index), "all are applied");
+    }
+
     private bool Listens(Func<bool> condition)
     {
         Round();
