@@ -108,6 +108,8 @@ public static class NodeConfig
             $$"""
             akka {
               actor.provider = "Eos.Remoting.NodeRefProvider, Eos.Actors"
+              actor.default-dispatcher.executor = "Eos.Host.WorkQueueExecutor, Eos.Host"
+              cluster.sharding.use-dispatcher = akka.actor.default-dispatcher
               cluster.roles = [{{string.Join(", ", options.Roles.Select(r => $"\"{r}\""))}}]
               remote.dot-netty.tcp { hostname = "{{settings.Host}}", port = 2552 }
               persistence {

@@ -6,6 +6,7 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Remote.Transport;
+using Eos.Kernel;
 using Google.Protobuf;
 
 namespace Eos.Remoting;
@@ -33,7 +34,9 @@ internal sealed class TlsLink : AssociationHandle
     private readonly TimeSpan _readerLimit;
     private readonly LinkMetrics _metrics;
     private readonly Action<byte[]> _direct;
-    private readonly Channel<ByteString> _outbox = Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions());
+    private readonly Channel<ByteString> _outbox = Channel.CreateUnbounded<ByteString>(
+        new UnboundedChannelOptions { AllowSynchronousContinuations = true }
+    );
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _waitingBytes;
@@ -121,13 +124,13 @@ internal sealed class TlsLink : AssociationHandle
         {
             while (await _outbox.Reader.WaitToReadAsync(_closing.Token).ConfigureAwait(false))
             {
-                // While others wait for a thread, more to send is on its way: one write for all is cheaper than many.
-                if (ThreadPool.PendingWorkItemCount > 0)
-                    await Task.Yield();
+                // Off the sender's stack, and behind actors that have more to send: one write is cheaper than many.
+                await WorkQueue.Shared.Yield();
                 while (_outbox.Reader.TryRead(out var payload))
                     await WriteAsync(batch, payload).ConfigureAwait(false);
                 await FlushAsync(batch).ConfigureAwait(false);
             }
+            await WorkQueue.Shared.Yield();
             await _stream.ShutdownAsync().ConfigureAwait(false);
             _socket.Shutdown(SocketShutdown.Send);
         }
@@ -179,6 +182,7 @@ internal sealed class TlsLink : AssociationHandle
             while (true)
             {
                 var read = await reader.ReadAsync(_closing.Token).ConfigureAwait(false);
+                await WorkQueue.Shared.LendThread();
                 var bytes = read.Buffer;
                 while (TakeFrame(ref bytes) is { } frame)
                 {

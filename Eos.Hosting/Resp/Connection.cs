@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
+using Eos.Kernel;
 using Eos.Kv;
 
 namespace Eos.Host.Resp;
@@ -203,6 +204,7 @@ internal sealed class Connection
             {
                 trouble = "ERR " + e.Message;
             }
+            await WorkQueue.Shared.LendThread();
             LastActive = Environment.TickCount64;
             foreach (var request in requests)
             {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Eos.Kernel;
 
 namespace Eos.Host.Resp;
 
@@ -15,7 +16,7 @@ internal sealed class PumpQueue : IThreadPoolWorkItem
     {
         _ready.Enqueue(connection);
         if (Interlocked.Exchange(ref _runs, 1) == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            WorkQueue.Shared.Add(this);
     }
 
     void IThreadPoolWorkItem.Execute()

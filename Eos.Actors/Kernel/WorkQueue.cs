@@ -1,0 +1,147 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+
+namespace Eos.Kernel;
+
+/// <summary>
+/// Runs short pieces of work on few threads of the pool. The pool wakes a thread for each piece, which costs more than
+/// most turns of an actor. Here a thread goes on with what its last piece has added.
+/// </summary>
+/// <remarks>Work that blocks holds others up for two looks at most: then a further thread starts.</remarks>
+public sealed class WorkQueue
+{
+    /// <summary>So many pieces wait for the thread that has added them, before another one is woken.</summary>
+    private const int MostKept = 2;
+
+    /// <summary>A thread goes back to the pool after so many pieces: sockets and timers need it too.</summary>
+    private const int MostInARow = 256;
+
+    /// <summary>Enough for one request to pass through its actors.</summary>
+    private const int MostOnLentThread = 16;
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
+
+    [ThreadStatic]
+    private static WorkQueue? _served;
+
+    private readonly ConcurrentQueue<IThreadPoolWorkItem> _work = new();
+    private readonly int _mostThreads;
+    private readonly Timer _timer;
+    private long _added;
+    private long _taken;
+    private long _addedAtLook;
+    private int _threads;
+    private int _starting;
+    private bool _isWatched;
+
+    public WorkQueue(int mostThreads)
+    {
+        _mostThreads = mostThreads;
+        _timer = new Timer(_ => Look());
+    }
+
+    public static WorkQueue Shared { get; } = new(Environment.ProcessorCount);
+
+    /// <summary>Like work of the pool itself, it must not throw.</summary>
+    public void Add(IThreadPoolWorkItem work)
+    {
+        _work.Enqueue(work);
+        var waiting = Interlocked.Increment(ref _added) - Volatile.Read(ref _taken);
+        if (waiting <= MostKept && (_served == this || Volatile.Read(ref _starting) > 0))
+            Watch();
+        else
+            StartThreadOrWatch();
+    }
+
+    /// <summary>Who awaits this goes on behind the work that waits.</summary>
+    public Awaitable Yield() => new(this, lendsThread: false);
+
+    /// <summary>
+    /// Who awaits this goes on at once. In a process that is otherwise idle, its thread then runs the work that it has
+    /// added up to its next wait. For readers of connections, which hold no lock.
+    /// </summary>
+    public Awaitable LendThread() => new(this, lendsThread: true);
+
+    private bool IsIdle => Volatile.Read(ref _threads) == 0 && ThreadPool.PendingWorkItemCount == 0;
+
+    private void StartThreadOrWatch()
+    {
+        if (Volatile.Read(ref _threads) < _mostThreads)
+            StartThread();
+        else
+            Watch();
+    }
+
+    private void StartThread()
+    {
+        Interlocked.Increment(ref _threads);
+        Interlocked.Increment(ref _starting);
+        ThreadPool.UnsafeQueueUserWorkItem(static queue => queue.ServeOnOwnThread(), this, preferLocal: false);
+    }
+
+    private void ServeOnOwnThread()
+    {
+        Interlocked.Decrement(ref _starting);
+        Serve(first: null, MostInARow);
+    }
+
+    private void ServeOnLentThread(Action first)
+    {
+        Interlocked.Increment(ref _threads);
+        Serve(first, MostOnLentThread);
+    }
+
+    private void Serve(Action? first, int most)
+    {
+        _served = this;
+        first?.Invoke();
+        for (var i = 0; i < most && _work.TryDequeue(out var work); i++)
+        {
+            Interlocked.Increment(ref _taken);
+            work.Execute();
+        }
+        _served = null;
+        Interlocked.Decrement(ref _threads);
+        if (!_work.IsEmpty)
+            StartThreadOrWatch();
+    }
+
+    private void Watch()
+    {
+        if (!Volatile.Read(ref _isWatched) && !Interlocked.Exchange(ref _isWatched, true))
+            _timer.Change(LookInterval, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Starts a further thread if work has waited since the last look.</summary>
+    private void Look()
+    {
+        if (Volatile.Read(ref _taken) < _addedAtLook)
+            StartThread();
+        _addedAtLook = Volatile.Read(ref _added);
+        Interlocked.Exchange(ref _isWatched, false);
+        if (!_work.IsEmpty)
+            Watch();
+    }
+
+    public readonly struct Awaitable(WorkQueue queue, bool lendsThread) : INotifyCompletion
+    {
+        public bool IsCompleted => lendsThread && !queue.IsIdle;
+
+        public Awaitable GetAwaiter() => this;
+
+        public void OnCompleted(Action continuation)
+        {
+            if (lendsThread)
+                queue.ServeOnLentThread(continuation);
+            else
+                queue.Add(new Continuation(continuation));
+        }
+
+        public void GetResult() { }
+    }
+
+    private sealed class Continuation(Action action) : IThreadPoolWorkItem
+    {
+        public void Execute() => action();
+    }
+}
