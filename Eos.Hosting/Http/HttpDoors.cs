@@ -11,7 +11,6 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -30,6 +29,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private readonly HttpMeter _meter = new();
     private readonly PrometheusExporter _exporter = new();
     private readonly List<WebApplication> _servers = [];
+    private readonly List<RootListener> _listeners = [];
     private readonly StalledReaders _stalled;
     private PeerPort? _peers;
     private WaitingFiles? _waiting;
@@ -109,7 +109,10 @@ public sealed class HttpDoors : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         using var patience = new CancellationTokenSource(Patience);
-        await Task.WhenAll(_servers.Select(server => server.StopAsync(patience.Token)));
+        await Task.WhenAll([
+            .. _servers.Select(server => server.StopAsync(patience.Token)),
+            .. _listeners.Select(listener => listener.StopAsync(patience.Token)),
+        ]);
         foreach (var server in _servers)
             await server.DisposeAsync();
         await _stalled.DisposeAsync();
@@ -131,22 +134,7 @@ public sealed class HttpDoors : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var names = default(ListenOptions);
-        var server = Build(
-            settings,
-            settings.MgmPort,
-            log,
-            _ => { },
-            settings.Tls,
-            root is null
-                ? null
-                : kestrel =>
-                    names = Listen(
-                        kestrel,
-                        root.PlaceOfNames(settings.Bind),
-                        ForNames(kestrel, settings, root, client, tickets, commands)
-                    )
-        );
+        var server = Build(settings, settings.MgmPort, log, _ => { }, settings.Tls);
         var door = new NamespaceDoor(client, new CallerProof(tickets), _meter, server.Logger);
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -164,12 +152,16 @@ public sealed class HttpDoors : IAsyncDisposable
             }
         );
         var port = await StartAsync(server, cancel);
-        RootPort = names?.IPEndPoint?.Port ?? 0;
+        if (root is not null)
+            RootPort = Listen(
+                root.PlaceOfNames(settings.Bind),
+                ForNames(RootLogOf(server), settings, root, client, tickets, commands)
+            );
         return port;
     }
 
-    private RootPort ForNames(
-        KestrelServerOptions kestrel,
+    private static RootPort ForNames(
+        ILogger log,
         HttpSettings settings,
         RootSettings root,
         Func<EosClient> client,
@@ -177,7 +169,6 @@ public sealed class HttpDoors : IAsyncDisposable
         CommandRunner? commands
     )
     {
-        var log = LogOf(kestrel);
         var users = new OwnerNames();
         return new RootPort(
             root,
@@ -197,20 +188,15 @@ public sealed class HttpDoors : IAsyncDisposable
         };
     }
 
-    private ListenOptions Listen(KestrelServerOptions kestrel, RootEndPoint place, RootPort root)
+    private int Listen(RootEndPoint place, RootPort port)
     {
-        var opened = default(ListenOptions);
-        kestrel.Listen(place, listen =>
-        {
-            opened = listen;
-            listen.Use(next => connection => _stalled.RunAsync(connection, next));
-            listen.Run(root.RunAsync);
-        });
-        return opened!;
+        var listener = new RootListener(place, port, _stalled.WatchAsync);
+        _listeners.Add(listener);
+        return listener.Port;
     }
 
-    private static ILogger LogOf(KestrelServerOptions kestrel) =>
-        kestrel.ApplicationServices.GetRequiredService<ILoggerFactory>().CreateLogger("root");
+    private static ILogger RootLogOf(WebApplication server) =>
+        server.Services.GetRequiredService<ILoggerFactory>().CreateLogger("root");
 
     private async Task<int> StartDataAsync(
         HttpSettings settings,
@@ -222,23 +208,10 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var pool = new BlockPool(settings.BlockSize, BlocksKept);
-        var files = default(DataServer);
-        var contents = default(ListenOptions);
-        var server = Build(
-            settings,
-            settings.FstPort,
-            log,
-            services => services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool)),
-            listensToo: root is null
-                ? null
-                : kestrel =>
-                    contents = Listen(
-                        kestrel,
-                        root.PlaceOfFiles(settings.Bind),
-                        ForFiles(kestrel, settings, root, () => files!, data.Clock)
-                    )
+        var server = Build(settings, settings.FstPort, log, services =>
+            services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool))
         );
-        files = data.Serve(_peers = new PeerPort(settings.PeerTimeout), settings.Transfers, server.Logger);
+        var files = data.Serve(_peers = new PeerPort(settings.PeerTimeout), settings.Transfers, server.Logger);
         var door = new DataDoor(files, data.Clock, _meter, server.Logger);
         server.Run(http =>
             http.Request.Path.Value switch
@@ -249,17 +222,15 @@ public sealed class HttpDoors : IAsyncDisposable
             }
         );
         var port = await StartAsync(server, cancel);
-        RootFstPort = contents?.IPEndPoint?.Port ?? 0;
+        if (root is not null)
+            RootFstPort = Listen(
+                root.PlaceOfFiles(settings.Bind),
+                ForFiles(RootLogOf(server), settings, root, files, data.Clock)
+            );
         return port;
     }
 
-    private RootPort ForFiles(
-        KestrelServerOptions kestrel,
-        HttpSettings settings,
-        RootSettings root,
-        Func<DataServer> files,
-        IClock clock
-    )
+    private RootPort ForFiles(ILogger log, HttpSettings settings, RootSettings root, DataServer files, IClock clock)
     {
         var waiting = _waiting = new WaitingFiles(root.ResumeTimeout);
         var grants = new CopyGrants();
@@ -268,8 +239,8 @@ public sealed class HttpDoors : IAsyncDisposable
             isManager: false,
             settings.ClientTimeout,
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
-            session => new DataRequests(session, files(), waiting, grants, root.MaxFiles, settings.PeerTimeout, clock),
-            LogOf(kestrel)
+            session => new DataRequests(session, files, waiting, grants, root.MaxFiles, settings.PeerTimeout, clock),
+            log
         );
     }
 
@@ -284,8 +255,7 @@ public sealed class HttpDoors : IAsyncDisposable
         int port,
         ILoggerProvider? log,
         Action<IServiceCollection> more,
-        HttpTlsSettings? tls = null,
-        Action<KestrelServerOptions>? listensToo = null
+        HttpTlsSettings? tls = null
     )
     {
         var secure = tls is null ? null : HttpTls.CreateOptions(tls);
@@ -316,11 +286,7 @@ public sealed class HttpDoors : IAsyncDisposable
                         listen.UseHttps(secure);
                     });
                 }
-                listensToo?.Invoke(kestrel);
             });
-        builder.Services.Configure<SocketTransportOptions>(sockets =>
-            sockets.CreateBoundListenSocket = RootEndPoint.Bind
-        );
         more(builder.Services);
         return builder.Build();
 

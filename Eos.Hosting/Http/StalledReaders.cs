@@ -13,7 +13,7 @@ namespace Eos.Host.Http;
 /// <remarks>On other systems than Linux only the average rate (`eos.http.min-rate`) counts.</remarks>
 internal sealed class StalledReaders : IAsyncDisposable
 {
-    private readonly ConcurrentDictionary<ConnectionContext, Watched> _connections = new();
+    private readonly ConcurrentDictionary<Socket, Watched> _connections = new();
     private readonly TimeSpan _patience;
     private readonly PeriodicTimer _timer;
     private readonly Task _looking;
@@ -26,18 +26,29 @@ internal sealed class StalledReaders : IAsyncDisposable
     }
 
     /// <summary>Watches a connection as long as it is served.</summary>
-    public async Task RunAsync(ConnectionContext connection, ConnectionDelegate next)
+    public Task RunAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var socket = connection.Features.Get<IConnectionSocketFeature>()?.Socket;
-        if (socket is not null && OperatingSystem.IsLinux())
-            _connections[connection] = new Watched(socket, default);
+        return socket is null ? next(connection) : WatchAsync(socket, Abort, () => next(connection));
+
+        void Abort() =>
+            connection.Abort(
+                new ConnectionAbortedException($"the client has taken nothing for {_patience.TotalSeconds:0} s")
+            );
+    }
+
+    /// <summary>The same for a plain socket.</summary>
+    public async Task WatchAsync(Socket socket, Action abort, Func<Task> serve)
+    {
+        if (OperatingSystem.IsLinux())
+            _connections[socket] = new Watched(abort, default);
         try
         {
-            await next(connection);
+            await serve();
         }
         finally
         {
-            _connections.TryRemove(connection, out _);
+            _connections.TryRemove(socket, out _);
         }
     }
 
@@ -51,21 +62,19 @@ internal sealed class StalledReaders : IAsyncDisposable
     {
         while (await _timer.WaitForNextTickAsync())
         {
-            foreach (var (connection, watched) in _connections)
+            foreach (var (socket, watched) in _connections)
             {
-                if (TcpProgress.Read(watched.Socket) is not { } progress)
+                if (TcpProgress.Read(socket) is not { } progress)
                     continue;
                 var taken = watched.Taken.After(progress);
-                _connections.TryUpdate(connection, watched with { Taken = taken }, watched);
-                if (!taken.IsStalled)
-                    continue;
-                var why = $"the client has taken nothing for {_patience.TotalSeconds:0} s";
-                connection.Abort(new ConnectionAbortedException(why));
+                _connections.TryUpdate(socket, watched with { Taken = taken }, watched);
+                if (taken.IsStalled)
+                    watched.Abort();
             }
         }
     }
 
-    private sealed record Watched(Socket Socket, TakenBytes Taken);
+    private sealed record Watched(Action Abort, TakenBytes Taken);
 }
 
 /// <summary>

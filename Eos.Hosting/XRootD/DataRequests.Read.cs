@@ -92,7 +92,7 @@ internal sealed partial class DataRequests
         CancellationToken cancel
     )
     {
-        await file.Turn.WaitAsync(cancel);
+        await file.BeginTurnAsync(cancel);
         try
         {
             var filled = 0;
@@ -109,7 +109,7 @@ internal sealed partial class DataRequests
         }
         finally
         {
-            file.Turn.Release();
+            file.EndTurn();
         }
     }
 }

@@ -37,16 +37,17 @@ internal sealed partial class DataRequests
             return stored;
         foreach (var open in files)
         {
-            await open.File.Turn.WaitAsync(CancellationToken.None);
+            await open.File.BeginTurnAsync(CancellationToken.None);
             try
             {
+                await Task.Yield(); // requests for other files are read while this one is synced
                 if (await open.File.PrepareAnswerAsync() is { } refusal)
                     return open.Refuse(refusal, session.Manager);
                 open.HasAnswer = true;
             }
             finally
             {
-                open.File.Turn.Release();
+                open.File.EndTurn();
             }
         }
         return stored;
@@ -195,14 +196,14 @@ internal sealed partial class DataRequests
     {
         if (bytes.IsEmpty)
             return null;
-        await file.Turn.WaitAsync(cancel);
+        await file.BeginTurnAsync(cancel);
         try
         {
             return await file.WriteAsync(at, bytes, cancel);
         }
         finally
         {
-            file.Turn.Release();
+            file.EndTurn();
         }
     }
 

@@ -19,8 +19,8 @@ internal sealed partial class DataRequests(
     IClock clock
 ) : IRootRequests
 {
-    /// <summary>What is read or written at once; a multiple of the size of a page.</summary>
-    private const int RunLength = 1 << 20;
+    /// <summary>What is read or written at once; a block of the disk, which stays in the processor's cache.</summary>
+    private const int RunLength = BlockTable.UsualBlockSize;
 
     /// <summary>By handle.</summary>
     private readonly ConcurrentDictionary<uint, OpenFile> _files = new();
@@ -72,7 +72,7 @@ internal sealed partial class DataRequests(
             return Reply.Error(RootError.FileNotOpen, "close does not refer to an open file");
         var file = open.File;
         // once asked, the commit goes on also when the client is gone
-        await file.Turn.WaitAsync(CancellationToken.None);
+        await file.BeginTurnAsync(CancellationToken.None);
         try
         {
             if (file.Order is { IsDone: false })
@@ -83,6 +83,7 @@ internal sealed partial class DataRequests(
         }
         finally
         {
+            file.EndTurn(isLast: true);
             await file.DisposeAsync();
         }
     }
@@ -92,28 +93,28 @@ internal sealed partial class DataRequests(
     {
         if (file.Order is { } order)
             return await order.SyncAsync(file, patience, cancel) is { } failure ? Refused(failure) : Reply.Done;
-        await file.Turn.WaitAsync(cancel);
+        await file.BeginTurnAsync(cancel);
         try
         {
             return await file.SyncAsync(cancel) is { } refusal ? Refused(refusal) : Reply.Done;
         }
         finally
         {
-            file.Turn.Release();
+            file.EndTurn();
         }
     }
 
     private async Task<Reply> TruncateAsync(Request request, CancellationToken cancel)
     {
         var file = Find(request.Handle);
-        await file.Turn.WaitAsync(cancel);
+        await file.BeginTurnAsync(cancel);
         try
         {
             return await file.SetLengthAsync(LengthIn(request), cancel) is { } refusal ? Refused(refusal) : Reply.Done;
         }
         finally
         {
-            file.Turn.Release();
+            file.EndTurn();
         }
     }
 

@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.IO.Pipelines;
-using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
@@ -10,19 +8,24 @@ namespace Eos.Host.XRootD;
 /// </summary>
 /// <param name="idle">How long there may be no request.</param>
 /// <param name="patience">How long a request that has begun may bring no byte.</param>
-internal sealed class FrameReader(PipeReader source, TimeSpan idle, TimeSpan patience, CancellationToken cancel)
+internal sealed class FrameReader(Stream source, TimeSpan idle, TimeSpan patience, CancellationToken cancel)
     : IDisposable
 {
     /// <summary>The largest payload is a list of attributes: 16 values of 64 KiB, and their names.</summary>
     private const int MostPayload = (16 * (64 << 10)) + (16 << 10);
 
-    private PipeReader _source = source;
+    /// <summary>Small requests take one system call. Bytes of files go past it, to where they are needed.</summary>
+    private readonly byte[] _buffer = new byte[8 << 10];
+    private ReadOnlyMemory<byte> _unread;
+    private Stream _source = source;
     private readonly CancellationTokenSource _deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
 
     public void Dispose() => _deadline.Dispose();
 
     /// <summary>Goes on with what TLS makes of the same connection.</summary>
-    public void Continue(PipeReader secure) => _source = secure;
+    /// <exception cref="InvalidDataException">Bytes came before, which must not count as protected.</exception>
+    public void Continue(Stream secure) =>
+        _source = _unread.IsEmpty ? secure : throw new InvalidDataException("bytes before the handshake of TLS");
 
     /// <summary>The next request; null: the client has closed the connection.</summary>
     /// <exception cref="InvalidDataException">It breaks off, or its length is none.</exception>
@@ -75,15 +78,27 @@ internal sealed class FrameReader(PipeReader source, TimeSpan idle, TimeSpan pat
         var filled = 0;
         while (filled < into.Length)
         {
-            _deadline.CancelAfter(filled == 0 ? untilFirst : patience);
-            var read = await _source.ReadAsync(_deadline.Token);
-            var taken = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, into.Length - filled));
-            taken.CopyTo(into.Span[filled..]);
-            filled += (int)taken.Length;
-            _source.AdvanceTo(taken.End);
-            if (filled == into.Length || !(read.IsCompleted || read.IsCanceled))
+            if (!_unread.IsEmpty)
+            {
+                var taken = Math.Min(_unread.Length, into.Length - filled);
+                _unread[..taken].CopyTo(into[filled..]);
+                _unread = _unread[taken..];
+                filled += taken;
                 continue;
-            return filled == 0 ? false : throw new InvalidDataException("the connection breaks off within a request");
+            }
+
+            var isLarge = into.Length - filled >= _buffer.Length;
+            _deadline.CancelAfter(filled == 0 ? untilFirst : patience);
+            var read = await _source.ReadAsync(isLarge ? into[filled..] : _buffer, _deadline.Token);
+            _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // time that the server takes is not the client's
+            if (read == 0)
+                return filled == 0
+                    ? false
+                    : throw new InvalidDataException("the connection breaks off within a request");
+            if (isLarge)
+                filled += read;
+            else
+                _unread = _buffer.AsMemory(0, read);
         }
         return true;
     }

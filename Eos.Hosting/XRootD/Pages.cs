@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using Eos.Kernel;
 
@@ -31,15 +30,14 @@ internal static class Pages
     public static int LengthOf(long offset, int length) => length + SumLength * CountOf(offset, length);
 
     /// <summary>Writes the bytes at that offset, with their checksums.</summary>
-    public static void Write(IBufferWriter<byte> to, long offset, ReadOnlySpan<byte> bytes)
+    public static void Write(Span<byte> to, long offset, ReadOnlySpan<byte> bytes)
     {
         while (bytes.Length > 0)
         {
             var piece = bytes[..PieceAt(offset, bytes.Length)];
-            var span = to.GetSpan(SumLength + piece.Length);
-            BinaryPrimitives.WriteUInt32BigEndian(span, Castagnoli.Compute(piece));
-            piece.CopyTo(span[SumLength..]);
-            to.Advance(SumLength + piece.Length);
+            BinaryPrimitives.WriteUInt32BigEndian(to, Castagnoli.Compute(piece));
+            piece.CopyTo(to[SumLength..]);
+            to = to[(SumLength + piece.Length)..];
             offset += piece.Length;
             bytes = bytes[piece.Length..];
         }

@@ -112,14 +112,14 @@ internal sealed class RemoteFile : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        await to.Turn.WaitAsync(cancel);
+        await to.BeginTurnAsync(cancel);
         try
         {
             return await to.WriteAsync(at, bytes, cancel);
         }
         finally
         {
-            to.Turn.Release();
+            to.EndTurn();
         }
     }
 

@@ -1,16 +1,15 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.IO.Pipelines;
 
 namespace Eos.Host.XRootD;
 
 /// <summary>Writes answers to a connection, one whole frame after the other. Safe for concurrent use.</summary>
-internal sealed class ResponseWriter(PipeWriter to, CancellationToken cancel) : IDisposable
+internal sealed class ResponseWriter(Stream to, CancellationToken cancel)
 {
     public const int HeadLength = 8;
 
     private readonly SemaphoreSlim _turn = new(1);
-    private PipeWriter _to = to;
+    private Stream _to = to;
 
     public static void WriteHead(Span<byte> into, ushort stream, ResponseStatus status, int length)
     {
@@ -19,76 +18,49 @@ internal sealed class ResponseWriter(PipeWriter to, CancellationToken cancel) : 
         BinaryPrimitives.WriteInt32BigEndian(into[4..], length);
     }
 
-    public void Dispose() => _turn.Dispose();
-
     /// <inheritdoc cref="FrameReader.Continue"/>
-    public void Continue(PipeWriter secure) => _to = secure;
+    public void Continue(Stream secure) => _to = secure;
 
-    public Task SendAsync(ushort stream, Reply reply) => InTurnAsync(() => Write(stream, reply));
-
-    /// <summary>The same for an answer that may have been announced as late.</summary>
-    public Task SendAsync(PendingAnswer pending, Reply reply) =>
-        InTurnAsync(() =>
-        {
-            pending.IsAnswered = true;
-            if (pending.IsAnnounced)
-                Write(0, reply.AsAttention(pending.Stream));
-            else
-                Write(pending.Stream, reply);
-        });
-
-    /// <summary>Tells the client that its answer comes later, unless it is on its way.</summary>
-    public Task AnnounceAsync(PendingAnswer pending, int seconds) =>
-        InTurnAsync(() =>
-        {
-            if (pending.IsAnswered || pending.IsAnnounced)
-                return;
-            pending.IsAnnounced = true;
-            Write(pending.Stream, Reply.WaitForAnswer(seconds));
-        });
-
-    /// <summary>Some pages of a file, each behind its checksum.</summary>
-    public Task SendPagesAsync(ushort stream, long offset, ReadOnlyMemory<byte> bytes, bool isLast) =>
-        InTurnAsync(() =>
-        {
-            var type = isLast ? StatusType.Final : StatusType.Partial;
-            Write(
-                stream,
-                Pages.StatusOf(stream, RequestCode.PageRead, type, Pages.LengthOf(offset, bytes.Length), offset)
-            );
-            Pages.Write(_to, offset, bytes.Span);
-        });
-
-    private void Write(ushort stream, Reply reply)
+    public Task SendAsync(ushort stream, Reply reply)
     {
-        WriteHead(_to.GetSpan(HeadLength), stream, reply.Status, reply.Body.Length);
-        _to.Advance(HeadLength);
-        _to.Write(reply.Body.Span);
-        _to.Write(reply.Data.Span);
+        var frame = BeginFrame(stream, reply, reply.Data.Length, out var data);
+        reply.Data.Span.CopyTo(data);
+        return SendAndReturnAsync(frame);
     }
 
-    private async Task InTurnAsync(Action write)
+    /// <summary>Some pages of a file, each behind its checksum.</summary>
+    public Task SendPagesAsync(ushort stream, long offset, ReadOnlyMemory<byte> bytes, bool isLast)
+    {
+        var type = isLast ? StatusType.Final : StatusType.Partial;
+        var length = Pages.LengthOf(offset, bytes.Length);
+        var status = Pages.StatusOf(stream, RequestCode.PageRead, type, length, offset);
+        var frame = BeginFrame(stream, status, length, out var data);
+        Pages.Write(data, offset, bytes.Span);
+        return SendAndReturnAsync(frame);
+    }
+
+    /// <summary>Head and body in memory of the pool, with room for the data behind them.</summary>
+    private static ArraySegment<byte> BeginFrame(ushort stream, Reply reply, int dataLength, out Span<byte> data)
+    {
+        var start = HeadLength + reply.Body.Length;
+        var bytes = ArrayPool<byte>.Shared.Rent(start + dataLength);
+        WriteHead(bytes, stream, reply.Status, reply.Body.Length);
+        reply.Body.CopyTo(bytes.AsMemory(HeadLength));
+        data = bytes.AsSpan(start, dataLength);
+        return new ArraySegment<byte>(bytes, 0, start + dataLength);
+    }
+
+    private async Task SendAndReturnAsync(ArraySegment<byte> frame)
     {
         await _turn.WaitAsync(cancel);
         try
         {
-            write();
-            await _to.FlushAsync(cancel);
+            await _to.WriteAsync(frame, cancel);
         }
         finally
         {
             _turn.Release();
+            ArrayPool<byte>.Shared.Return(frame.Array!);
         }
     }
-}
-
-/// <summary>A request that waits for its answer. Changed by the writer of its connection only.</summary>
-internal sealed class PendingAnswer(ushort stream)
-{
-    public ushort Stream => stream;
-
-    /// <summary>The client knows that the answer comes later.</summary>
-    public bool IsAnnounced { get; set; }
-
-    public bool IsAnswered { get; set; }
 }

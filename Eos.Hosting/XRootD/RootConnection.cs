@@ -1,14 +1,13 @@
 using System.Buffers.Binary;
-using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using Eos.Api;
 using Eos.Client;
 using Eos.Host.Authentication;
 using Eos.Kernel;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;
@@ -17,7 +16,7 @@ namespace Eos.Host.XRootD;
 /// One connection: the handshake, the login, and then requests, of which several run at once. What does not follow the
 /// protocol ends this connection and nothing else.
 /// </summary>
-internal sealed class RootConnection(RootPort port, ConnectionContext connection)
+internal sealed class RootConnection(RootPort port, Socket socket)
 {
     /// <summary>5.1.1: the first version whose clients move pages with checksums.</summary>
     public const int Version = 0x511;
@@ -25,41 +24,48 @@ internal sealed class RootConnection(RootPort port, ConnectionContext connection
     private const int MostAtOnce = 16;
     private const int HandshakeLength = 20;
     private const int LateAnswerSeconds = 1800;
-    private const int SecureBuffer = 64 << 10;
     private const int DataServerFlags = 0x00200001; // a data server, with pgread and pgwrite
     private const int ManagerFlags = 0x00000002;
     private const int HasTls = unchecked((int)0x80000000);
     private const int TlsFollows = 0x40000000;
 
     private readonly SemaphoreSlim _room = new(MostAtOnce);
+    private readonly NetworkStream _plain = new(socket);
+    private readonly IPEndPoint _client = (IPEndPoint)socket.RemoteEndPoint!;
+    private readonly CancellationTokenSource _closed = new();
     private SslStream? _secure;
     private RootSession? _session;
     private ClientLogin? _login;
     private IRootRequests? _requests;
 
-    public async Task RunAsync()
+    /// <summary>Ends the connection and what runs for it.</summary>
+    public void Abort() => _ = _closed.CancelAsync();
+
+    /// <param name="stopping">No further request is read; those that run are answered.</param>
+    public async Task RunAsync(CancellationToken stopping)
     {
-        using var end = RootPort.EndOf(connection);
-        using var writer = new ResponseWriter(connection.Transport.Output, connection.ConnectionClosed);
-        using var reader = new FrameReader(
-            connection.Transport.Input,
-            port.Settings.IdleTimeout,
-            port.Patience,
-            end.Token
-        );
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token, stopping);
+        using var reader = new FrameReader(_plain, port.Settings.IdleTimeout, port.Patience, end.Token);
+        var writer = new ResponseWriter(_plain, _closed.Token);
         try
         {
             await ShakeHandsAsync(reader, writer);
             while (await reader.ReadAsync() is { } request)
+            {
+                if (port.IsManager)
+                    await WorkQueue.Shared.LendThread();
                 await TakeAsync(request, reader, writer, end);
+            }
         }
         catch (Exception e)
             when (e is InvalidDataException or IOException or OperationCanceledException or AuthenticationException)
         {
-            port.Log.LogDebug("root:// connection of {Client} ends: {Text}", connection.RemoteEndPoint, e.Message);
+            port.Log.LogDebug("root:// connection of {Client} ends: {Text}", _client, e.Message);
         }
         finally
         {
+            if (!stopping.IsCancellationRequested)
+                Abort();
             await CloseAsync(end);
         }
     }
@@ -108,7 +114,7 @@ internal sealed class RootConnection(RootPort port, ConnectionContext connection
             await taken.Task;
             return;
         }
-        _ = AnswerAndLeaveAsync(request, writer, () => requests.AnswerAsync(request, connection.ConnectionClosed));
+        _ = AnswerAndLeaveAsync(request, writer, () => requests.AnswerAsync(request, _closed.Token));
     }
 
     /// <param name="taken">Is completed when the next request can be read.</param>
@@ -153,9 +159,10 @@ internal sealed class RootConnection(RootPort port, ConnectionContext connection
         await writer.SendAsync(request.Stream, VersionAnd(flags | HasTls | TlsFollows));
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         patience.CancelAfter(port.Patience);
-        _secure = await TransportStream.SecureAsync(connection.Transport, tls, patience.Token);
-        reader.Continue(PipeReader.Create(_secure, new StreamPipeReaderOptions(bufferSize: SecureBuffer)));
-        writer.Continue(PipeWriter.Create(_secure, new StreamPipeWriterOptions(minimumBufferSize: SecureBuffer)));
+        _secure = new SslStream(_plain);
+        reader.Continue(_secure);
+        writer.Continue(_secure);
+        await _secure.AuthenticateAsServerAsync(tls, patience.Token);
     }
 
     private async Task AnswerAndLeaveAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
@@ -175,35 +182,32 @@ internal sealed class RootConnection(RootPort port, ConnectionContext connection
         }
     }
 
-    private async Task AnswerAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
-    {
-        var pending = new PendingAnswer(request.Stream);
-        var answering = ExplainAsync(request, work);
-        if (!IsAnsweredInParts(request.Code))
-            await AnnounceIfLateAsync(answering, pending, writer);
-        if (await answering is { } reply)
-            await writer.SendAsync(pending, reply);
-    }
-
     /// <summary>
     /// A client that hears nothing for a minute connects anew and repeats its request, which would then happen twice.
+    /// So an answer that takes long is announced.
     /// </summary>
-    private async Task AnnounceIfLateAsync(Task answering, PendingAnswer pending, ResponseWriter writer)
+    private async Task AnswerAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
     {
+        var answering = ExplainAsync(request, work);
+        var patience = IsAnsweredInParts(request.Code) ? Timeout.InfiniteTimeSpan : port.Settings.AnnounceAfter;
+        await ((Task)answering).WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (answering.IsCompleted)
+        {
+            if (await answering is { } reply)
+                await writer.SendAsync(request.Stream, reply);
             return;
-        using var enough = new CancellationTokenSource();
-        var late = Task.Delay(port.Settings.AnnounceAfter, enough.Token);
-        if (await Task.WhenAny(answering, late) == late)
-            await writer.AnnounceAsync(pending, LateAnswerSeconds);
-        await enough.CancelAsync();
+        }
+        await Task.WhenAll(writer.SendAsync(request.Stream, Reply.WaitForAnswer(LateAnswerSeconds)), answering);
+        if (await answering is { } late)
+            await writer.SendAsync(0, late.AsAttention(request.Stream));
     }
 
     private async Task<Reply?> ExplainAsync(Request request, Func<Task<Reply?>> work)
     {
         try
         {
-            return await Task.Run(work); // disks block their thread, and the client may have to be told
+            // Disks block their thread, and the client may have to be told.
+            return await (port.IsManager ? work() : Task.Run(work));
         }
         catch (RoutedException routed)
         {
@@ -268,8 +272,8 @@ internal sealed class RootConnection(RootPort port, ConnectionContext connection
     {
         if (_session is not null)
             return Reply.Error(RootError.InvalidRequest, "there is a login already");
-        _session = port.Open(connection, writer);
-        _session.Ending.Register(connection.Abort);
+        _session = port.Open(_client, (IPEndPoint)socket.LocalEndPoint!, writer);
+        _session.Ending.Register(Abort);
         _session.App = RootPath
             .ParseQuery(Encoding.UTF8.GetString(request.Payload.Span))
             .GetValueOrDefault("xrd.appname", "");
@@ -281,8 +285,7 @@ internal sealed class RootConnection(RootPort port, ConnectionContext connection
             return Reply.Ok(_session.Id.ToByteArray());
         }
         // clients take the first way that they can go, and after an error the next
-        var client = connection.RemoteEndPoint as IPEndPoint ?? new IPEndPoint(IPAddress.Loopback, 0);
-        _login = new ClientLogin(client, _secure is not null);
+        _login = new ClientLogin(_client, _secure is not null);
         var ways = authentications.Offer(_login.IsSecure);
         byte[] answer = [.. _session.Id.ToByteArray(), .. Encoding.ASCII.GetBytes(ways)];
         return ways.Length > 0
@@ -315,7 +318,7 @@ internal sealed class RootConnection(RootPort port, ConnectionContext connection
             return Reply.Error(RootError.InvalidRequest, "there is no session to join");
         if (session.AddStream(writer) is not { } number)
             return Reply.Error(RootError.Unsupported, "the session has enough connections");
-        session.Ending.Register(connection.Abort);
+        session.Ending.Register(Abort);
         end.Token.Register(() => session.RemoveStream(number));
         return Reply.Ok(new[] { number });
     }

@@ -12,12 +12,8 @@ namespace Eos.Host.XRootD;
 /// </param>
 internal sealed class RootEndPoint(IPAddress address, int port, string setting, int usual) : IPEndPoint(address, port)
 {
-    /// <summary>The socket of a port, of this kind or another.</summary>
     /// <exception cref="EosException">EBUSY: another process has the port that was chosen.</exception>
-    public static Socket Bind(EndPoint place) =>
-        place is RootEndPoint own ? own.Bind() : SocketTransportOptions.CreateDefaultBoundListenSocket(place);
-
-    private Socket Bind()
+    public Socket Listen()
     {
         try
         {

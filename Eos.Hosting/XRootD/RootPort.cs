@@ -4,8 +4,6 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using Eos.Host.Authentication;
 using Eos.Kernel;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;
@@ -25,7 +23,6 @@ internal sealed class RootPort(
 )
 {
     private readonly ConcurrentDictionary<Guid, RootSession> _sessions = new();
-    private int _connections;
 
     public RootSettings Settings => settings;
 
@@ -40,39 +37,10 @@ internal sealed class RootPort(
 
     public ILogger Log => log;
 
-    /// <summary>Serves one connection until it ends; never throws for what a client does.</summary>
-    public async Task RunAsync(ConnectionContext connection)
-    {
-        try
-        {
-            if (Interlocked.Increment(ref _connections) > settings.MaxConnections)
-                log.LogWarning("root://: more than {Most} connections, one is refused", settings.MaxConnections);
-            else
-                await new RootConnection(this, connection).RunAsync();
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _connections);
-        }
-    }
-
-    /// <summary>Is cancelled when the connection is closed, or the node stops.</summary>
-    public static CancellationTokenSource EndOf(ConnectionContext connection)
-    {
-        var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested;
-        return CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed, stopping ?? default);
-    }
-
-    public RootSession Open(ConnectionContext connection, ResponseWriter writer)
+    public RootSession Open(IPEndPoint client, IPEndPoint here, ResponseWriter writer)
     {
         var id = new Guid(RandomNumberGenerator.GetBytes(16));
-        var here = connection.LocalEndPoint as IPEndPoint;
-        var session = new RootSession(
-            id,
-            AddressOf(connection.RemoteEndPoint),
-            (settings.Host ?? AddressOf(here), here?.Port ?? 0),
-            writer
-        );
+        var session = new RootSession(id, AddressOf(client), (settings.Host ?? AddressOf(here), here.Port), writer);
         _sessions[id] = session;
         return session;
     }
@@ -87,12 +55,8 @@ internal sealed class RootPort(
         session.HasEnded();
     }
 
-    private static string AddressOf(EndPoint? end)
-    {
-        if (end is not IPEndPoint { Address: var address })
-            return "localhost";
-        return (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
-    }
+    private static string AddressOf(IPEndPoint end) =>
+        (end.Address.IsIPv4MappedToIPv6 ? end.Address.MapToIPv4() : end.Address).ToString();
 }
 
 /// <summary>How a host and a port are written for clients.</summary>

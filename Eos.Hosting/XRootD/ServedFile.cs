@@ -4,13 +4,13 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// A file that a client has open at the data port. One step at a time: whoever uses it holds <see cref="Turn"/>.
+/// A file that a client has open at the data port. One step at a time: see <see cref="BeginTurnAsync"/>.
 /// </summary>
 internal abstract class ServedFile : IAsyncDisposable
 {
     private readonly SortedDictionary<long, int> _bad = [];
-
-    public SemaphoreSlim Turn { get; } = new(1);
+    private readonly SemaphoreSlim _turn = new(1);
+    private bool _isClosed;
 
     /// <summary>The third-party copy that the file is the target of; null: none.</summary>
     public CopyOrder? Order { get; set; }
@@ -25,6 +25,24 @@ internal abstract class ServedFile : IAsyncDisposable
     /// Pieces that came with a wrong checksum and are to come again: the file is not complete without them.
     /// </summary>
     public int BadPieces => _bad.Count;
+
+    /// <summary>Waits until nobody else uses the file.</summary>
+    /// <exception cref="RootException">It was closed meanwhile.</exception>
+    public async Task BeginTurnAsync(CancellationToken cancel)
+    {
+        await _turn.WaitAsync(cancel);
+        if (!_isClosed)
+            return;
+        _turn.Release();
+        throw new RootException(RootError.FileNotOpen, "the file was closed meanwhile");
+    }
+
+    /// <param name="isLast">The file is closed.</param>
+    public void EndTurn(bool isLast = false)
+    {
+        _isClosed = isLast;
+        _turn.Release();
+    }
 
     /// <summary>Reads at the offset; 0 only at the end.</summary>
     public virtual Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>

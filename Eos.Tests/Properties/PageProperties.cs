@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using Eos.Host.XRootD;
 
@@ -47,7 +46,12 @@ public class PageProperties
             var requests = Enumerable.Range(0, random.Next(1, 10)).Select(_ => Request(random)).ToList();
             var pipe = new Pipe();
             var writing = WriteAsync(pipe.Writer, [.. requests.SelectMany(bytes => bytes)], random);
-            using var reader = new FrameReader(pipe.Reader, TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1), default);
+            using var reader = new FrameReader(
+                pipe.Reader.AsStream(),
+                TimeSpan.FromMinutes(1),
+                TimeSpan.FromMinutes(1),
+                default
+            );
             foreach (var bytes in requests)
             {
                 var request = (await reader.ReadAsync())!;
@@ -68,7 +72,7 @@ public class PageProperties
             if (bytes.Length > 23 && seed % 2 == 0)
                 bytes.AsSpan(20, 3).Clear(); // a length that may be
             using var reader = new FrameReader(
-                PipeReader.Create(new MemoryStream(bytes)),
+                new MemoryStream(bytes),
                 TimeSpan.FromMinutes(1),
                 TimeSpan.FromMinutes(1),
                 default
@@ -90,9 +94,9 @@ public class PageProperties
         var offset = random.NextInt64(3) * (1L << 40) + random.Next(3 * Pages.Size);
         var bytes = new byte[random.Next(1, 4 * Pages.Size)];
         random.NextBytes(bytes);
-        var output = new ArrayBufferWriter<byte>();
+        var output = new byte[Pages.LengthOf(offset, bytes.Length)];
         Pages.Write(output, offset, bytes);
-        return (offset, bytes, output.WrittenSpan.ToArray());
+        return (offset, bytes, output);
     }
 
     private static byte[] Request(Random random)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Eos.Fst;
@@ -261,9 +260,9 @@ public sealed partial class DataTests : IAsyncLifetime
 
     private static byte[] Packed(long offset, byte[] bytes)
     {
-        var output = new ArrayBufferWriter<byte>();
+        var output = new byte[Pages.LengthOf(offset, bytes.Length)];
         Pages.Write(output, offset, bytes);
-        return output.WrittenSpan.ToArray();
+        return output;
     }
 
     private async Task WritePagesAsync(long offset, byte[] bytes)

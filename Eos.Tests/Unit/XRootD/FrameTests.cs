@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using System.Text;
 using Eos.Api;
 using Eos.Gateway;
@@ -35,25 +33,11 @@ public class FrameTests
     [Fact]
     public async Task A_late_answer_is_announced_and_comes_on_stream_0()
     {
-        var pipe = new Pipe();
-        using var writer = new ResponseWriter(pipe.Writer, default);
-        var pending = new PendingAnswer(Stream);
-        await writer.AnnounceAsync(pending, 600);
-        await writer.AnnounceAsync(pending, 600); // once is enough
-        await writer.SendAsync(pending, Reply.Text("adler32 23dd04df"));
+        Assert.Equal("01000fa60000001000000258" + Hex("in progress\0"), await SentAsync(Reply.WaitForAnswer(600)));
         Assert.Equal(
-            "01000fa60000001000000258"
-                + Hex("in progress\0")
-                + "00000fa1000000210000139000000000"
-                + "0100000000000011"
-                + Hex("adler32 23dd04df\0"),
-            await ReadAsync(pipe)
+            "00000fa1000000210000139000000000" + "0100000000000011" + Hex("adler32 23dd04df\0"),
+            await SentAsync(Reply.Text("adler32 23dd04df").AsAttention(Stream), stream: 0)
         );
-
-        var prompt = new PendingAnswer(Stream);
-        await writer.SendAsync(prompt, Reply.Done);
-        await writer.AnnounceAsync(prompt, 600); // too late: it is answered
-        Assert.Equal("0100000000000000", await ReadAsync(pipe));
     }
 
     [Theory]
@@ -67,10 +51,10 @@ public class FrameTests
     [InlineData(16384, 0, "01000fa700000018da3f589501001e0000000000000000000000000000004000")]
     public async Task Pages_that_are_read(int offset, int length, string expected)
     {
-        var pipe = new Pipe();
-        using var writer = new ResponseWriter(pipe.Writer, default);
+        var sent = new MemoryStream();
+        var writer = new ResponseWriter(sent, default);
         await writer.SendPagesAsync(Stream, offset, File.AsMemory(offset, length), isLast: true);
-        Assert.Equal(expected, await ReadAsync(pipe));
+        Assert.Equal(expected, Convert.ToHexStringLower(sent.ToArray()));
     }
 
     [Fact]
@@ -190,25 +174,17 @@ public class FrameTests
 
     private static string Hex(string text) => Convert.ToHexStringLower(Encoding.UTF8.GetBytes(text));
 
-    private static async Task<string> SentAsync(Reply reply)
+    private static async Task<string> SentAsync(Reply reply, ushort stream = Stream)
     {
-        var pipe = new Pipe();
-        using var writer = new ResponseWriter(pipe.Writer, default);
-        await writer.SendAsync(Stream, reply);
-        return await ReadAsync(pipe);
-    }
-
-    private static async Task<string> ReadAsync(Pipe pipe)
-    {
-        var read = await pipe.Reader.ReadAsync();
-        var text = string.Concat(read.Buffer.ToArray().Select(b => b.ToString("x2")));
-        pipe.Reader.AdvanceTo(read.Buffer.End);
-        return text;
+        var sent = new MemoryStream();
+        var writer = new ResponseWriter(sent, default);
+        await writer.SendAsync(stream, reply);
+        return Convert.ToHexStringLower(sent.ToArray());
     }
 
     private static async Task<Request> ReceivedAsync(string hex)
     {
-        var source = PipeReader.Create(new MemoryStream(Convert.FromHexString(hex)));
+        var source = new MemoryStream(Convert.FromHexString(hex));
         using var reader = new FrameReader(source, TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(60), default);
         return await reader.ReadAsync() ?? throw new InvalidOperationException("there is no request");
     }

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Where ports of `root://` listen when another process is in the way.</summary>
+/// <summary>Where ports of `root://` listen, and how many connections they keep.</summary>
 public sealed class PortTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -24,6 +24,31 @@ public sealed class PortTests : IDisposable
             refused.Message,
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task A_client_that_takes_nothing_loses_its_connection_to_the_next_one()
+    {
+        const int open = 3010,
+            read = 3013;
+        var impatient = DataPort.Settings with { ClientTimeout = TimeSpan.FromSeconds(4) };
+        await using var port = await DataPort.StartAsync(
+            _folder.Path,
+            impatient,
+            root: DataPort.Root with
+            {
+                MaxConnections = 1,
+            }
+        );
+        var stored = await port.StoreAsync(1, new byte[4 << 20]);
+        using var stalled = await RootClient.OpenedAsync(port.RootPort);
+        await Assert.ThrowsAnyAsync<IOException>(() => RootClient.OpenedAsync(port.RootPort));
+
+        await stalled.AskAsync(open, "0000 0450", DataPort.Url(stored));
+        for (var i = 0; i < 40; i++)
+            await stalled.SendAsync(RootClient.Request(read, "00000000 0000000000000000 00400000"));
+        using var next = await Eventually.Is(() => RootClient.OpenedAsync(port.RootPort), _ => true, "there is room");
+        Assert.Empty(port.Gate.Running);
     }
 
     [Fact]

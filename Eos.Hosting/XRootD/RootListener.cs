@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+
+namespace Eos.Host.XRootD;
+
+/// <summary>Serves a connection, and aborts it when its client takes nothing of what is sent.</summary>
+internal delegate Task WatchConnection(Socket socket, Action abort, Func<Task> serve);
+
+/// <summary>
+/// Accepts the connections of a port. They use their sockets directly: a web server's pipes cost a copy and a change
+/// of thread in each direction.
+/// </summary>
+internal sealed class RootListener
+{
+    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly ConcurrentDictionary<Socket, Task> _connections = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationTokenSource _aborting = new();
+    private readonly RootPort _port;
+    private readonly WatchConnection _watch;
+    private readonly Task _accepting;
+
+    public RootListener(RootEndPoint place, RootPort port, WatchConnection watch)
+    {
+        _port = port;
+        _watch = watch;
+        var socket = place.Listen();
+        Port = ((IPEndPoint)socket.LocalEndPoint!).Port;
+        _accepting = Task.Run(() => AcceptAsync(socket));
+    }
+
+    public int Port { get; }
+
+    /// <summary>Closes the port. Requests that run are answered until the patience ends.</summary>
+    public async Task StopAsync(CancellationToken patience)
+    {
+        await _stopping.CancelAsync();
+        await _accepting;
+        await Task.WhenAll(_connections.Values)
+            .WaitAsync(patience)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _aborting.CancelAsync();
+    }
+
+    private async Task AcceptAsync(Socket socket)
+    {
+        using var listening = socket;
+        while (!_stopping.IsCancellationRequested)
+        {
+            try
+            {
+                Admit(await listening.AcceptAsync(_stopping.Token));
+            }
+            catch (OperationCanceledException)
+            {
+                return;
+            }
+            catch (SocketException failure) // out of file handles, for one
+            {
+                _port.Log.LogWarning("root://: a connection is not accepted: {Text}", failure.Message);
+                await Task.Delay(AcceptPause);
+            }
+        }
+    }
+
+    private void Admit(Socket socket)
+    {
+        var most = _port.Settings.MaxConnections;
+        if (_connections.Count >= most)
+        {
+            _port.Log.LogWarning("root://: more than {Most} connections, one is refused", most);
+            socket.Dispose();
+            return;
+        }
+        var serving = _connections[socket] = Task.Run(() => ServeAsync(socket));
+        serving.ContinueWith(_ => _connections.TryRemove(socket, out var _), TaskScheduler.Default);
+    }
+
+    private async Task ServeAsync(Socket socket)
+    {
+        try
+        {
+            socket.NoDelay = true;
+            var connection = new RootConnection(_port, socket);
+            await using var aborts = _aborting.Token.Register(connection.Abort);
+            await _watch(socket, connection.Abort, () => connection.RunAsync(_stopping.Token));
+        }
+        catch (Exception fault)
+        {
+            _port.Log.LogError(fault, "a connection of root:// has failed");
+        }
+        finally
+        {
+            socket.Dispose();
+        }
+    }
+}
