@@ -13,6 +13,7 @@ public sealed class RootBench : IBenchmark
     private const int SmallFiles = 2000;
     private const int SmallSize = 4096;
     private const int Commands = 1000;
+    private const string Python = "/usr/bin/python3";
     private const string Ours = "/eos/dev",
         Theirs = "/f";
 
@@ -58,12 +59,16 @@ public sealed class RootBench : IBenchmark
     private static async Task CompareAsync(string folder, List<Target> targets)
     {
         Console.WriteLine($"{"", -34} {"eos", 9} {(targets.Count > 1 ? "xrootd" : ""), 9}");
-        foreach (var (name, command) in Lines)
+        var hasLibrary =
+            File.Exists(Python) && (await ServerProcess.RunAsync(Python, "-c", "import XRootD; print(1)")).Length > 0;
+        if (!hasLibrary)
+            Console.Error.WriteLine("vector reads are left out: they need the Debian package python3-xrootd");
+        foreach (var (name, command) in Lines.Where(line => hasLibrary || !line.Command.Contains(Python)))
         {
             var times = targets.Select(_ => new List<double>()).ToList();
             for (var round = 0; round < Rounds; round++)
             for (var i = 0; i < targets.Count; i++)
-                times[i].Add(await TimeAsync(folder, command, targets[i]));
+                times[i].Add(await TimeAsync(folder, command, targets[i], round));
             var medians = times.Select(of => of.Order().ElementAt(Rounds / 2)).ToList();
             var row = string.Concat(medians.Select(s => string.Create(CultureInfo.InvariantCulture, $" {s, 7:f3} s")));
             var ratio = medians.Count > 1 ? medians[1] / medians[0] : 0;
@@ -71,28 +76,55 @@ public sealed class RootBench : IBenchmark
         }
     }
 
-    /// <summary>`@` is the URL of the folder to work in, `%` its path, `!` the server's place.</summary>
+    /// <summary>Commands of the shell: `$URL` is the folder `$DIR` at `$SERVER`.</summary>
     private static readonly (string Name, string Command)[] Lines =
     [
-        ("upload", "xrdcp -f -s large @/large"),
-        ("upload, -C adler32", "xrdcp -f -s -C adler32 large @/large"),
-        ("download", "xrdcp -f -s @/large /dev/null"),
-        ("download, -C adler32", "xrdcp -f -s -C adler32 @/large copy"),
-        ("download, -S 4", "xrdcp -f -s -S 4 @/large /dev/null"),
-        ($"upload of {SmallFiles} small files", "xrdcp -f -s -r --parallel 4 small @/"),
-        ($"download of {SmallFiles} small files", "rm -rf down; mkdir down; xrdcp -f -s -r --parallel 4 @/small down"),
-        ($"{Commands} commands of xrdfs", "sed 's|%|PATH|' commands | xrdfs ! > /dev/null"),
+        ("upload", "xrdcp -f -s large $URL/large"),
+        ("upload, -C adler32", "xrdcp -f -s -C adler32 large $URL/large"),
+        ("upload, -S 4", "xrdcp -f -s -S 4 large $URL/large"),
+        ("download", "xrdcp -f -s $URL/large /dev/null"),
+        ("download, -C adler32", "xrdcp -f -s -C adler32 $URL/large copy"),
+        ("download, -S 4", "xrdcp -f -s -S 4 $URL/large /dev/null"),
+        ("100 vector reads of 1000 ranges", $"{Python} vectors.py $URL/large"),
+        (
+            $"upload of {SmallFiles} small files",
+            "xrdfs $SERVER mkdir $DIR/$ROUND && xrdcp -s -r --parallel 4 small $URL/$ROUND/"
+        ),
+        ($"download of {SmallFiles} small files", "xrdcp -s -r --parallel 4 $URL/0/small $(mktemp -d -p .)"),
+        ($"{Commands} commands of xrdfs", "sed \"s|%|$DIR/$ROUND|\" commands | xrdfs $SERVER > /dev/null"),
     ];
 
-    private static async Task<double> TimeAsync(string folder, string command, Target target)
+    /// <summary>Ranges of 1 KiB anywhere in the file, by the library that ROOT uses.</summary>
+    private const string Vectors = """
+        import random, sys
+        from XRootD import client
+        random.seed(1)
+        with client.File() as file:
+            assert file.open(sys.argv[1])[0].ok
+            size = file.stat()[1].size
+            for _ in range(100):
+                status, read = file.vector_read([(at, 1024) for at in sorted(random.sample(range(size - 1024), 1000))])
+                assert status.ok and read.size == 1024000
+        """;
+
+    private static string CommandOf(int number) =>
+        (number % 100, number % 10) switch
+        {
+            (0, _) => "ls %/small",
+            (_, 1) => $"mkdir %/d{number}",
+            _ => $"stat %/small/f{number}",
+        };
+
+    private static async Task<double> TimeAsync(string folder, string words, Target target, int round)
     {
-        var place = $"127.0.0.1:{target.Port}";
-        var words = command
-            .Replace("@", $"root://{place}/{target.Path}", StringComparison.Ordinal)
-            .Replace("PATH", target.Path, StringComparison.Ordinal)
-            .Replace("!", place, StringComparison.Ordinal);
+        var start = new ProcessStartInfo("sh", ["-c", words]) { WorkingDirectory = folder };
+        start.Environment["SERVER"] = $"127.0.0.1:{target.Port}";
+        start.Environment["DIR"] = target.Path;
+        start.Environment["URL"] = $"root://127.0.0.1:{target.Port}/{target.Path}";
+        start.Environment["ROUND"] = $"{round}";
+        await ServerProcess.RunAsync("sync", "-f", folder); // nobody pays for what the other has left unwritten
         var clock = Stopwatch.StartNew();
-        using var process = Process.Start(new ProcessStartInfo("sh", ["-c", words]) { WorkingDirectory = folder })!;
+        using var process = Process.Start(start)!;
         await process.WaitForExitAsync();
         return process.ExitCode == 0
             ? clock.Elapsed.TotalSeconds
@@ -114,7 +146,8 @@ public sealed class RootBench : IBenchmark
         var small = Directory.CreateDirectory(Path.Combine(folder, "small")).FullName;
         for (var i = 0; i < SmallFiles; i++)
             await File.WriteAllBytesAsync(Path.Combine(small, $"f{i}"), bytes[..SmallSize]);
-        var commands = Enumerable.Range(0, Commands).Select(i => i % 100 == 0 ? "ls %/small" : $"stat %/small/f{i}");
+        await File.WriteAllTextAsync(Path.Combine(folder, "vectors.py"), Vectors);
+        var commands = Enumerable.Range(0, Commands).Select(CommandOf);
         await File.WriteAllLinesAsync(Path.Combine(folder, "commands"), commands.Append("exit"));
     }
 

@@ -54,6 +54,10 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
         Assert.Equal(bytes, await File.ReadAllBytesAsync(_folder.Of("back")));
     }
 
+    [Fact]
+    public void Without_a_certificate_the_status_says_that_TLS_is_off() =>
+        Assert.Equal("off", one.Node.Status.Values["roots"]);
+
     [XRootDFact]
     public Task Xrdfs_has_its_commands() => XRootDCommands.RunAllAsync(_tools, "/eos/dev/fs", _folder);
 

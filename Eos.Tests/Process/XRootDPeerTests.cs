@@ -1,0 +1,149 @@
+using System.Security.Cryptography.X509Certificates;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A test that needs XRootD's server and its library for Python.</summary>
+public sealed class XRootDPeerFactAttribute : FactAttribute
+{
+    public XRootDPeerFactAttribute() =>
+        Skip = Child.Missing(
+            "needs the Debian packages xrootd-client, xrootd-server and python3-xrootd",
+            "xrdcp",
+            "xrootd",
+            "/usr/lib/python3/dist-packages/XRootD/__init__.py"
+        );
+}
+
+/// <summary>A node that has a certificate.</summary>
+public sealed class NodeWithCertificate : IAsyncLifetime
+{
+    internal EosProcess Node { get; } = new();
+
+    internal string Authorities => Node.Scratch("authorities");
+
+    public async Task InitializeAsync()
+    {
+        var server = new GridAuthority(Authorities).Sign("localhost");
+        using var whole = server.Certificate.CopyWithPrivateKey(server.Key);
+        await File.WriteAllBytesAsync(Node.Scratch("server.p12"), whole.Export(X509ContentType.Pkcs12, "word"));
+        string[] settings =
+        [
+            "enable-ssl=on",
+            "ssl.port=0",
+            $"ssl.certificate.path={Node.Scratch("server.p12")}",
+            "ssl.certificate.password=word",
+        ];
+        await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", $"eos.http.{setting}" })]);
+    }
+
+    public async Task DisposeAsync() => await Node.DisposeAsync();
+}
+
+/// <summary>A node with the rest of XRootD: its server, the library that ROOT uses, and TLS.</summary>
+public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<NodeWithCertificate>, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly XRootDTools _tools = new(one.Node.Status.Values["root"], ("X509_CERT_DIR", one.Authorities));
+    private readonly byte[] _bytes = HttpFiles.Bytes(1, 9_000_001);
+
+    public void Dispose() => _folder.Dispose();
+
+    [XRootDFact]
+    public async Task Files_are_copied_by_TLS()
+    {
+        Assert.Equal("on", one.Node.Status.Values["roots"]);
+        var url = $"roots://localhost:{one.Node.Status.Values["root"].Split(':')[1]}//eos/dev/secure";
+        await File.WriteAllBytesAsync(_folder.Of("f"), _bytes);
+        await _tools.CopyAsync("-C", "adler32", _folder.Of("f"), url);
+        await _tools.CopyAsync("-S", "2", url, _folder.Of("back"));
+        Assert.Equal(_bytes, await File.ReadAllBytesAsync(_folder.Of("back")));
+    }
+
+    [XRootDPeerFact]
+    public async Task Third_party_copies_go_to_and_from_XRootDs_server_and_within_Eos()
+    {
+        var port = FreePort.Take(1)[0];
+        using var server = await StartServerAsync(port);
+        try
+        {
+            var theirs = new XRootDTools($"localhost:{port}", ("XRD_CONNECTIONWINDOW", "1"));
+            await Eventually.Is(() => theirs.AskAsync("stat", "/f"), said => said.Contains("IsDir"), "xrootd serves");
+            await File.WriteAllBytesAsync(_folder.Of("f/source"), _bytes);
+            string[] way =
+            [
+                theirs.Url("/f/source"),
+                _tools.Url("/eos/dev/a"),
+                _tools.Url("/eos/dev/b"),
+                theirs.Url("/f/back"),
+            ];
+            foreach (var (from, to) in way.Zip(way.Skip(1)))
+                await _tools.CopyAsync("--tpc", "only", "-C", "adler32", from, to);
+            Assert.Equal(_bytes, await File.ReadAllBytesAsync(_folder.Of("f/back")));
+        }
+        finally
+        {
+            server.Kill(entireProcessTree: true);
+            await server.WaitForExitAsync();
+        }
+    }
+
+    [XRootDPeerFact]
+    public async Task The_library_creates_updates_and_reads_files_as_ROOT_does()
+    {
+        const string program = """
+            import os, sys
+            from XRootD.client import File
+            from XRootD.client.flags import OpenFlags
+            def ok(answer):
+                assert answer[0].ok, answer[0].message
+                return answer[1]
+            def opened(flags):
+                file = File()
+                ok(file.open(sys.argv[1], flags))
+                return file
+            body = os.urandom(3000000)
+            file = opened(OpenFlags.DELETE)
+            ok(file.write(body, 4))
+            ok(file.write(b"head", 0))
+            ok(file.close())
+            file = opened(OpenFlags.UPDATE)
+            ok(file.write(b"root", 0))
+            ok(file.sync())
+            ok(file.truncate(2500004))
+            print(ok(file.read(0, 4)), ok(file.stat(force=True)).size)
+            ok(file.close())
+            file = opened(OpenFlags.READ)
+            chunks = ok(file.vector_read([(4 + 2500 * i, 700) for i in range(1000)])).chunks
+            print(sum(c.buffer == body[c.offset - 4:c.offset + 696] for c in chunks))
+            ok(file.close())
+            """;
+        var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", program, _tools.Url("/eos/dev/tree.root")]);
+        Assert.True(outcome.Code == 0, $"{outcome}");
+        Assert.Equal("b'root' 2500004\n1000\n", outcome.Output);
+    }
+
+    /// <summary>It does not run as root.</summary>
+    private async Task<System.Diagnostics.Process> StartServerAsync(int port)
+    {
+        Directory.CreateDirectory(_folder.Of("f"));
+        await File.WriteAllTextAsync(
+            _folder.Of("settings"),
+            $"""
+            xrd.port {port}
+            all.export /f
+            oss.localroot {_folder.Path}
+            all.adminpath {_folder.Of("admin")}
+            all.pidpath {_folder.Of("admin")}
+            xrootd.chksum max 2 adler32
+            ofs.tpc pgm /usr/bin/xrdcp --server
+
+            """
+        );
+        await Child.RunAsync("chmod", ["-R", "777", _folder.Path]);
+        string[] words = ["-I", "v4", "-c", _folder.Of("settings"), "-l", _folder.Of("log")];
+        return Environment.IsPrivilegedProcess
+            ? Child.Start("setpriv", ["--reuid=nobody", "--clear-groups", "xrootd", .. words], [])
+            : Child.Start("xrootd", words, []);
+    }
+}
