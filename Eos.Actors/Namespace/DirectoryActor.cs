@@ -50,7 +50,8 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(string entityId, DirectoryParts parts) =>
-        Akka.Actor.Props.Create(() => new DirectoryActor(DirectorySharding.DirectoryOf(entityId), parts));
+        // An expression would be compiled for each directory that wakes.
+        Akka.Actor.Props.Create<DirectoryActor>(DirectorySharding.DirectoryOf(entityId), parts);
 
     private void RecoverState()
     {

@@ -56,6 +56,14 @@ internal sealed partial class DataRequests(
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
         };
 
+    public bool Blocks(Request request) =>
+        request.Code switch
+        {
+            RequestCode.Open => false, // asks the filesystem's actor first
+            RequestCode.Close => _files.GetValueOrDefault(request.Handle)?.File is not ReadFile,
+            _ => true,
+        };
+
     /// <summary>Files that are open for writing wait for their client; see <see cref="WaitingFiles"/>.</summary>
     public async ValueTask DisposeAsync()
     {

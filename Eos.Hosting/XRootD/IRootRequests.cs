@@ -11,4 +11,7 @@ internal interface IRootRequests : IAsyncDisposable
     /// later.
     /// </summary>
     Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel);
+
+    /// <summary>Whether the request begins with work of a disk, which blocks its thread.</summary>
+    bool Blocks(Request request) => false;
 }

@@ -52,7 +52,7 @@ internal sealed class RootConnection(RootPort port, Socket socket)
             await ShakeHandsAsync(reader, writer);
             while (await reader.ReadAsync() is { } request)
             {
-                if (port.IsManager)
+                if (_requests?.Blocks(request) == false)
                     await WorkQueue.Shared.LendThread();
                 await TakeAsync(request, reader, writer, end);
             }
@@ -206,8 +206,8 @@ internal sealed class RootConnection(RootPort port, Socket socket)
     {
         try
         {
-            // Disks block their thread, and the client may have to be told.
-            return await (port.IsManager ? work() : Task.Run(work));
+            // Disks and logins block their thread, and the client may have to be told.
+            return await (_requests?.Blocks(request) == false ? work() : Task.Run(work));
         }
         catch (RoutedException routed)
         {
