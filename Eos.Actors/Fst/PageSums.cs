@@ -20,7 +20,12 @@ internal sealed class PageSums(string path) : IDisposable
     /// <summary>Earlier blocks have no rows, so that small files take no further inode.</summary>
     private const int FirstBlock = 4;
 
+    /// <summary>The ranges of a vector read are mostly in order.</summary>
+    private const int RowsReadTogether = 32;
+
     private SafeFileHandle? _handle;
+    private uint[]? _rows;
+    private long _group = -1;
     private bool _isUnusable;
 
     /// <summary>Sums a full block, and writes its row.</summary>
@@ -55,9 +60,9 @@ internal sealed class PageSums(string path) : IDisposable
             return false;
         try
         {
-            _handle ??= File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            return RandomAccess.Read(_handle, MemoryMarshal.AsBytes(row), block * RowBytes) == RowBytes
-                && ~row[^1] == blocks.Crcs[(int)block];
+            var (group, inGroup) = Math.DivRem(block, RowsReadTogether);
+            ReadRows(group).AsSpan((int)inGroup * PagesOfBlock, PagesOfBlock).CopyTo(row);
+            return ~row[^1] == blocks.Crcs[(int)block];
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
@@ -72,4 +77,16 @@ internal sealed class PageSums(string path) : IDisposable
         == row[first + (pages.Length / PageSize) - 1];
 
     public void Dispose() => _handle?.Dispose();
+
+    private uint[] ReadRows(long group)
+    {
+        _rows ??= new uint[RowsReadTogether * PagesOfBlock];
+        if (group == _group)
+            return _rows;
+        _handle ??= File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        var bytes = MemoryMarshal.AsBytes(_rows.AsSpan());
+        bytes[RandomAccess.Read(_handle, bytes, group * bytes.Length)..].Clear();
+        _group = group;
+        return _rows;
+    }
 }

@@ -40,7 +40,7 @@ public sealed class WorkQueue
         _timer = new Timer(_ => Look());
     }
 
-    public static WorkQueue Shared { get; } = new(Environment.ProcessorCount);
+    public static WorkQueue Shared { get; } = new(Math.Max(2, Environment.ProcessorCount));
 
     /// <summary>Like work of the pool itself, it must not throw.</summary>
     public void Add(IThreadPoolWorkItem work)

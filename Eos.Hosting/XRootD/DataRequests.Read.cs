@@ -9,6 +9,9 @@ internal sealed partial class DataRequests
     /// <summary>The largest range that clients ask for, with its head, fills the buffer of an answer.</summary>
     private const int VectorBuffer = FileRange.MostBytes + FileRange.HeadLength;
 
+    /// <summary>Small ranges leave in parts: the client takes one while the next is read.</summary>
+    private const int VectorPart = 64 << 10;
+
     /// <param name="withSums">`pgread`: each page comes with its checksum.</param>
     private async Task<Reply?> ReadAsync(Request request, bool withSums, CancellationToken cancel)
     {
@@ -61,7 +64,7 @@ internal sealed partial class DataRequests
             {
                 if (range.Length > FileRange.MostBytes)
                     throw new EosException(Errno.Invalid, $"a range may have {FileRange.MostBytes} bytes");
-                if (filled + FileRange.HeadLength + range.Length > VectorBuffer)
+                if (filled > 0 && filled + FileRange.HeadLength + range.Length > VectorPart)
                 {
                     await to.SendAsync(request.Stream, new Reply(ResponseStatus.OkSoFar, buffer.AsMemory(0, filled)));
                     filled = 0;
