@@ -27,7 +27,7 @@ public sealed class LostJournalTests
         );
         await node.KillAsync();
         var bytes = Files(node);
-        Assert.Equal(12, bytes.Count);
+        Assert.Equal(13, bytes.Count); // six with their records, and the checksums of the large one's pages
         var aside = Directory.CreateDirectory(node.Scratch("aside")).FullName;
         foreach (var file in Directory.GetFiles(node.Data, "journal.db*"))
             File.Move(file, Path.Combine(aside, Path.GetFileName(file)));

@@ -48,10 +48,10 @@ public sealed class ChainTests : IAsyncLifetime
         answer.Headers.TryGetValues(name, out var values) ? values.Single() : null;
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(5_000_000)]
-    public async Task All_replicas_have_the_bytes_and_the_head_commits_once(int size)
+    [InlineData(0, 2)]
+    [InlineData(1, 2)]
+    [InlineData(5_000_000, 3)] // with checksums of pages
+    public async Task All_replicas_have_the_bytes_and_the_head_commits_once(int size, int filesOfReplica)
     {
         var bytes = HttpFiles.Bytes(size, size);
         var capability = Chain(7);
@@ -74,7 +74,7 @@ public sealed class ChainTests : IAsyncLifetime
             Assert.Equal(Head.Gate.Committed.Single(), stored.Record with { Blocks = null });
         }
         Assert.Empty(Head.Gate.Running);
-        Assert.Equal(Ports.Count * 2, _all.OnDisks.Count());
+        Assert.Equal(Ports.Count * filesOfReplica, _all.OnDisks.Count());
     }
 
     [Fact]

@@ -20,10 +20,10 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(3_000_000)]
-    public async Task An_upload_is_on_disk_with_its_checksum_when_it_is_answered(int length)
+    [InlineData(0, 2)]
+    [InlineData(1, 2)]
+    [InlineData(3_000_000, 3)] // with checksums of pages
+    public async Task An_upload_is_on_disk_with_its_checksum_when_it_is_answered(int length, int files)
     {
         var bytes = Bytes(length);
         using var answer = await _port.Client.PutAsync(
@@ -36,7 +36,7 @@ public sealed class UploadTests : IAsyncLifetime
         Assert.Equal($"\"{20_001ul << 28}:{adler.Hex}\"", answer.Headers.ETag!.Tag);
         Assert.Equal(bytes, File.ReadAllBytes(_folder.Of("00000002/00004e21")));
         Assert.Equal(adler, Assert.Single(_port.Gate.Committed).Checksum);
-        Assert.Equal(2, _folder.Files().Length);
+        Assert.Equal(files, _folder.Files().Length);
         Assert.Empty(_port.Gate.Running);
     }
 
