@@ -229,7 +229,7 @@ internal sealed partial class RequestWorker : IOperationContext
             _parts.Mover.Tell(order, Self);
         _pause = _hasAsked ? _settings.RetryInterval : _pause * 1.5;
         _hasAsked = false;
-        Timers.StartSingleTimer(RepeatTimer, new GatewaySignals.Repeat(), _pause);
+        RepeatAfter(_pause);
     }
 
     /// <summary>The client has all parts up to this one. It may speak from another place by now.</summary>

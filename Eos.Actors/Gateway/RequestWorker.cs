@@ -14,9 +14,7 @@ namespace Eos.Gateway;
 /// </summary>
 internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, IWithTimers
 {
-    private const string RepeatTimer = "repeat",
-        DeadlineTimer = "deadline",
-        NodesTimer = "nodes";
+    private const string NodesTimer = "nodes";
 
     private readonly GatewayParts _parts = parts;
     private readonly GatewaySettings _settings = parts.Settings;
@@ -35,8 +33,8 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         _client = request.Client;
         _run = request.Facts.NewOp();
         _pause = _settings.RetryInterval;
-        Timers.StartSingleTimer(RepeatTimer, new GatewaySignals.Repeat(), _pause);
         StartDeadline();
+        RepeatAfter(_pause);
         _running = request.Operation.RunAsync(this);
     }
 
@@ -50,12 +48,14 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     {
         if (message is GatewaySignals.Run next)
             StartRequest(next);
-        else if (_request is { } request)
-            Handle(message, request);
+        else if (message is Alarm)
+            HandleAlarm();
+        else if (_request is not null)
+            Handle(message);
         AnswerIfDone();
     }
 
-    private void Handle(object message, GatewaySignals.Run request)
+    private void Handle(object message)
     {
         switch (message)
         {
@@ -77,18 +77,12 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             case GatewaySignals.AskedAgain again:
                 SendAgain(again.Client);
                 break;
-            case GatewaySignals.Repeat:
-                Repeat();
-                break;
             case GatewaySignals.NodeGone:
                 _hasAsked = true;
                 Repeat();
                 break;
             case Abandon:
                 Context.Stop(Self);
-                break;
-            case GatewaySignals.GiveUp:
-                Answer(request, new Unknown(request.Op, "not answered in time"));
                 break;
             default:
                 if (_complete?.Invoke(message) != true)
@@ -111,9 +105,6 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         );
     }
 
-    private void StartDeadline() =>
-        Timers.StartSingleTimer(DeadlineTimer, new GatewaySignals.GiveUp(), _settings.RequestDeadline);
-
     /// <summary>
     /// Ends the request. The worker is free for another one, unless an answer to this one may still come that the next
     /// one could take for its own.
@@ -128,7 +119,8 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             Context.Stop(Self);
             return;
         }
-        Timers.CancelAll();
+        foreach (var key in _open.Keys)
+            Timers.Cancel(key);
         _open.Clear();
         _unacknowledged.Clear();
         _nextAnswer = null;

@@ -21,6 +21,9 @@ public partial class DirectoryClient
     {
         /// <summary>What becomes of the file that is replaced; null: it is removed.</summary>
         public DirectoryProtocol.Displacement? Displaces { get; init; }
+
+        /// <summary>What the source has just said of the name and of this call; null: it is asked.</summary>
+        public DirectoryProtocol.Found? Seen { get; init; }
     }
 
     /// <summary>
@@ -32,7 +35,7 @@ public partial class DirectoryClient
     /// <returns>Done or a refusal. EBUSY: it took too long and was given up, nothing has changed.</returns>
     protected async Task<IFinal> MoveEntryAsync(MoveOrder order, DirectoryProtocol.Call call)
     {
-        var reply = await AskAsync(Lookup(order.Source, order.Name, call.Op));
+        var reply = order.Seen ?? await AskAsync(Lookup(order.Source, order.Name, call.Op));
         if (reply is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done })
             reply = new DirectoryProtocol.Done(order.Source, call.Op);
         else if (reply is DirectoryProtocol.Found { Entry: FileEntry })

@@ -130,10 +130,7 @@ public partial class DirectoryClient
 
     /// <summary>Null: this node has not seen it lately.</summary>
     private Waypoint? Remembered(DirectoryId directory, string name) =>
-        facts.Cache.Child(directory, name, facts.Now) is { } child
-        && facts.Cache.Record(directory, facts.Now) is { } record
-            ? new Waypoint(record, child)
-            : null;
+        facts.Cache.Find(directory, name, facts.Now) is var (record, child) ? new Waypoint(record, child) : null;
 
     /// <summary>Null: the directory is gone.</summary>
     private async Task<Waypoint?> LookOnWayAsync(DirectoryId directory, string name)
@@ -144,7 +141,7 @@ public partial class DirectoryClient
         {
             facts.Cache.Remember(found.Self, facts.Now);
             if (found.Entry is ChildEntry child)
-                facts.Cache.Remember(directory, child, facts.Now);
+                facts.Cache.Remember(directory, child, facts.Now, found.Self.Times.Changed);
             return new Waypoint(found.Self, found.Entry);
         }
         if (reply is not null || last is not { } old)

@@ -20,16 +20,20 @@ public partial class DirectoryClient(
     IOperationContext? context = null
 )
 {
-    private readonly Dictionary<DirectoryId, DirectoryRecord> _seeds = new()
+    private const int UsualDepth = 7;
+
+    private static readonly DirectoryRecord RootSeed = new(
+        DirectoryId.Root,
+        default,
+        default,
+        0x5ed,
+        Times.At(Instant.Epoch),
+        ImmutableSortedDictionary<string, string>.Empty
+    );
+
+    private readonly Dictionary<DirectoryId, DirectoryRecord> _seeds = new(UsualDepth)
     {
-        [DirectoryId.Root] = new DirectoryRecord(
-            DirectoryId.Root,
-            default,
-            default,
-            0x5ed,
-            Times.At(Instant.Epoch),
-            ImmutableSortedDictionary<string, string>.Empty
-        ),
+        [DirectoryId.Root] = RootSeed,
     };
 
     private Caller? _caller;

@@ -52,7 +52,7 @@ public static class GatewaySignals
     internal sealed record Repeat;
 
     /// <summary>
-    /// A node has left the cluster: what its directories were asked is asked again, where they are now.
+    /// A node leaves the cluster: what its directories were asked is asked again, where they are now.
     /// </summary>
     internal sealed record NodeGone;
 
@@ -61,9 +61,6 @@ public static class GatewaySignals
 
     /// <summary>The patience with nodes is over: what has come is all.</summary>
     internal sealed record NodesTimeout;
-
-    /// <summary>The request's time is over.</summary>
-    internal sealed record GiveUp;
 
     /// <summary>
     /// Counters of commands, answered <see cref="Counts"/>; those that were asked for are then forgotten, if that is

@@ -11,6 +11,9 @@ namespace Eos.Operations;
 /// directory does not answer: then up to the grace. What this gateway changes itself is forgotten at once. Shared by
 /// workers, lock-free.
 /// </summary>
+/// <remarks>
+/// No name leaves a directory without a change of its ctime. So one answer with the same ctime renews all its names.
+/// </remarks>
 public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
 {
     /// <summary>Attributes of so many bytes in memory count as another directory.</summary>
@@ -20,15 +23,41 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     private int _longAttributes;
     private int _childCount;
     private int _recordCount;
-    private readonly ConcurrentDictionary<(DirectoryId, string), Row<ChildEntry>> _children = new();
-    private readonly ConcurrentDictionary<DirectoryId, Row<DirectoryRecord>> _records = new();
+    private readonly ConcurrentDictionary<(DirectoryId, string), ChildRow> _children = new();
+    private readonly ConcurrentDictionary<DirectoryId, RecordRow> _records = new();
 
     /// <param name="Seen">When a directory said so.</param>
     /// <param name="Until">So long it is believed without a question.</param>
-    private readonly record struct Row<T>(T Value, Instant Seen, Instant Until);
+    private sealed record RecordRow(DirectoryRecord Value, Instant Seen, Instant Until)
+    {
+        /// <summary>Somebody has been sent to ask for the next one.</summary>
+        public bool IsRenewing { get; init; }
+    }
 
-    public ChildEntry? Child(DirectoryId parent, string name, Instant now) =>
-        _children.TryGetValue((parent, name), out var row) && now < row.Until ? row.Value : null;
+    /// <param name="ParentChanged">The parent's ctime at that moment; null: it says nothing about this name.</param>
+    private sealed record ChildRow(ChildEntry Value, Instant Seen, Instant Until, Instant? ParentChanged)
+    {
+        public bool IsRenewedBy(RecordRow parent) => ParentChanged == parent.Value.Times.Changed;
+    }
+
+    /// <summary>
+    /// A directory and its child. Null: the caller asks the directory. One caller is sent to ask in the last quarter of
+    /// the time to live, or at its end all requests under way would ask.
+    /// </summary>
+    public (DirectoryRecord Record, ChildEntry Child)? Find(DirectoryId directory, string name, Instant now)
+    {
+        if (!_records.TryGetValue(directory, out var record) || now >= record.Until)
+            return null;
+        if (!_children.TryGetValue((directory, name), out var child))
+            return null;
+        if (now >= child.Until && !child.IsRenewedBy(record))
+            return null;
+
+        var isDue = !record.IsRenewing && now >= record.Until - timeToLive / 4;
+        if (isDue && _records.TryUpdate(directory, record with { IsRenewing = true }, record))
+            return null;
+        return (record.Value, child.Value);
+    }
 
     public DirectoryRecord? Record(DirectoryId directory, Instant now) =>
         _records.TryGetValue(directory, out var row) && now < row.Until ? row.Value : null;
@@ -40,15 +69,18 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     public (DirectoryRecord Record, ChildEntry Child)? Last(DirectoryId directory, string name, Instant now) =>
         _children.TryGetValue((directory, name), out var child)
         && _records.TryGetValue(directory, out var record)
-        && now < child.Seen + grace
+        && (now < child.Seen + grace || child.IsRenewedBy(record))
         && now < record.Seen + grace
             ? (record.Value, child.Value)
             : null;
 
-    public void Remember(DirectoryId parent, ChildEntry child, Instant now)
+    /// <param name="parentChanged">The parent's ctime in the same answer, if it had one.</param>
+    public void Remember(DirectoryId parent, ChildEntry child, Instant now, Instant? parentChanged = null)
     {
+        // A coarse clock may give the next change the ctime of a recent one.
+        var settled = parentChanged + timeToLive <= now ? parentChanged : null;
         MakeRoom(_childCount, child.Seed);
-        Put(_children, (parent, child.Name), new(child, now, now + timeToLive), ref _childCount);
+        Put(_children, (parent, child.Name), new(child, now, now + timeToLive, settled), ref _childCount);
     }
 
     public void Remember(DirectoryRecord record, Instant now)
@@ -102,7 +134,7 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     /// <param name="count">
     /// Goes up with a new row. The dictionary's own count stops all others for as long as it takes.
     /// </param>
-    private static void Put<TKey, T>(ConcurrentDictionary<TKey, Row<T>> rows, TKey key, Row<T> row, ref int count)
+    private static void Put<TKey, T>(ConcurrentDictionary<TKey, T> rows, TKey key, T row, ref int count)
         where TKey : notnull
     {
         if (rows.TryAdd(key, row))

@@ -18,7 +18,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     /// <summary>The new name.</summary>
     /// <param name="Path">Without symbolic links.</param>
     /// <param name="Directory">What the directory of the name says of itself.</param>
-    /// <param name="There">What has the name already.</param>
+    /// <param name="There">What has the name already, where that matters.</param>
     private sealed record Target(EosPath Path, DirectoryRecord Directory, DirectoryEntry? There);
 
     protected override async Task<IFinal> RunAsync()
@@ -46,7 +46,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (AccessRules.Check(Caller, found.Self, Intent.RenameOut, moved) is { } denied)
             return Refuse(denied, from);
 
-        var (target, end) = await FindTargetAsync(from, to, moved);
+        var (target, end) = OnlyChangesName(from, to, moved)
+            ? new Target(source.Parent.Child(to.Name), found.Self, There: null)
+            : await FindTargetAsync(from, to, moved);
         if (end is not null)
             return end;
         if (LimitOf(moved, target.Path) is { } limit)
@@ -57,11 +59,13 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             if (left is not null)
                 return Refuse(left);
         }
-        return await MoveAsync(from, found.Directory, moved, target);
+        return await MoveAsync(from, found, target);
     }
 
-    private async Task<IFinal> MoveAsync(EosPath from, DirectoryId source, DirectoryEntry moved, Target target)
+    private async Task<IFinal> MoveAsync(EosPath from, DirectoryProtocol.Found found, Target target)
     {
+        var source = found.Directory;
+        var moved = found.Entry;
         var order = new MoveOrder(from, source, from.Name, target.Directory.Id, target.Path.Name, request.Overwrite);
         if (request.Overwrite && moved is FileEntry)
         {
@@ -70,11 +74,18 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 return end;
             order = order with { Displaces = displacement };
         }
-        var done = await MoveEntryAsync(order, Call);
+        var done = await MoveEntryAsync(order with { Seen = found }, Call);
         if (done is Done && moved is FileEntry)
             await MoveVersionsAsync(order, target);
         return done;
     }
+
+    /// <summary>Nothing needs to be known of the new name then: the directory refuses one that is taken.</summary>
+    private bool OnlyChangesName(EosPath from, EosPath to, DirectoryEntry moved) =>
+        moved is FileEntry
+        && !request.Overwrite
+        && !to.MustBeDirectory
+        && from.Parent.Names.AsSpan().SequenceEqual(to.Parent.Names.AsSpan());
 
     private Refusal? LimitOf(DirectoryEntry moved, EosPath path) =>
         moved is ChildEntry ? Limits.TakeTree(path) : Limits.ChangeFile(path);

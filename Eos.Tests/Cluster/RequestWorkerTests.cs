@@ -178,6 +178,40 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         Assert.Equal(next.Op, ExpectMsg<Done>().Op);
     }
 
+    /// <param name="repeats">Of the first request: with none its timer is early for the next, else late.</param>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void The_next_request_of_a_worker_is_repeated_at_its_own_time(int repeats)
+    {
+        var moment = TimeSpan.FromMilliseconds(100);
+        var worker = Worker(context => context.AskDirectoryAsync(Lookup("a")));
+        var first = ExpectMsg<DirectoryProtocol.Lookup>();
+        for (var i = 0; i < repeats; i++)
+            Pass(worker, Reference.RetryInterval, first);
+        Pass(worker, moment);
+        worker.Tell(new DirectoryProtocol.Gone(first.Directory, first.Op));
+        ExpectMsg<Done>();
+
+        worker.Tell(
+            Request(TestActor, _ => null, (head, who, facts) => new StatOperation(new Stat(head, "/b"), who, facts))
+        );
+        var second = ExpectMsg<DirectoryProtocol.Lookup>();
+        Pass(worker, Reference.RetryInterval - moment);
+        Pass(worker, moment, second);
+    }
+
+    [Fact]
+    public void A_request_is_given_up_at_its_deadline()
+    {
+        var moment = TimeSpan.FromMilliseconds(100);
+        var worker = Worker(context => context.AskDirectoryAsync(Lookup("a")));
+        var asked = ExpectMsg<DirectoryProtocol.Lookup>();
+        Pass(worker, Reference.RequestDeadline - moment, asked);
+        Time.Advance(moment);
+        ExpectMsg<Unknown>();
+    }
+
     /// <summary>An answer without an operation id could be taken for that of the next request.</summary>
     [Fact]
     public void A_worker_that_may_hear_more_takes_no_other_request()
@@ -200,6 +234,11 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
             ExpectMsg(one);
         worker.Tell(new Identify(1));
         ExpectMsg<ActorIdentity>();
+    }
+
+    private sealed class SchedulerClock(IScheduler scheduler) : IClock
+    {
+        public Instant Now => Instant.From(scheduler.Now);
     }
 
     private sealed class TestOperation(
@@ -232,7 +271,10 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     {
         var parts = new GatewayParts(TestActor, TestActor, TestActor, TestActor, Reference, SystemClock.Instance, () =>
             new CapabilityKey(1, [.. new byte[32]])
-        );
+        )
+        {
+            SteadyClock = new SchedulerClock(Time),
+        };
         var worker = Sys.ActorOf(RequestWorker.Props(parts));
         worker.Tell(Request(client, elsewhere, make));
         return worker;

@@ -8,7 +8,18 @@ public sealed partial class NamespaceInMemory
 {
     private readonly Dictionary<DirectoryId, PendingReports> _pending = [];
 
-    private static PathCache NewCache() => new(TimeSpan.FromHours(1), TimeSpan.FromHours(2), 1000);
+    public static TimeSpan CacheTime => TimeSpan.FromHours(1);
+
+    private static PathCache NewCache() => new(CacheTime, 2 * CacheTime, 1000);
+
+    /// <summary>This gateway's cache learns nothing of it.</summary>
+    public void AtAnotherGateway(Action act)
+    {
+        var own = _cache;
+        ForgetWays();
+        act();
+        _cache = own;
+    }
 
     /// <summary>The gateway believes nothing that it has seen.</summary>
     public void ForgetWays() => _cache = NewCache();

@@ -1,0 +1,51 @@
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Gateway;
+
+/// <summary>
+/// When to repeat questions, and when to give up. One timer runs on from request to request: the scheduler keeps a
+/// cancelled timer for seconds, so timers for each request would burden the garbage collector.
+/// </summary>
+internal sealed partial class RequestWorker
+{
+    private Instant _repeatAt;
+    private Instant _giveUpAt;
+
+    /// <summary>Null: the timer does not run.</summary>
+    private Instant? _alarmAt;
+
+    private sealed record Alarm;
+
+    private void StartDeadline() => _giveUpAt = _parts.SteadyClock.Now + _settings.RequestDeadline;
+
+    private void RepeatAfter(TimeSpan pause)
+    {
+        var now = _parts.SteadyClock.Now;
+        _repeatAt = now + pause;
+        SetAlarm(now);
+    }
+
+    private void SetAlarm(Instant now)
+    {
+        var due = _repeatAt < _giveUpAt ? _repeatAt : _giveUpAt;
+        if (_alarmAt <= due)
+            return;
+        _alarmAt = due;
+        Timers.StartSingleTimer(nameof(Alarm), new Alarm(), due > now ? due - now : TimeSpan.Zero);
+    }
+
+    private void HandleAlarm()
+    {
+        _alarmAt = null;
+        if (_request is not { } request)
+            return;
+        var now = _parts.SteadyClock.Now;
+        if (now >= _giveUpAt)
+            Answer(request, new Unknown(request.Op, "not answered in time"));
+        else if (now >= _repeatAt)
+            Repeat();
+        else
+            SetAlarm(now);
+    }
+}

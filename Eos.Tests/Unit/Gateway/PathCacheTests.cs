@@ -1,0 +1,87 @@
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.NamespaceInMemory;
+
+namespace Eos.Tests.Unit.Gateway;
+
+/// <summary>Which questions the cache of a gateway saves, and that it hides no change for longer than it may.</summary>
+public class PathCacheTests
+{
+    private readonly NamespaceInMemory _eos = new();
+
+    public PathCacheTests()
+    {
+        foreach (var name in new[] { "a", "b" })
+        {
+            _eos.Must(h => new MakeDirectory(h, $"/eos/dev/{name}", false, null));
+            _eos.Put($"/eos/dev/{name}/f");
+        }
+        _eos.ForgetWays();
+    }
+
+    [Fact]
+    public void One_answer_of_an_unchanged_directory_renews_all_its_names()
+    {
+        _eos.Now += CacheTime;
+        QuestionsOfStat("a/f");
+        Assert.Equal(2, QuestionsOfStat("b/f"));
+
+        _eos.Now += CacheTime;
+        Assert.Equal(4, QuestionsOfStat("a/f"));
+        Assert.Equal(1, QuestionsOfStat("b/f"));
+    }
+
+    /// <param name="isSettled">False: the clock has not moved since the change before, so ctime stays.</param>
+    [Theory]
+    [InlineData("c", true)]
+    [InlineData("a/c", true)]
+    [InlineData("c", false)]
+    public void A_directory_that_was_moved_elsewhere_is_not_found_after_the_time_to_live(string to, bool isSettled)
+    {
+        if (isSettled)
+            _eos.Now += CacheTime;
+        QuestionsOfStat("b/f");
+        _eos.AtAnotherGateway(() => _eos.Must(h => new Rename(h, "/eos/dev/b", "/eos/dev/" + to, false)));
+
+        _eos.Now += CacheTime;
+        QuestionsOfStat("a/f");
+        Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new Stat(h, "/eos/dev/b/f")));
+    }
+
+    [Fact]
+    public void Shortly_before_the_end_of_the_time_to_live_one_request_asks_and_others_go_on()
+    {
+        var root = _eos.State(DirectoryId.Root);
+        var cache = new PathCache(CacheTime, CacheTime, 16);
+        cache.Remember(root.Self!, _eos.Now);
+        cache.Remember(DirectoryId.Root, (ChildEntry)root.Entries.Find("eos")!, _eos.Now);
+
+        double[] ages = [0.7, 0.8, 0.8, 0.9, 1];
+        var found = ages.Select(age => cache.Find(DirectoryId.Root, "eos", _eos.Now + CacheTime * age) is not null);
+        Assert.Equal([true, false, true, true, false], found.ToList());
+    }
+
+    [Fact]
+    public void A_new_name_for_a_file_takes_three_questions_and_replaces_nothing()
+    {
+        _eos.Put("/eos/dev/a/taken");
+        QuestionsOfStat("a/f");
+        var before = _eos.Rounds;
+        _eos.Must(h => new Rename(h, "/eos/dev/a/f", "/eos/dev/a/g", false));
+        Assert.Equal(3, _eos.Rounds - before);
+
+        Assert.Equal(Errno.Exists, _eos.Refusal(h => new Rename(h, "/eos/dev/a/g", "/eos/dev/a/taken", false)));
+        Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new Rename(h, "/eos/dev/a/g", "/eos/dev/a/h/", false)));
+        Assert.Equal(["g", "taken"], _eos.Ls("/eos/dev/a"));
+    }
+
+    private int QuestionsOfStat(string path)
+    {
+        var before = _eos.Rounds;
+        Assert.IsType<Status>(_eos.Do(h => new Stat(h, "/eos/dev/" + path)));
+        return _eos.Rounds - before;
+    }
+}
