@@ -264,12 +264,13 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     {
         var lane = Operations.Begin();
         var op = lane.Op;
-        using var deadline = new CancellationTokenSource(timeout ?? Timeout.InfiniteTimeSpan);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, deadline.Token);
+        using var deadline = timeout is null ? null : CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline?.CancelAfter(timeout.GetValueOrDefault());
+        var either = deadline?.Token ?? cancel;
         try
         {
-            var proved = await ProveAsync(either.Token);
-            await foreach (var reply in HearAsync(request(new Head(op, op.Number, proved)), either.Token))
+            var proved = await ProveAsync(either);
+            await foreach (var reply in HearAsync(request(new Head(op, op.Number, proved)), either))
             {
                 if (reply is IFinal)
                     Operations.End(lane);
@@ -287,7 +288,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
             }
             throw new EosException(Errno.NoNetwork, "the connection to the gateway was closed");
         }
-        catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancel.IsCancellationRequested)
+        catch (OperationCanceledException) when (either.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
             throw new EosException(Errno.NoNetwork, "no gateway answered in time");
         }

@@ -56,7 +56,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
         }
         try
         {
-            await foreach (var reply in replies.Reader.ReadAllAsync(cancel))
+            while (await replies.Reader.WaitToReadAsync(cancel) && replies.Reader.TryRead(out var reply))
             {
                 yield return reply;
                 if (reply is not TreePart part)

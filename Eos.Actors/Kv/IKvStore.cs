@@ -25,6 +25,9 @@ public interface IKvStore
     /// <summary>Sets a row; both spans are copied.</summary>
     void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
+    /// <summary>Sets a row that is known not to be there.</summary>
+    void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Put(key, value);
+
     void Delete(ReadOnlySpan<byte> key);
 
     /// <summary>

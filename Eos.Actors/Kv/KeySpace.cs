@@ -19,7 +19,7 @@ internal sealed class Rows(IKvStore store)
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Digest = Digest.With(key, value);
-        store.Put(key, value);
+        store.Add(key, value);
     }
 
     public bool Delete(ReadOnlySpan<byte> key)

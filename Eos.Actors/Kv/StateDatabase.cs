@@ -106,7 +106,7 @@ internal static class StateDatabase
 
     /// <summary>For reading a file that nobody writes.</summary>
     public static SqliteFile OpenAlone(string file, StateSettings settings, long pageCache) =>
-        Guarded(file, settings, create: false, db => db.Run($"PRAGMA cache_size = -{Math.Max(1, pageCache >> 10)}"));
+        Guarded(file, settings, create: false, db => CachePages(db, pageCache));
 
     /// <summary>Whose state it is. From then on it can be read, of whichever format it was.</summary>
     /// <exception cref="StateRefused"/>
@@ -199,8 +199,12 @@ internal static class StateDatabase
         db.Run("PRAGMA journal_mode = WAL");
         db.Run("PRAGMA synchronous = NORMAL");
         db.Run("PRAGMA wal_autocheckpoint = 0");
+        CachePages(db, settings.PageCacheBytes);
         db.Run($"PRAGMA journal_size_limit = {settings.CheckpointAfter * 2}");
     }
+
+    private static void CachePages(SqliteFile db, long bytes) =>
+        db.Run($"PRAGMA cache_size = -{Math.Max(1, bytes >> 10)}");
 
     private static void Begin(SqliteFile db, string cluster, StateMark mark)
     {

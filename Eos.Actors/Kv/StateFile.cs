@@ -100,6 +100,12 @@ internal sealed class StateFile : IKvStore, IDisposable
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Set(key, value.ToArray());
 
+    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        _rows.NoteAbsent(key);
+        Put(key, value);
+    }
+
     public void Delete(ReadOnlySpan<byte> key) => Set(key, null);
 
     public IEnumerable<KvRow> Range(ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> until) => _rows.Range(from, until);

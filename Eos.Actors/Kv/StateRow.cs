@@ -19,10 +19,21 @@ internal sealed class StateRow(byte[] key, byte[]? value)
     /// <summary>The generation in which it was noted last as one that the file may lack.</summary>
     public long Fresh { get; set; }
 
+    /// <summary>The file is known to lack it, once the write under way has ended.</summary>
+    public bool IsNew { get; set; }
+
     /// <summary>Looked at since the cache last thought of dropping it.</summary>
     public bool Used { get; set; }
 
     public int Size => key.Length + (Value?.Length ?? 0) + Overhead;
+}
+
+/// <summary>A row on its way to the file. Sorts by key.</summary>
+/// <param name="Value">Null: it is gone.</param>
+/// <param name="IsNew">The file has no row of that key.</param>
+internal readonly record struct ChangedRow(byte[] Key, byte[]? Value, bool IsNew) : IComparable<ChangedRow>
+{
+    public int CompareTo(ChangedRow other) => Key.AsSpan().SequenceCompareTo(other.Key);
 }
 
 /// <summary>Keys of rows by their bytes, also found by a span.</summary>

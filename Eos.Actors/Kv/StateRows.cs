@@ -38,9 +38,16 @@ internal sealed class StateRows
 
     public byte[]? Get(ReadOnlySpan<byte> key)
     {
-        var row = Find(key) ?? Add(key, FileIsEmpty ? null : _file.Get(key));
+        var row = Find(key) ?? Load(key);
         row.Used = true;
         return row.Value;
+    }
+
+    /// <summary>There is no such row. One that is not in memory is not in the file either, then.</summary>
+    public void NoteAbsent(ReadOnlySpan<byte> key)
+    {
+        if (Find(key) is null)
+            Add(key, null).IsNew = true;
     }
 
     public void Set(ReadOnlySpan<byte> key, byte[]? value)
@@ -91,12 +98,16 @@ internal sealed class StateRows
         }
     }
 
-    /// <summary>Ends the generation: its rows, to be written.</summary>
-    public KeyValuePair<byte[], byte[]?>[] TakeChanged()
+    /// <summary>Ends the generation: its rows, to be written, but for those that came and went within it.</summary>
+    public List<ChangedRow> TakeChanged()
     {
-        var taken = new KeyValuePair<byte[], byte[]?>[_changed.Count];
-        for (var i = 0; i < taken.Length; i++)
-            taken[i] = new(_changed[i].Key, _changed[i].Value);
+        var taken = new List<ChangedRow>(_changed.Count);
+        foreach (var row in _changed)
+        {
+            if (!row.IsNew || row.Value is not null)
+                taken.Add(new ChangedRow(row.Key, row.Value, row.IsNew));
+            row.IsNew = row.Value is null;
+        }
         _changed.Clear();
         _generation++;
         WritingBytes = ChangedBytes;
@@ -140,6 +151,13 @@ internal sealed class StateRows
         if (_last is { } last && key.SequenceEqual(last.Key))
             return last;
         return _bySpan.TryGetValue(key, out var row) ? _last = row : null;
+    }
+
+    private StateRow Load(ReadOnlySpan<byte> key)
+    {
+        var row = Add(key, FileIsEmpty ? null : _file.Get(key));
+        row.IsNew = row.Value is null;
+        return row;
     }
 
     private StateRow Add(ReadOnlySpan<byte> key, byte[]? value)

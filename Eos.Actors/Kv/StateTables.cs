@@ -60,16 +60,14 @@ internal static class StateTables
     public static bool HasLarge(SqliteFile db) =>
         db.Number($"SELECT EXISTS (SELECT 1 FROM {Large.Name}) OR EXISTS (SELECT 1 FROM {LongKey.Name})") != 0;
 
-    /// <summary>For a small record in a file that has small ones only.</summary>
-    public static void PutSmall(SqliteFile db, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        db.Query(Small.Put).Bind(1, key).Bind(2, value).Run();
+    /// <summary>For a record whose key no other table has.</summary>
+    public static void PutInOwnTable(SqliteFile db, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+        db.Query((IsSmall(key, value) ? Small : LargeFor(key)).Put).Bind(1, key).Bind(2, value).Run();
 
     public static void Put(SqliteFile db, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var isSmall = IsSmall(key, value);
-        var large = LargeFor(key);
-        Delete(db, isSmall ? large : Small, key);
-        db.Query((isSmall ? Small : large).Put).Bind(1, key).Bind(2, value).Run();
+        Delete(db, IsSmall(key, value) ? LargeFor(key) : Small, key);
+        PutInOwnTable(db, key, value);
     }
 
     public static void Delete(SqliteFile db, ReadOnlySpan<byte> key)

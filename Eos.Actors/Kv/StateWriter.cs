@@ -4,9 +4,9 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>Rows to write together, with the mark that they lead to.</summary>
-/// <param name="Rows">Keys with their values, null for those that are gone; any order.</param>
+/// <param name="Rows">In any order.</param>
 /// <param name="Keep">It shall be on stable storage.</param>
-internal sealed record StateFlush(KeyValuePair<byte[], byte[]?>[] Rows, StateMark Mark, bool Keep);
+internal sealed record StateFlush(List<ChangedRow> Rows, StateMark Mark, bool Keep);
 
 /// <summary>What a writer tells, on its thread.</summary>
 /// <param name="Written">A flush is in the file: readers that begin now see it.</param>
@@ -262,13 +262,13 @@ internal sealed class StateWriter : IDisposable
             db.Run("PRAGMA synchronous = NORMAL");
     }
 
-    /// <summary>While all records are small, each costs one search instead of two.</summary>
-    private void Put(SqliteFile db, KeyValuePair<byte[], byte[]?>[] rows)
+    /// <summary>A new record costs one search instead of two, and so does each while all are small.</summary>
+    private void Put(SqliteFile db, List<ChangedRow> rows)
     {
         if (!_isOld)
             _hasLarge ??= StateTables.HasLarge(db);
-        Array.Sort(rows, (a, b) => a.Key.AsSpan().SequenceCompareTo(b.Key));
-        foreach (var (key, value) in rows)
+        rows.Sort();
+        foreach (var (key, value, isNew) in rows)
         {
             if (value is null)
             {
@@ -277,8 +277,8 @@ internal sealed class StateWriter : IDisposable
             }
             if (!StateTables.IsSmall(key, value))
                 _hasLarge = true;
-            if (_hasLarge == false)
-                StateTables.PutSmall(db, key, value);
+            if (isNew || _hasLarge == false)
+                StateTables.PutInOwnTable(db, key, value);
             else
                 StateTables.Put(db, key, value);
         }

@@ -23,7 +23,9 @@ internal static class DirectFrame
     {
         if (recipient.Length > LongestPath || sender.Length > LongestPath)
             return null;
-        var body = manifest.Encode(message);
+        var writer = Writers.Rent();
+        manifest.Write(message, writer);
+        var body = writer.Written.Span;
         var frame = new byte[HeadSize + recipient.Length + sender.Length + manifest.Name.Length + body.Length];
         frame[0] = First;
         BinaryPrimitives.WriteUInt16LittleEndian(frame.AsSpan(1), (ushort)recipient.Length);
@@ -36,6 +38,7 @@ internal static class DirectFrame
         rest = rest[sender.Length..];
         Encoding.ASCII.GetBytes(manifest.Name, rest);
         body.CopyTo(rest[manifest.Name.Length..]);
+        Writers.Return(writer);
         return UnsafeByteOperations.UnsafeWrap(frame);
     }
 

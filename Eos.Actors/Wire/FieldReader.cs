@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 
@@ -19,7 +20,7 @@ public sealed class FieldReader
     /// <summary>Instead of the number of fields: whoever still reads gets an exception.</summary>
     private const int Closed = -1;
 
-    /// <summary>A thread's readers that nobody uses: one for each message within a message, after a while.</summary>
+    /// <summary>A thread's reader while nobody uses it.</summary>
     [ThreadStatic]
     private static FieldReader? _free;
 
@@ -27,7 +28,9 @@ public sealed class FieldReader
     private ReadOnlyMemory<byte> _body;
     private Field[] _found = [];
     private int _count;
-    private FieldReader? _nextFree;
+
+    /// <summary>Reads the messages within this one, one after the other.</summary>
+    private FieldReader? _inner;
 
     public FieldReader(ReadOnlyMemory<byte> body) => Open(body);
 
@@ -38,18 +41,21 @@ public sealed class FieldReader
     public static T Read<T>(ReadOnlyMemory<byte> body, Shape<T> shape)
     {
         var reader = _free ?? new FieldReader(ReadOnlyMemory<byte>.Empty);
-        _free = reader._nextFree;
-        try
-        {
-            reader.Open(body);
-            return shape.Read(reader);
-        }
-        finally
-        {
-            reader.Close();
-            reader._nextFree = _free;
-            _free = reader;
-        }
+        _free = null;
+        var value = reader.ReadWhole(body, shape);
+        _free = reader;
+        return value;
+    }
+
+    private T ReadPart<T>(Field field, Shape<T> shape) =>
+        (_inner ??= new FieldReader(ReadOnlyMemory<byte>.Empty)).ReadWhole(Slice(field), shape);
+
+    private T ReadWhole<T>(ReadOnlyMemory<byte> body, Shape<T> shape)
+    {
+        Open(body);
+        var value = shape.Read(this);
+        Close();
+        return value;
     }
 
     private ReadOnlySpan<Field> Fields => _found.AsSpan(0, _count);
@@ -163,7 +169,7 @@ public sealed class FieldReader
     public T Part<T>(int field, Shape<T> shape)
     {
         Note(field, shape);
-        return Last(field, WireKind.Bytes) is { } found ? Read(Slice(found), shape) : shape.Read(Nothing);
+        return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : shape.Read(Nothing);
     }
 
     /// <summary>A message within the message, or null.</summary>
@@ -171,7 +177,7 @@ public sealed class FieldReader
         where T : class
     {
         Note(field, shape, "?");
-        return Last(field, WireKind.Bytes) is { } found ? Read(Slice(found), shape) : null;
+        return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : null;
     }
 
     /// <summary>A value within the message, or null.</summary>
@@ -179,7 +185,7 @@ public sealed class FieldReader
         where T : struct
     {
         Note(field, shape, "?");
-        return Last(field, WireKind.Bytes) is { } found ? Read(Slice(found), shape) : null;
+        return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : null;
     }
 
     public ImmutableArray<T> Parts<T>(int field, Shape<T> shape)
@@ -195,7 +201,7 @@ public sealed class FieldReader
         var next = 0;
         foreach (var f in Fields)
             if (f.Number == field && f.Kind == WireKind.Bytes)
-                values[next++] = Read(Slice(f), shape);
+                values[next++] = ReadPart(f, shape);
         return ImmutableCollectionsMarshal.AsImmutableArray(values);
     }
 
@@ -299,7 +305,11 @@ public sealed class FieldReader
         return span.Slice(at - size, size);
     }
 
-    private static ulong Varint(ReadOnlySpan<byte> span, ref int at)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong Varint(ReadOnlySpan<byte> span, ref int at) =>
+        at < span.Length && span[at] < 0x80 ? span[at++] : LongVarint(span, ref at);
+
+    private static ulong LongVarint(ReadOnlySpan<byte> span, ref int at)
     {
         ulong value = 0;
         for (var shift = 0; shift < 64; shift += 7)

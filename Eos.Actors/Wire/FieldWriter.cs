@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Eos.Wire;
@@ -137,20 +138,33 @@ public sealed class FieldWriter(int room = 256)
     private void Nested<T>(int field, Shape<T> shape, T value)
     {
         Tag(field, WireKind.Bytes);
+        Reserve(1); // enough for the length of most
         var start = _length;
         shape.Write(value, this);
         var size = _length - start;
-        var prefix = VarintSize((ulong)size);
-        Reserve(prefix);
-        _buffer.AsSpan(start, size).CopyTo(_buffer.AsSpan(start + prefix));
-        _length = start;
+        var more = VarintSize((ulong)size) - 1;
+        if (more > 0)
+        {
+            Reserve(more);
+            _buffer.AsSpan(start, size).CopyTo(_buffer.AsSpan(start + more));
+        }
+        _length = start - 1;
         Varint((ulong)size);
-        _length = start + prefix + size;
+        _length += size;
     }
 
     private void Tag(int field, WireKind kind) => Varint((ulong)field << 3 | (uint)kind);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Varint(ulong value)
+    {
+        if (value < 0x80 && _length < _buffer.Length)
+            _buffer[_length++] = (byte)value;
+        else
+            LongVarint(value);
+    }
+
+    private void LongVarint(ulong value)
     {
         var target = Reserve(VarintSize(value));
         for (var i = 0; i < target.Length - 1; i++, value >>= 7)

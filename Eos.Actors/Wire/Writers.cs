@@ -5,7 +5,8 @@ namespace Eos.Wire;
 /// </summary>
 internal static class Writers
 {
-    private const int MostRoom = 64 * 1024;
+    /// <summary>In bytes: enough for the batches of a busy log.</summary>
+    private const int MostRoom = 1 << 20;
 
     [ThreadStatic]
     private static FieldWriter? _spare;

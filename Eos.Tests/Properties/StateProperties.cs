@@ -90,8 +90,11 @@ public class StateProperties
         }
         var value = new byte[random.Next(5) == 0 ? 0 : random.Next(2000)];
         random.NextBytes(value);
+        if (expected.Store.Get(key) is null && random.Next(2) == 0)
+            actual.Add(key, value);
+        else
+            actual.Put(key, value);
         expected.Put(key, value);
-        actual.Put(key, value);
     }
 
     private static void Commit(ulong index, MemoryStore model, Rows expected, StateFile state, Rows actual)
