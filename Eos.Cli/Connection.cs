@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 
@@ -7,6 +8,17 @@ namespace Eos.Cli;
 /// <summary>Opens the one connection of a run.</summary>
 internal static class Connection
 {
+    /// <summary>Loads on another core what every connection needs, while the command line is parsed.</summary>
+    public static void Prepare() =>
+        ThreadPool.UnsafeQueueUserWorkItem(
+            _ =>
+            {
+                ClientSettings.From(new Settings(Settings.Reference, "eos.client"));
+                GC.KeepAlive(ClientMessages.Table);
+            },
+            null
+        );
+
     /// <param name="notices">Gets a line whenever a command waits for something that is not its work.</param>
     public static EosClient Open(GlobalOptions options, Action<string> notices)
     {

@@ -2,6 +2,7 @@ using Eos.Cli;
 using Eos.Cli.Shell;
 
 // One run of the client: Ctrl-C and SIGTERM cancel what goes on, which then cleans up behind itself.
+Connection.Prepare();
 using var stopping = new CancellationTokenSource();
 var terminal = Terminal.OfThisProcess();
 var session = new Session(

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Configuration;
 
 namespace Eos.Kernel;
@@ -35,7 +36,8 @@ public sealed class Settings
     /// <summary>A section below this one.</summary>
     public Settings Section(string key) => new(_config, $"{_path}.{key}", _reads);
 
-    public TimeSpan Duration(string key) => Read(key, p => _config.GetTimeSpan(p, null, allowInfinite: false));
+    public TimeSpan Duration(string key) =>
+        Read(key, p => PlainDuration(_config.GetString(p)) ?? _config.GetTimeSpan(p, null, allowInfinite: false));
 
     public int Int(string key) => Read(key, p => _config.GetInt(p));
 
@@ -54,6 +56,21 @@ public sealed class Settings
 
     /// <summary>Permission bits, written in octal.</summary>
     public int Octal(string key) => Read(key, p => Convert.ToInt32(_config.GetString(p), 8));
+
+    /// <summary>
+    /// Whole seconds or milliseconds; null: anything else. Akka.NET compiles a regular expression for its first
+    /// duration, which takes a fifth of the time of a short command.
+    /// </summary>
+    private static TimeSpan? PlainDuration(ReadOnlySpan<char> text) =>
+        text switch
+        {
+            [.. var number, 'm', 's'] when IsWhole(number, out var count) => TimeSpan.FromMilliseconds(count),
+            [.. var number, 's'] when IsWhole(number, out var count) => TimeSpan.FromSeconds(count),
+            _ => null,
+        };
+
+    private static bool IsWhole(ReadOnlySpan<char> text, out int number) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 
     private T Read<T>(string key, Func<string, T> read)
     {
