@@ -22,6 +22,7 @@ try
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
     await NodeConfig.RefuseEarlierVersionsAsync(options);
     var node = new Node(options, folder);
+    using var trimmer = MemoryTrimmer.Start(node.TrimAfter);
     await node.TakePortAsync();
     var loop = new NodeLoop(node.Start, node.RestartPause, e =>
         Console.Error.WriteLine($"the next incarnation could not start, will try again: {e.Message}")

@@ -30,6 +30,9 @@ public sealed record HostSettings(
 {
     private const int MostFilesystems = 65534;
 
+    /// <summary>After so long without work, unused memory goes back to the system; 0: never.</summary>
+    public TimeSpan TrimAfter { get; init; }
+
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static HostSettings From(Settings s)
     {
@@ -43,7 +46,10 @@ public sealed record HostSettings(
             s.Duration("restart-pause"),
             s.Duration("port-patience"),
             s.Duration("keys-interval")
-        );
+        )
+        {
+            TrimAfter = s.Duration("trim-after"),
+        };
         if (settings.Host.Length == 0)
             throw new ConfigurationException("eos.node.host is empty");
         if (settings.Filesystem is < 0 or > MostFilesystems)
@@ -58,6 +64,8 @@ public sealed record HostSettings(
             throw new ConfigurationException("eos.node.restart-pause: 100ms ..");
         if (settings.KeysInterval < TimeSpan.FromMilliseconds(100))
             throw new ConfigurationException("eos.node.keys-interval: 100ms ..");
+        if (settings.TrimAfter.TotalSeconds is not (0 or (>= 1 and <= 3600)))
+            throw new ConfigurationException("eos.node.trim-after: 0s, 1s .. 1h");
         return settings;
     }
 
