@@ -33,7 +33,7 @@ internal static class NodeShards
             views,
             DirectorySettings.From(new Settings(config, "eos.namespace")),
             clock,
-            HoldsOf(system)
+            HoldsOf(system, shards)
         )
         {
             KeepsRows = KeepsRows(system),
@@ -100,13 +100,11 @@ internal static class NodeShards
     /// With the Raft journal, directories are fenced by the leases of their shards, and this node answers for them
     /// while its session holds.
     /// </summary>
-    private static Func<bool> HoldsOf(ActorSystem system)
+    private static Func<bool> HoldsOf(ActorSystem system, int shards)
     {
-        var config = system.Settings.Config;
         if (!KeepsRows(system))
             return () => true;
         var group = KvGroup.Get(system);
-        var shards = new Settings(config, "eos.namespace").Int("shards");
         group.FenceBy(id =>
             DirectorySharding.ShardOf(id, shards) is { } shard
                 ? $"{system.Name}-shard-{shard.Type}-{shard.Shard}"

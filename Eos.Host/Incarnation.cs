@@ -89,7 +89,7 @@ internal sealed class Incarnation(
             await OpenDoorsAsync();
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
-            await FormAsync();
+            group = group with { Shards = await FormAsync() };
             await KeysAsync();
             var eos = EosNode.Start(system, _roles, () => Keys.Current, null, group, options.Name);
             if (eos.Gateway is { } gateway)
@@ -264,19 +264,24 @@ internal sealed class Incarnation(
         string Place(int port) => port == 0 ? "" : $"{settings.Host}:{port}";
     }
 
-    private async Task FormAsync()
+    /// <returns>The number of shards in the cluster.</returns>
+    private async Task<int> FormAsync()
     {
-        var formed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var formed = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         system.ActorOf(
             ClusterFormation.Props(
                 options.Name,
-                FormationSettings.From(new Settings(system.Settings.Config, "eos.formation")),
-                () => formed.TrySetResult()
+                FormationSettings.From(
+                    new Settings(system.Settings.Config, "eos.formation"),
+                    new Settings(system.Settings.Config, "eos.namespace")
+                ),
+                shards => formed.TrySetResult(shards)
             ),
             ClusterFormation.Name
         );
-        await formed.Task.WaitAsync(_ended.Token);
+        var agreed = await formed.Task.WaitAsync(_ended.Token);
         Reach("starting");
+        return agreed;
     }
 
     private async Task KeysAsync()

@@ -7,13 +7,17 @@ public static class LogRules
 {
     /// <summary>
     /// What the engine tells too loudly: that a client has left, as an error with a stack; that a connection is over,
-    /// after the warning that says with whom; and a line for each shard that starts.
+    /// after the warning that says with whom; and a line for each shard that starts or stops.
     /// </summary>
     public static bool IsNoise(string source, string text) =>
         source.Contains($"%40{TlsTransport.ClientPrefix}", StringComparison.Ordinal)
         || text.Contains($"@{TlsTransport.ClientPrefix}", StringComparison.Ordinal)
         || text == "Disassociated"
-        || text.Contains(": Acquiring lease LeaseSettings", StringComparison.Ordinal);
+        || text.Contains(": Acquiring lease LeaseSettings", StringComparison.Ordinal)
+        || (
+            text.Contains(": Lease of shardId", StringComparison.Ordinal)
+            && text.EndsWith("] released.", StringComparison.Ordinal)
+        );
 
     /// <param name="isHere">Who asks is on this node.</param>
     public static bool IsMeant(string wanted, string place, string name, IReadOnlySet<string> roles, bool isHere)

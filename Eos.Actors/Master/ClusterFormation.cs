@@ -28,16 +28,17 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     private readonly KvGroup _group = KvGroup.Get(Context.System);
     private readonly Enrolment _self;
     private readonly FormationSettings _settings;
-    private readonly Action _formed;
+    private readonly Action<int> _formed;
     private readonly ClusterLook _look;
     private FormationState _state = FormationState.Start;
     private Contacts _contacts = Contacts.None;
     private ImmutableArray<string> _awaited = [];
     private TimeSpan _awaitedSince;
+    private int _shards;
 
     /// <param name="name">Of the node, for people.</param>
-    /// <param name="formed">Called once, when the node is a member that others count.</param>
-    public ClusterFormation(string name, FormationSettings settings, Action formed)
+    /// <param name="formed">Called once, with the cluster's shards, when others count the node as a member.</param>
+    public ClusterFormation(string name, FormationSettings settings, Action<int> formed)
     {
         _settings = settings;
         _formed = formed;
@@ -59,7 +60,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(string name, FormationSettings settings, Action formed) =>
+    public static Props Props(string name, FormationSettings settings, Action<int> formed) =>
         Akka.Actor.Props.Create(() => new ClusterFormation(name, settings, formed));
 
     protected override void PreStart()
@@ -106,6 +107,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
                 _group.Client.Do(new ReleaseLease(row.Name, row.Token), _settings.Patience, _ => { });
         var members = _cluster.State.Members;
         var roll = picture.Roll;
+        _shards = roll.Shards;
         var living = picture.Living.Except(picture.Living.Where(other => FormationRules.IsFormer(other, _self.Node)));
         Handle(
             new FormationInput.Looked(
@@ -218,7 +220,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
                 Await(x.Places);
                 return false;
             case FormationEffect.Serve:
-                _formed();
+                Serve();
                 return false;
             case FormationEffect.End x:
                 End(x.Why);
@@ -226,6 +228,19 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
             default:
                 throw new InvalidOperationException($"no hand for {effect.GetType().Name}");
         }
+    }
+
+    private void Serve()
+    {
+        if (_shards != _settings.Shards)
+            Context
+                .GetLogger()
+                .Warning(
+                    "eos.namespace.shards is {0} here, but stays {1} until all nodes have stopped",
+                    _settings.Shards,
+                    _shards
+                );
+        _formed(_shards);
     }
 
     private void Await(ImmutableArray<string> places)

@@ -39,15 +39,22 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
 {
     public const string Prefix = "cluster.";
     private const string FoundedKey = Prefix + "founded";
+    private const string ShardsKey = Prefix + "shards";
     private const string MemberKey = Prefix + "member.";
     private const string CutKey = Prefix + "cut.";
     private const string LeavesKey = Prefix + "leaves.";
+
+    /// <summary>The default of versions that do not write the number down.</summary>
+    private const int UnwrittenShards = 256;
 
     public static readonly ClusterRoll Empty = new(
         0,
         0,
         ImmutableSortedDictionary.Create<string, Enrolment>(StringComparer.Ordinal)
     );
+
+    /// <summary>Shards of directories. Members that differed in this would wake one directory on two nodes.</summary>
+    public int Shards { get; init; } = UnwrittenShards;
 
     /// <summary>Who does not hear whom, as each wrote it.</summary>
     public ImmutableArray<Cut> Cuts { get; init; } = [];
@@ -74,6 +81,9 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
             members.ToImmutableSortedDictionary(m => m.Node.Place, m => m, StringComparer.Ordinal)
         )
         {
+            Shards = int.TryParse(values.GetValueOrDefault(ShardsKey), CultureInfo.InvariantCulture, out var shards)
+                ? shards
+                : UnwrittenShards,
             Cuts =
             [
                 .. values
@@ -97,8 +107,8 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
     public bool Has(Incarnation node) =>
         Members.TryGetValue(node.Place, out var member) && member.Node == node && member.Cluster == Cluster;
 
-    /// <summary>What the founder writes: the number, itself, and nobody else.</summary>
-    public ImmutableSortedDictionary<string, string?> Founded(Enrolment founder) =>
+    /// <summary>What the founder writes: the number, the shards, itself, and nobody else.</summary>
+    public ImmutableSortedDictionary<string, string?> Founded(Enrolment founder, int shards) =>
         Changes(
             Members
                 .Keys.Where(place => place != founder.Node.Place)
@@ -107,6 +117,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
                 .Append(
                     KeyValuePair.Create(FoundedKey, (string?)founder.Cluster.ToString(CultureInfo.InvariantCulture))
                 )
+                .Append(KeyValuePair.Create(ShardsKey, (string?)shards.ToString(CultureInfo.InvariantCulture)))
                 .Append(KeyValuePair.Create(MemberKey + founder.Node.Place, (string?)founder.ToString()))
         );
 

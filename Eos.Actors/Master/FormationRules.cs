@@ -37,7 +37,7 @@ public static class FormationRules
     ) =>
         input is FormationInput.Looked x
             ? OnPicture(Count(s, x), x, self, now, settings)
-            : OnAnswer(s, input, self, now);
+            : OnAnswer(s, input, self, now, settings.Shards);
 
     private static Step OnPicture(
         FormationState s,
@@ -60,10 +60,10 @@ public static class FormationRules
             _ => (s, []),
         };
 
-    private static Step OnAnswer(FormationState s, FormationInput input, Enrolment self, TimeSpan now) =>
+    private static Step OnAnswer(FormationState s, FormationInput input, Enrolment self, TimeSpan now, int shards) =>
         (s.Phase, input) switch
         {
-            (FormationPhase.Contending, FormationInput.Granted x) => Found(s with { Token = x.Token }, self),
+            (FormationPhase.Contending, FormationInput.Granted x) => Found(s with { Token = x.Token }, self, shards),
             (FormationPhase.Contending, _) => (s with { Phase = FormationPhase.Looking }, []),
             (FormationPhase.Founding, FormationInput.Written) => JoinSelf(s, now),
             (FormationPhase.Founding, FormationInput.Unknown) => (s, []),
@@ -147,13 +147,19 @@ public static class FormationRules
             [new FormationEffect.Join(places)]
         );
 
-    private static Step Found(FormationState s, Enrolment self) =>
+    private static Step Found(FormationState s, Enrolment self, int shards) =>
         (
             s with
             {
                 Phase = FormationPhase.Founding,
             },
-            [new FormationEffect.Write(s.Roll.Version, s.Roll.Founded(self with { Cluster = s.Token }), s.Token)]
+            [
+                new FormationEffect.Write(
+                    s.Roll.Version,
+                    s.Roll.Founded(self with { Cluster = s.Token }, shards),
+                    s.Token
+                ),
+            ]
         );
 
     private static Step JoinSelf(FormationState s, TimeSpan now) =>

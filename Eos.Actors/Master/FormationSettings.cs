@@ -14,6 +14,7 @@ namespace Eos.Master;
 ///     for as many looks, one of the two goes.</param>
 /// <param name="Isolation">A node that could not renew its session for so long ends and begins anew, without having
 ///     been told that it is lost.</param>
+/// <param name="Shards">Of directories, in a cluster that this node founds.</param>
 public sealed record FormationSettings(
     TimeSpan SeedLease,
     TimeSpan Look,
@@ -22,11 +23,13 @@ public sealed record FormationSettings(
     TimeSpan ShortestWatch,
     TimeSpan LongestWatch,
     int CutLooks,
-    TimeSpan Isolation
+    TimeSpan Isolation,
+    int Shards
 )
 {
+    /// <param name="names">`eos.namespace`.</param>
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
-    public static FormationSettings From(Settings s)
+    public static FormationSettings From(Settings s, Settings names)
     {
         var settings = new FormationSettings(
             s.Duration("seed-lease"),
@@ -36,7 +39,8 @@ public sealed record FormationSettings(
             s.Duration("watch-min"),
             s.Duration("watch-max"),
             s.Int("cut-looks"),
-            s.Duration("isolation")
+            s.Duration("isolation"),
+            names.Int("shards")
         );
         Must(settings.SeedLease >= TimeSpan.FromSeconds(1), "seed-lease: 1s ..");
         Must(settings.Look >= TimeSpan.FromMilliseconds(10), "look-interval: 10ms ..");
@@ -48,6 +52,8 @@ public sealed record FormationSettings(
         );
         Must(settings.CutLooks >= 2, "cut-looks: 2 ..");
         Must(settings.Isolation >= TimeSpan.FromSeconds(1), "isolation: 1s ..");
+        if (settings.Shards is < 1 or > 65536)
+            throw new ConfigurationException("eos.namespace.shards: 1 .. 65536");
         return settings;
     }
 

@@ -16,7 +16,10 @@ public sealed class RaftDowningProvider : IDowningProvider
     /// <param name="cluster">Not used: the engine gives it to every provider.</param>
     public RaftDowningProvider(ActorSystem system, Cluster cluster)
     {
-        _settings = FormationSettings.From(new Settings(system.Settings.Config, "eos.formation"));
+        _settings = FormationSettings.From(
+            new Settings(system.Settings.Config, "eos.formation"),
+            new Settings(system.Settings.Config, "eos.namespace")
+        );
         _ = cluster;
     }
 

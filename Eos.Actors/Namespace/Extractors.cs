@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>Tells sharding where a message for a directory goes.</summary>
-/// <param name="shards">Fixed for the life of an instance.</param>
+/// <param name="shards">The same on all nodes of the cluster.</param>
 public sealed class DirectoryExtractor(int shards) : IMessageExtractor
 {
     public string EntityId(object message) =>

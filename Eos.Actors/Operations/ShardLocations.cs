@@ -12,7 +12,7 @@ namespace Eos.Operations;
 /// <param name="shards">Of the instance: `eos.namespace.shards`.</param>
 public sealed class ShardLocations(int shards)
 {
-    public const int UsualShards = 256;
+    public const int UsualShards = 64;
 
     private readonly ConcurrentDictionary<int, Address> _nodes = new();
 

@@ -7,7 +7,7 @@ using static Akka.Cluster.ClusterEvent;
 namespace Eos.Services;
 
 /// <summary>
-/// Tells the gateway when a node has left the cluster. What its directories were asked is lost with it; by then the
+/// Tells the gateway when a node leaves the cluster. What its directories were asked is lost with it; by then the
 /// shard region knows that they have to be found anew, and holds what is asked until they are. The view hears of every
 /// node that leaves or can't be reached: nobody is sent there any more.
 /// </summary>
@@ -19,6 +19,8 @@ internal sealed class LossWatch : ReceiveActor
 
     public LossWatch(IActorRef gateway, IActorRef views)
     {
+        // It has handed over its shards, and may be their coordinator: the next one answers only after half a second.
+        Receive<MemberLeft>(_ => gateway.Tell(new GatewaySignals.NodeGone()));
         Receive<MemberRemoved>(e =>
         {
             views.Tell(new ViewProtocol.NodeLost(e.Member.Address));
@@ -34,7 +36,7 @@ internal sealed class LossWatch : ReceiveActor
     protected override void PreStart()
     {
         var mode = SubscriptionInitialStateMode.InitialStateAsEvents;
-        _cluster.Subscribe(Self, mode, typeof(MemberRemoved), typeof(IReachabilityEvent));
+        _cluster.Subscribe(Self, mode, typeof(MemberLeft), typeof(MemberRemoved), typeof(IReachabilityEvent));
     }
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);

@@ -91,7 +91,7 @@ public class SettingsTests
         foreach (var preset in new[] { "default", "relaxed", "tight" })
             RaftSettings.From(Section("eos.raft"), preset);
         RaftLogSettings.From(Section("eos.raft").Section("log"));
-        FormationSettings.From(Section("eos.formation"));
+        FormationSettings.From(Section("eos.formation"), Section("eos.namespace"));
         MasterSettings.From(Section("eos.master"), Section("eos.raft"));
         QdbSettings.From(Section("eos.qdb"));
         StateSettings.From(Section("eos.qdb").Section("state"));

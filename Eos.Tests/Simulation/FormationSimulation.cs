@@ -44,7 +44,8 @@ public sealed class FormationSimulation
             default,
             default,
             3,
-            default
+            default,
+            Shards: 64
         );
         private readonly Random _random = new(seed);
         private readonly Dictionary<Incarnation, TimeSpan> _sessions = [];

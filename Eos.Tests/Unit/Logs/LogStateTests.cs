@@ -71,6 +71,7 @@ public class LogStateTests
         "Tried to associate with unreachable remote address [akka.tcp://eos@host2:2552]",
         false
     )]
+    [InlineData("akka://eos/system/sharding/dir/7", "dir: Lease of shardId [7] released.", true)]
     [InlineData("akka://eos/user/fst-1", "a client has left", false)]
     public void Clients_that_leave_are_no_news_and_nodes_are(string source, string text, bool isNoise) =>
         Assert.Equal(isNoise, LogRules.IsNoise(source, text));
