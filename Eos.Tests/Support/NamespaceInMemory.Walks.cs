@@ -13,7 +13,10 @@ public sealed partial class NamespaceInMemory
 {
     private readonly Unanswered _unanswered = new();
     private OwnOperationIds _ownIds = new();
-    private readonly ShardLocations _locations = new(ShardLocations.UsualShards);
+    private readonly ShardLocations _locations = new(Shards);
+
+    /// <summary>Enough for twenty nodes.</summary>
+    public static int Shards => 256;
 
     public GatewaySettings Settings { get; private set; } = SettingsOf("");
 

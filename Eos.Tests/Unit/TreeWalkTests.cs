@@ -47,7 +47,7 @@ public class TreeWalkTests
         // where they live is not known: they count as one node
         Assert.Equal(_eos.Settings.WalkWidthPerNode, _eos.MostOpen);
         for (var node = 0; node < 20; node++)
-            _eos.LivesOn(node, d => DirectorySharding.ShardOf(d, ShardLocations.UsualShards) % 20 == node);
+            _eos.LivesOn(node, d => DirectorySharding.ShardOf(d, NamespaceInMemory.Shards) % 20 == node);
         Find("t");
         Assert.InRange(_eos.MostOpen, 20, _eos.Settings.WalkWidth);
     }
@@ -58,7 +58,7 @@ public class TreeWalkTests
         MakeTree("t", width: 40, depth: 2, files: 0);
         Make("t/39/39" + string.Concat(Enumerable.Repeat("/x", 750)));
         for (var node = 0; node < 20; node++)
-            _eos.LivesOn(node, d => DirectorySharding.ShardOf(d, ShardLocations.UsualShards) % 20 == node);
+            _eos.LivesOn(node, d => DirectorySharding.ShardOf(d, NamespaceInMemory.Shards) % 20 == node);
         var facts = _eos.Facts;
         var visitor = new Counting();
         var top = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, "/eos/dev/t"))).Directory.Id;

@@ -128,7 +128,8 @@ public sealed class StateFileTests : IDisposable
     [Fact]
     public async Task Compacting_takes_its_room_on_the_disk_of_the_state()
     {
-        using var engine = StateFiles.Engine(Path, new EngineEar());
+        // what fits into the cache needs no file
+        using var engine = StateFiles.Engine(Path, new EngineEar(), "page-cache-size = 2 MiB");
         var feed = new EngineFeed(engine);
         for (var i = 0; i < 10; i++)
             feed.Foreign($"set key{i} {new string('v', 1_000_000)}");
