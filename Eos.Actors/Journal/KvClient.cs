@@ -11,8 +11,22 @@ namespace Eos.Journal;
 /// most once, however often it had to be sent; between two requests that are under way at the same time there is no
 /// order. One that can't be answered is repeated until its time is up, or for ever.
 /// </summary>
-public sealed class KvClient(IActorRef actor)
+public sealed class KvClient
 {
+    internal static readonly Unknown Ended = new("this node's client of the group has ended");
+
+    private readonly IActorRef _actor;
+    private readonly Lock _lock = new();
+
+    /// <summary>An actor that stops knows nothing of calls in its mailbox. Null: it has stopped.</summary>
+    private HashSet<KvCall>? _unanswered = [];
+
+    public KvClient(IActorRef actor)
+    {
+        _actor = actor;
+        _ = EndWithActorAsync();
+    }
+
     /// <summary>
     /// The outcome is not known, and will not be: the caller's time is up, or the system ends. It may have happened,
     /// and may still happen.
@@ -27,12 +41,12 @@ public sealed class KvClient(IActorRef actor)
         if (KvLimits.Refusal(entry) is { } refused)
             answered(refused);
         else
-            actor.Tell(new KvCall(entry, null, within, answered), ActorRefs.NoSender);
+            Post(new KvCall(entry, null, within, answered) { Client = this });
     }
 
     /// <summary>Asks a question; the answer shows everything that was answered before it was asked.</summary>
     public void Look(IQuestion question, TimeSpan? within, Action<IAnswer> answered) =>
-        actor.Tell(new KvCall(null, question, within, answered), ActorRefs.NoSender);
+        Post(new KvCall(null, question, within, answered) { Client = this });
 
     public Task<IAnswer> DoAsync(IEntry entry, TimeSpan? within = null)
     {
@@ -46,6 +60,36 @@ public sealed class KvClient(IActorRef actor)
         var answer = new TaskCompletionSource<IAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
         Look(question, within, answer.SetResult);
         return answer.Task;
+    }
+
+    internal void Forget(KvCall call)
+    {
+        lock (_lock)
+            _unanswered?.Remove(call);
+    }
+
+    private void Post(KvCall call)
+    {
+        bool isTaken;
+        lock (_lock)
+            isTaken = _unanswered?.Add(call) ?? false;
+        if (isTaken)
+            _actor.Tell(call, ActorRefs.NoSender);
+        else
+            call.Answer(Ended);
+    }
+
+    private async Task EndWithActorAsync()
+    {
+        await _actor.WatchAsync().ConfigureAwait(false);
+        HashSet<KvCall> left;
+        lock (_lock)
+        {
+            left = _unanswered!;
+            _unanswered = null;
+        }
+        foreach (var call in left)
+            call.Answer(Ended);
     }
 }
 
@@ -62,6 +106,9 @@ internal sealed class KvCall(IEntry? entry, IQuestion? question, TimeSpan? withi
     public IQuestion? Question => question;
     public TimeSpan? Within => within;
     public bool IsAnswered => Volatile.Read(ref _isAnswered) != 0;
+
+    /// <summary>Who keeps it until it is answered.</summary>
+    public KvClient? Client { get; init; }
 
     /// <summary>In the session for an entry, else among the questions.</summary>
     public ulong Number { get; set; }
@@ -86,7 +133,9 @@ internal sealed class KvCall(IEntry? entry, IQuestion? question, TimeSpan? withi
 
     public void Answer(IAnswer answer)
     {
-        if (Interlocked.Exchange(ref _isAnswered, 1) == 0)
-            answered(answer);
+        if (Interlocked.Exchange(ref _isAnswered, 1) != 0)
+            return;
+        Client?.Forget(this);
+        answered(answer);
     }
 }

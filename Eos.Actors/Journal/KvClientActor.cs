@@ -116,7 +116,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     {
         foreach (var call in Open().Concat(_waiting))
         {
-            call.Answer(new KvClient.Unknown("this node's client of the group has ended"));
+            call.Answer(KvClient.Ended);
             Count(call);
         }
     }

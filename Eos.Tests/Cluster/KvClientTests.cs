@@ -127,6 +127,14 @@ public sealed class KvClientTests : ActorTest
         Assert.IsType<KvClient.Unknown>(await question.WaitAsync(Soon));
     }
 
+    [Fact]
+    public async Task What_the_client_never_took_up_before_it_ended_is_unknown_too()
+    {
+        _actor.Tell(PoisonPill.Instance);
+        Assert.IsType<KvClient.Unknown>(await _client.DoAsync(new TakeNumbers("c", 1)).WaitAsync(Soon));
+        Assert.IsType<KvClient.Unknown>(await _client.LookAsync(new LookAtLeases("")).WaitAsync(Soon));
+    }
+
     private void Serve() => _actor.Tell(new KvClientActor.Serve(Own, TestActor, [Own]));
 
     private static void Answer(KvSubmission submission) =>
