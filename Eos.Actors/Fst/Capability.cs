@@ -52,6 +52,9 @@ public sealed record Capability(
     /// <summary>A write of a file that is there already, and stays what it was unless this is accepted.</summary>
     public bool ChangesFile => Updates is not null || IsConversion;
 
+    /// <summary>A write of a file to filesystems that may have had it before, and were told to delete it.</summary>
+    public bool MayReturn => Operation == CapabilityOperation.Restore || IsConversion;
+
     /// <summary>How often the file was updated by then; see <see cref="ReplicaRecord.Generation"/>.</summary>
     public uint Generation { get; init; }
 

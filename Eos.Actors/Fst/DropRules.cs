@@ -15,10 +15,32 @@ public static class DropRules
 
     public static FilesystemStep Order(FilesystemState s, FstProtocol.DropReplicas order, FilesystemFacts facts)
     {
-        var fresh = order.Files.Where(file => !s.Memory.Drops.ContainsKey(file)).Distinct().ToImmutableArray();
-        if (order.Fs != facts.Identity.Id || fresh.IsEmpty)
+        if (order.Fs != facts.Identity.Id)
             return FilesystemStep.To(s);
-        var ordered = new DropsOrdered(order.Directory, fresh);
+        var next = ReturnRules.Doubt(s, order);
+        var sure = order.Files.Where(file => !next.Returns.Doubted.ContainsKey(file));
+        return ReturnRules.Ask(Obey(next, order.Directory, sure, facts), facts);
+    }
+
+    /// <summary>What the sweep found goes the way of any order. Replicas count until they are deleted.</summary>
+    public static FilesystemStep OnUnwanted(FilesystemState s, Unwanted x, FilesystemFacts facts)
+    {
+        var uncounted = x.Uncounted.Count(file => !s.Memory.Drops.ContainsKey(file));
+        return Order(s with { Replicas = s.Replicas + (ulong)uncounted }, x.Order, facts);
+    }
+
+    /// <summary>Puts files on the list.</summary>
+    public static FilesystemStep Obey(
+        FilesystemState s,
+        DirectoryId directory,
+        IEnumerable<FileId> files,
+        FilesystemFacts facts
+    )
+    {
+        var fresh = files.Where(file => !s.Memory.Drops.ContainsKey(file)).Distinct().ToImmutableArray();
+        if (fresh.IsEmpty)
+            return FilesystemStep.To(s);
+        var ordered = new DropsOrdered(directory, fresh);
         var (next, deletions) = s.Booted ? Resume(s.Apply(ordered), facts) : (s.Apply(ordered), []);
         return new FilesystemStep(next, [ordered], deletions);
     }

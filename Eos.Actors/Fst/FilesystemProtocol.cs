@@ -111,6 +111,10 @@ public static class FilesystemProtocol
 
     public sealed record Idle(ImmutableArray<FstProtocol.Held> Opens);
 
+    /// <summary>A directory does not want what was found.</summary>
+    /// <param name="Uncounted">Those of the files that are replicas: the sweep leaves them out of its count.</param>
+    public sealed record Unwanted(FstProtocol.DropReplicas Order, ImmutableArray<FileId> Uncounted);
+
     /// <summary>
     /// The sweep has seen everything. What an open that may still be committed left is looked at again later.
     /// </summary>

@@ -103,6 +103,7 @@ public static class FilesystemRules
                 s,
                 new FilesystemEffect.ToRestorer(input)
             ),
+            FstProtocol.Owned x when x.Asked == s.Returns.Question?.Asked => ReturnRules.OnOwned(s, x, facts),
             FstProtocol.Owned x => HoldRules.OnOwned(s, x, facts),
             Located x => HoldRules.OnLocated(s, x, facts),
             FstProtocol.Committed x => TransferRules.OnCommitted(s, x),
@@ -117,10 +118,8 @@ public static class FilesystemRules
             Leave => FilesystemStep.To(s with { IsLeaving = true }, new FilesystemEffect.Report()),
             Deleted x => DropRules.OnDeleted(s, x, facts),
             FstProtocol.Noted x => DropRules.OnNoted(s, x),
-            AskIdle x => FilesystemStep.To(
-                s,
-                new FilesystemEffect.Reply(new Idle([.. x.Opens.Where(held => !TransferRules.Uses(s, held))]))
-            ),
+            AskIdle x => OnAskIdle(s, x),
+            Unwanted x => DropRules.OnUnwanted(s, x, facts),
             Swept x => OnSwept(s, x.Counts),
             BlocksSummed x => FilesystemStep.To(s with { Unsummed = s.Unsummed - Math.Min(s.Unsummed, x.Replicas) }),
             Attached x => OnAttached(s, x, facts),
@@ -325,6 +324,12 @@ public static class FilesystemRules
         return FilesystemStep.To(s with { Configured = x.Configuration }, new FilesystemEffect.Report());
     }
 
+    private static FilesystemStep OnAskIdle(FilesystemState s, AskIdle x) =>
+        FilesystemStep.To(
+            s,
+            new FilesystemEffect.Reply(new Idle([.. x.Opens.Where(held => !TransferRules.Uses(s, held))]))
+        );
+
     private static FilesystemStep OnMeasured(FilesystemState s, Measured x) =>
         x.Refusal is { } refusal
             ? Trouble(s, refusal)
@@ -336,6 +341,7 @@ public static class FilesystemRules
         (s, var questions) = HoldRules.Repeat(s, facts);
         (s, var notices) = DropRules.Repeat(s, facts);
         (s, var deletions) = s.Booted ? DropRules.Resume(s, facts) : (s, []);
-        return FilesystemStep.To(s, [.. commits, .. questions, .. notices, .. deletions]);
+        var doubts = ReturnRules.Repeat(s, facts);
+        return FilesystemStep.To(doubts.State, [.. commits, .. questions, .. notices, .. deletions, .. doubts.Effects]);
     }
 }

@@ -111,6 +111,8 @@ public sealed record FilesystemState(
     /// <summary>Those of them that are not made good.</summary>
     public ImmutableHashSet<FileId> Bad { get; init; } = [];
 
+    public Returns Returns { get; init; } = Returns.None;
+
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;
 
     public FilesystemState Apply(IEvent e) => this with { Memory = Memory.Apply(e) };

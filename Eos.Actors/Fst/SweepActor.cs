@@ -93,11 +93,6 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
             Context.GetLogger().Warning("sweep of filesystem {0}: where files are is not known yet: {1}", fs, x.Why)
         ); // the question is repeated
         Receive<Tick>(_ => Take(SweepRules.OnTick(_state, fs, clock.Now, settings)));
-        Receive<Deleted>(x =>
-        {
-            _directories.Tell(x.Notice, Self);
-            JobEnded();
-        });
         Receive<JobDone>(x =>
         {
             if (x.Refusal is { } refusal)
@@ -164,11 +159,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
                 RunAll(x.Opens, held => _disk.Keep(held.File, held.Open));
                 break;
             case SweepEffect.Delete x:
-                Run(() =>
-                {
-                    _disk.Delete(x.Notice.Files);
-                    return new Deleted(x.Notice);
-                });
+                Context.Parent.Tell(x.Found);
                 break;
             case SweepEffect.Ask x:
                 _directories.Tell(x.Question, Self);
@@ -273,8 +264,6 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
     private sealed record NotListed(string Why);
 
     private sealed record ListAgain;
-
-    private sealed record Deleted(FstProtocol.ReplicaDropped Notice);
 
     private sealed record JobDone(Refusal? Refusal);
 

@@ -15,8 +15,8 @@ public abstract record SweepEffect
 
     public sealed record Keep(ImmutableArray<FstProtocol.Held> Opens) : SweepEffect;
 
-    /// <summary>Delete, then tell the directory.</summary>
-    public sealed record Delete(FstProtocol.ReplicaDropped Notice) : SweepEffect;
+    /// <summary>The filesystem's actor does it: it knows which files are being made anew.</summary>
+    public sealed record Delete(FilesystemProtocol.Unwanted Found) : SweepEffect;
 
     public sealed record Ask(FstProtocol.WhoOwns Question) : SweepEffect;
 
@@ -136,7 +136,7 @@ public static class SweepRules
                     new SweepEffect.Abandon(
                         new FstProtocol.AbandonOpen(
                             suspect.Directory,
-                            new OpId(session, s.Operations + 2 + (ulong)i),
+                            new OpId(session, s.Operations + 1 + (ulong)i),
                             suspect.Open,
                             suspect.File
                         )
@@ -147,7 +147,7 @@ public static class SweepRules
             Asked = s.Asked.Remove(answer.Asked),
             Waiting = moved.Aggregate(s.Waiting, (queue, next) => queue.Enqueue(next)),
             Later = s.Later.AddRange(later),
-            Operations = s.Operations + 1 + (ulong)later.Length,
+            Operations = s.Operations + (ulong)later.Length,
             Counts = s.Counts with
             {
                 Finished = s.Counts.Finished + (ulong)keep.Count(held => !held.IsUpdate),
@@ -162,19 +162,7 @@ public static class SweepRules
             [
                 .. keep.Length > 0 ? [new SweepEffect.Keep(keep)] : ImmutableArray<SweepEffect>.Empty,
                 .. givenUp.Length > 0 ? [new SweepEffect.Discard(givenUp)] : ImmutableArray<SweepEffect>.Empty,
-                .. drop.Length > 0
-                    ?
-                    [
-                        new SweepEffect.Delete(
-                            new FstProtocol.ReplicaDropped(
-                                answer.Directory,
-                                new OpId(session, s.Operations + 1),
-                                fs,
-                                [.. drop.Select(suspect => suspect.File)]
-                            )
-                        ),
-                    ]
-                    : ImmutableArray<SweepEffect>.Empty,
+                .. drop.Length > 0 ? [Deletion(fs, answer.Directory, drop)] : ImmutableArray<SweepEffect>.Empty,
                 .. abandoned,
             ]
         );
@@ -261,6 +249,14 @@ public static class SweepRules
             [.. late.Select(asked => new SweepEffect.Ask(Message(asked.Key, asked.Value, fs)))]
         );
     }
+
+    private static SweepEffect.Delete Deletion(FsId fs, DirectoryId directory, Suspect[] suspects) =>
+        new(
+            new FilesystemProtocol.Unwanted(
+                new FstProtocol.DropReplicas(fs, directory, [.. suspects.Select(suspect => suspect.File)]),
+                [.. suspects.Where(suspect => !suspect.Complete).Select(suspect => suspect.File)]
+            )
+        );
 
     private static FstProtocol.WhoOwns Message(OpId op, Question question, FsId fs) =>
         new(question.Directory, op, fs, [.. question.Suspects.Select(suspect => suspect.Held)]);

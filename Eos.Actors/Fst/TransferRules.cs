@@ -172,11 +172,13 @@ public static class TransferRules
     {
         var answer = new FilesystemEffect.Answer(x.Transfer, new Stored(x.Transfer));
         var gone = x.Refusal?.Why == Errno.NoEntry; // removed again before it was kept
-        var counted = s.Transfers.GetValueOrDefault(x.Transfer) is { } transfer && WasThere(transfer, fs);
+        var transfer = s.Transfers.GetValueOrDefault(x.Transfer);
+        var counted = transfer is not null && WasThere(transfer, fs);
         var next = s with
         {
             Transfers = s.Transfers.Remove(x.Transfer),
             Replicas = s.Replicas + (gone || counted ? 0u : 1u),
+            Returns = transfer is null ? s.Returns : ReturnRules.OnKept(s.Returns, transfer.Capability),
         };
         return x.Refusal is { } refusal && !gone
             ? FilesystemRules.Trouble(next, refusal, answer)
@@ -228,7 +230,7 @@ public static class TransferRules
             return facts.StatusOf(s) > FstProtocol.ConfigStatus.Empty
                 ? null
                 : new Refusal(Errno.AccessDenied, $"filesystem {fs} is {facts.StatusOf(s)}");
-        if (s.Memory.Drops.ContainsKey(c.File)) // of a file that is made anew, or converted
+        if (s.Memory.Drops.ContainsKey(c.File) || (c.MayReturn && s.Returns.Doubted.ContainsKey(c.File)))
             return new Refusal(Errno.Busy, $"filesystem {fs} has orders to delete file {c.File}");
         return facts.StatusOf(s) < FstProtocol.ConfigStatus.WriteOnce
             ? new Refusal(Errno.ReadOnly, $"filesystem {fs} is {facts.StatusOf(s)}")

@@ -56,11 +56,13 @@ public static class DeletionRules
             if (replica.IsUpdate)
                 return JudgeUpdate(s, replica);
             var file = replica.File;
-            // a file that left lives on elsewhere, and one on its way is nowhere else yet
-            if (owned.Contains(file) || s.Away.Contains(file) || leaving.Contains(file))
+            // a file on its way is nowhere else yet
+            if (owned.Contains(file) || leaving.Contains(file))
                 return FstProtocol.Ownership.Keep;
             if (unlinked.Contains(file))
                 return FstProtocol.Ownership.Drop;
+            if (s.Away.Contains(file)) // it lives on elsewhere
+                return FstProtocol.Ownership.Keep;
             if (s.Life == Life.Unborn)
                 return FstProtocol.Ownership.Stranger;
             // an open that is out of time counts until its end is stored: another node's clock may allow its commit

@@ -25,6 +25,9 @@ public static partial class DirectoryProtocol
         /// <summary>A file of that name becomes a version.</summary>
         public VersionPlan? Versions { get; init; }
 
+        /// <inheritdoc cref="Handover.Unlinked" />
+        public ImmutableArray<FsId> Unlinked { get; init; } = [];
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
             Versions is null ? [Name] : [Name, HiddenNames.VersionsOf(Name)];
 
@@ -80,6 +83,9 @@ public static partial class DirectoryProtocol
         /// <summary>Where the file goes that had the name; null: there was none.</summary>
         public Handover? Leaves { get; init; }
 
+        /// <inheritdoc cref="Handover.Unlinked" />
+        public ImmutableArray<FsId> Unlinked { get; init; } = [];
+
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithAdopted(this).ModifiedAt(Stamp.At);
 
         Touched IEvent.TouchedIn(DirectoryState before)
@@ -132,6 +138,9 @@ public static partial class DirectoryProtocol
         DirectoryRecord? Begins
     )
     {
+        /// <summary>Filesystems that have yet to delete a replica of it, and take no new one until then.</summary>
+        public ImmutableArray<FsId> Unlinked { get; init; } = [];
+
         /// <summary>The file that has taken its place; 0: none.</summary>
         public FileId Successor { get; init; }
 

@@ -34,7 +34,9 @@ public sealed partial record DirectoryState
             return WithoutEntry(name);
         if (FindFile(name, leaves.File.Id) is not { } entry)
             return this;
-        var next = WithDeparted(entry.File.Id, at).WithoutName(entry) with
+        var next = WithDeparted(entry.File.Id, at)
+            .WithoutName(entry)
+            .WithoutDeletionsOf(entry.File.Id, leaves.Unlinked) with
         {
             Outbox = Outbox.SetItem(leaves.Number, leaves),
             Handed = Math.Max(Handed, leaves.Number),
@@ -57,7 +59,9 @@ public sealed partial record DirectoryState
 
     internal DirectoryState WithAdopted(FileAdopted x)
     {
-        var next = WithoutFile(x.Name, x.Leaves, x.Stamp.At).WithEntry(new FileEntry(x.Name, x.File));
+        var next = WithoutFile(x.Name, x.Leaves, x.Stamp.At)
+            .WithEntry(new FileEntry(x.Name, x.File))
+            .WithUnlinked(x.File.Id, x.Unlinked);
         return x.Dropped.Aggregate(next, (state, version) => state.WithoutEntry(version));
     }
 
@@ -66,6 +70,8 @@ public sealed partial record DirectoryState
         if (!Outbox.TryGetValue(x.Number, out var handover))
             return this;
         var next = this with { Outbox = Outbox.Remove(x.Number) };
-        return x.Lost ? next.WithDetached(handover.Name, handover.File) : next;
+        return x.Lost
+            ? next.WithUnlinked(handover.File.Id, handover.Unlinked).WithDetached(handover.Name, handover.File)
+            : next;
     }
 }

@@ -65,6 +65,7 @@ public static class HandoverRules
         )
         {
             Successor = successor,
+            Unlinked = s.UnlinkedOf(replaced.File.Id),
         };
     }
 
@@ -146,6 +147,7 @@ public static class HandoverRules
         return new Handover(s.Handed + 1, op, to.Directory, to.Name, leaving, VersionRules.All, Begins: null)
         {
             Versions = to.Versions,
+            Unlinked = s.UnlinkedOf(file.File.Id),
         };
     }
 
@@ -167,7 +169,7 @@ public static class HandoverRules
             .Select(version => version == name ? file : (FileEntry)s.Entries.Find(version)!)
             .SelectMany(version => DeletionRules.OrdersFor(c.Directory, version.File));
         var decision = Decision.Accept(
-            new FileAdopted(c.StampAt(facts), name, c.File, dropped) { Leaves = leaves },
+            new FileAdopted(c.StampAt(facts), name, c.File, dropped) { Leaves = leaves, Unlinked = c.Unlinked },
             c.Done(),
             leaves is null ? [.. orders] : [.. orders, Order(s, leaves)]
         );
@@ -218,7 +220,11 @@ public static class HandoverRules
     {
         var call = CallOf(s, handover, ofBegin: false);
         return new Effect.SendCommand(
-            new Adopt(handover.To, call, handover.Name, handover.File, handover.Keep) { Versions = handover.Versions }
+            new Adopt(handover.To, call, handover.Name, handover.File, handover.Keep)
+            {
+                Versions = handover.Versions,
+                Unlinked = handover.Unlinked,
+            }
         );
     }
 

@@ -33,6 +33,7 @@ public static class HandoverWire
             w.Part(7, RecordShapes.Directory, v.Begins);
             w.UInt(8, v.Successor.Value);
             w.Part(9, Plan, v.Versions);
+            w.Filesystems(10, v.Unlinked);
         },
         r => new Handover(
             r.UInt(1),
@@ -46,6 +47,7 @@ public static class HandoverWire
         {
             Successor = new FileId(r.UInt(8)),
             Versions = r.OptionalPart(9, Plan),
+            Unlinked = r.Filesystems(10),
         }
     );
 
@@ -103,6 +105,7 @@ public static class HandoverWire
                     w.Part(4, RecordShapes.File, m.File);
                     w.UInt(5, (ulong)m.Keep);
                     w.Part(6, Plan, m.Versions);
+                    w.Filesystems(7, m.Unlinked);
                 },
                 r => new Adopt(
                     DirectoryWire.To(r),
@@ -113,6 +116,7 @@ public static class HandoverWire
                 )
                 {
                     Versions = r.OptionalPart(6, Plan),
+                    Unlinked = r.Filesystems(7),
                 }
             ),
             DirectoryWire.Command<HandOverFile>(
@@ -157,6 +161,7 @@ public static class HandoverWire
                     w.Part(3, RecordShapes.File, m.File);
                     w.Parts(4, NameShape, m.Dropped);
                     w.Part(12, Shape, m.Leaves);
+                    w.Filesystems(13, m.Unlinked);
                 },
                 r => new FileAdopted(
                     DirectoryStore.At(r),
@@ -166,6 +171,7 @@ public static class HandoverWire
                 )
                 {
                     Leaves = r.OptionalPart(12, Shape),
+                    Unlinked = r.Filesystems(13),
                 }
             ),
             DirectoryStore.Event<FileLocked>(

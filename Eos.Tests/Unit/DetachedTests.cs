@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -196,6 +197,37 @@ public class DetachedTests
         Assert.Equal([new FileId(file)], _eos.State(there.Parent).Unlinked[Two]);
         Confirm(Two, file, there.Parent);
         Assert.Empty(Info("/eos/dev/d/f").Unlinked);
+    }
+
+    [Theory]
+    [InlineData("sys.versioning", "2")]
+    [InlineData("sys.recycle", "/eos/dev/proc/recycle")]
+    public void They_go_with_it_to_its_versions_and_to_the_bin_too(string key, string value)
+    {
+        var attributes = ImmutableSortedDictionary<string, string>.Empty.Add(key, value);
+        _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
+        _eos.Must(h => new ChangeAttributes(h, "/eos/dev/d", attributes, "", false));
+        var (file, directory) = Put("/eos/dev/d/f");
+        _eos.Must(h => new DropReplica(h, "/eos/dev/d/f", Two));
+        _eos.Put("/eos/dev/d/new");
+        _eos.Must(h => new Rename(h, "/eos/dev/d/new", "/eos/dev/d/f", true));
+
+        var there = Info($"fid:{file}");
+        Assert.NotEqual(directory, there.Parent);
+        Assert.Equal([Two], there.Unlinked.ToArray());
+        Assert.Empty(_eos.State(directory).Unlinked);
+    }
+
+    [Fact]
+    public void A_directory_confirms_its_order_to_delete_a_file_that_had_left_and_is_back()
+    {
+        _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
+        var (file, directory) = Put("/eos/dev/f");
+        _eos.Must(h => new Rename(h, "/eos/dev/f", "/eos/dev/d/f", false));
+        _eos.Must(h => new Rename(h, "/eos/dev/d/f", "/eos/dev/f", false));
+        _eos.Must(h => new DropReplica(h, "/eos/dev/f", Two));
+        var answer = _eos.Tell(new FstProtocol.WhoOwns(directory, _ops.Next(), Two, [new(new FileId(file), default)]));
+        Assert.Equal(FstProtocol.Ownership.Drop, Assert.Single(Assert.IsType<FstProtocol.Owned>(answer).Verdicts));
     }
 
     [Fact]

@@ -47,7 +47,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void Owned_uploads_are_kept_and_what_nobody_owns_is_dropped_with_notice()
+    public void Owned_uploads_are_kept_and_what_nobody_owns_is_dropped_with_order()
     {
         var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7), Record(3, 7)])
             .OfType<SweepEffect.Ask>()
@@ -64,9 +64,9 @@ public class SweepRulesTests
             )
         );
         Assert.Equal([new FileId(1)], effects.OfType<SweepEffect.Keep>().Single().Opens.Select(held => held.File));
-        var notice = effects.OfType<SweepEffect.Delete>().Single().Notice;
-        Assert.Equal((new DirectoryId(7), Fs), (notice.Directory, notice.Fs));
-        Assert.Equal([new FileId(3), new FileId(2)], notice.Files.ToArray());
+        var order = effects.OfType<SweepEffect.Delete>().Single().Found.Order;
+        Assert.Equal((new DirectoryId(7), Fs), (order.Directory, order.Fs));
+        Assert.Equal([new FileId(3), new FileId(2)], order.Files.ToArray());
         Assert.Equal(new FilesystemProtocol.SweepCounts(0, 1, 2, 0, 0, 0) { Unsummed = 1 }, _state.Counts);
     }
 
@@ -108,7 +108,7 @@ public class SweepRulesTests
                 Nowhere
             )
         );
-        Assert.Equal([new FileId(1)], effects.OfType<SweepEffect.Delete>().Single().Notice.Files.ToArray());
+        Assert.Equal([new FileId(1)], effects.OfType<SweepEffect.Delete>().Single().Found.Order.Files.ToArray());
         Assert.Empty(effects.OfType<SweepEffect.Keep>());
         Assert.Equal(new FilesystemProtocol.SweepCounts(1, 0, 1, 0, 0, 2) { Unsummed = 1 }, _state.Counts);
     }
@@ -128,7 +128,7 @@ public class SweepRulesTests
         Assert.Equal([new FileId(1), new FileId(3), new FileId(2)], SweepRules.Unsure(_state, answer).ToArray());
         var now = new Dictionary<FileId, DirectoryId> { [new FileId(1)] = new(9), [new FileId(2)] = new(9) };
         var effects = Go(SweepRules.OnOwned(_state, answer, Fs, Session, now));
-        Assert.Equal([new FileId(3)], effects.OfType<SweepEffect.Delete>().Single().Notice.Files.ToArray());
+        Assert.Equal([new FileId(3)], effects.OfType<SweepEffect.Delete>().Single().Found.Order.Files.ToArray());
         var asked = effects.OfType<SweepEffect.Ask>().Select(e => e.Question).ToArray();
         Assert.All(asked, q => Assert.Equal(new DirectoryId(9), q.Directory));
         Assert.Equal([new FileId(1), new FileId(2)], asked.SelectMany(q => q.Replicas).Select(r => r.File).Order());

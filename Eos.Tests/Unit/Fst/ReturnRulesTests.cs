@@ -1,0 +1,94 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Fst.FilesystemProtocol;
+using static Eos.Fst.FstProtocol;
+
+namespace Eos.Tests.Unit.Fst;
+
+/// <summary>An order to delete an earlier replica meets a new one of the same file.</summary>
+public sealed class ReturnRulesTests
+{
+    private static readonly Capability Restoration = FilesystemCase.Capability(5, CapabilityOperation.Restore);
+    private static readonly DropReplicas Order = new(new FsId(1), new DirectoryId(7), [new FileId(5)]);
+
+    private readonly FilesystemCase _fs = FilesystemCase.Booted();
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Bytes_that_arrive_are_not_deleted_and_the_order_waits_for_their_end(bool isConversion, bool bySweep)
+    {
+        var capability = isConversion ? FilesystemCase.Capability(5) with { IsConversion = true } : Restoration;
+        var transfer = _fs.Begin(capability);
+        Assert.Empty(_fs.Take(bySweep ? new Unwanted(Order, []) : Order));
+        Assert.Empty(_fs.Take(new RetryTick()));
+
+        _fs.Take(new End(transfer));
+        Assert.Equal(Errno.Busy, _fs.Refused(capability).Why);
+        var deletion = _fs.Only<FilesystemEffect.Delete>(Answer(Asked(new RetryTick()), Ownership.Drop));
+        Assert.Equal(Restoration.File, Assert.Single(deletion.Files));
+    }
+
+    [Theory]
+    [InlineData(Ownership.Keep)]
+    [InlineData(Ownership.Unknown)]
+    [InlineData(Ownership.Stranger)]
+    public void A_late_order_that_the_directory_does_not_confirm_is_forgotten(Ownership verdict)
+    {
+        Restore();
+        var question = Asked(Order);
+        Assert.Same(question, Asked(new RetryTick()));
+
+        Assert.Empty(_fs.Take(Answer(question, verdict)));
+        Assert.Empty(_fs.Take(new RetryTick()));
+        Assert.Empty(_fs.State.Memory.Drops);
+        _fs.Begin(Restoration);
+    }
+
+    [Fact]
+    public void An_answer_to_an_earlier_question_confirms_nothing()
+    {
+        Restore();
+        var earlier = Asked(Order);
+        _fs.Take(Answer(earlier, Ownership.Keep));
+        Asked(Order);
+        Assert.Empty(_fs.Take(Answer(earlier, Ownership.Drop)));
+    }
+
+    [Fact]
+    public void Other_files_of_the_order_do_not_wait()
+    {
+        _fs.Begin(Restoration);
+        var deletion = _fs.Only<FilesystemEffect.Delete>(Order with { Files = [new FileId(5), new FileId(6)] });
+        Assert.Equal(new FileId(6), Assert.Single(deletion.Files));
+    }
+
+    [Fact]
+    public void A_file_that_came_long_ago_is_deleted_without_a_question()
+    {
+        Restore();
+        _fs.Now += ReturnRules.Remembered;
+        _fs.Take(new RetryTick());
+        _fs.Take(Answer(Asked(Order), Ownership.Keep));
+
+        _fs.Now += ReturnRules.Remembered;
+        _fs.Take(new RetryTick());
+        _fs.Only<FilesystemEffect.Delete>(Order);
+    }
+
+    private void Restore()
+    {
+        var transfer = _fs.Begin(Restoration);
+        var sent = _fs.Only<FilesystemEffect.ToDirectory>(new Finish(transfer, FilesystemCase.Record(Restoration)));
+        _fs.Take(new Committed(((AttachReplica)sent.Message).Op, Restoration.File));
+        _fs.Take(new Kept(transfer, null));
+    }
+
+    private WhoOwns Asked(object input) =>
+        Assert.IsType<WhoOwns>(_fs.Only<FilesystemEffect.ToDirectory>(input).Message);
+
+    private static Owned Answer(WhoOwns question, Ownership verdict) =>
+        new(question.Asked, question.Directory, [verdict]);
+}
