@@ -5,47 +5,55 @@ namespace Eos.Cli.Commands;
 /// <summary>All commands, in the order in which help lists them.</summary>
 internal static class Nouns
 {
-    public static IEnumerable<Command> All(Session session) =>
-        [
-            MkdirCommand.Build(session),
-            LsCommand.Build(session),
-            CpCommand.Build(session),
-            CatCommand.Build(session),
-            MvCommand.Build(session),
-            EntryCommands.Link(session, "ln"),
-            EntryCommands.Touch(session),
-            RmCommand.Build(session),
-            RmdirCommand.Build(session),
-            StatCommand.Build(session),
-            FindCommand.Build(session),
-            DuCommand.Build(session),
-            FileCommand.BuildInfo(session),
-            FileCommand.Build(session),
-            AttrCommand.Build(session),
-            AclCommand.Build(session),
-            ChmodCommand.Build(session),
-            ChownCommand.Build(session),
-            DfCommand.Build(session),
-            FsCommand.Build(session),
-            NodeCommand.Build(session),
-            GroupCommand.Build(session),
-            SpaceCommand.Build(session),
-            RecycleCommand.Build(session),
-            NsCommand.Build(session),
-            QuotaCommand.Build(session),
-            ConfigCommand.Build(session),
-            MapCommand.Build(session),
-            RouteCommand.Build(session),
-            LogCommands.BuildDebug(session),
-            LogCommands.BuildRealTime(session),
-            VersionCommand.Build(session),
-            VidCommand.Build(session),
-            AccessCommand.Build(session),
-            TokenCommand.Build(session),
-            WhoCommands.Who(session),
-            WhoCommands.WhoAmI(session),
-            WhoCommands.Member(session),
-            MotdCommand.Build(session),
-            TestCommand.Build(session),
-        ];
+    private sealed record Noun(string Name, Func<Session, Command> Build);
+
+    private static readonly Noun[] Table =
+    [
+        new("mkdir", MkdirCommand.Build),
+        new("ls", LsCommand.Build),
+        new("cp", CpCommand.Build),
+        new("cat", CatCommand.Build),
+        new("mv", MvCommand.Build),
+        new("ln", session => EntryCommands.Link(session, "ln")),
+        new("touch", EntryCommands.Touch),
+        new("rm", RmCommand.Build),
+        new("rmdir", RmdirCommand.Build),
+        new("stat", StatCommand.Build),
+        new("find", FindCommand.Build),
+        new("du", DuCommand.Build),
+        new("fileinfo", FileCommand.BuildInfo),
+        new("file", FileCommand.Build),
+        new("attr", AttrCommand.Build),
+        new("acl", AclCommand.Build),
+        new("chmod", ChmodCommand.Build),
+        new("chown", ChownCommand.Build),
+        new("df", DfCommand.Build),
+        new("fs", FsCommand.Build),
+        new("node", NodeCommand.Build),
+        new("group", GroupCommand.Build),
+        new("space", SpaceCommand.Build),
+        new("recycle", RecycleCommand.Build),
+        new("ns", NsCommand.Build),
+        new("quota", QuotaCommand.Build),
+        new("config", ConfigCommand.Build),
+        new("map", MapCommand.Build),
+        new("route", RouteCommand.Build),
+        new("debug", LogCommands.BuildDebug),
+        new("rtlog", LogCommands.BuildRealTime),
+        new("version", VersionCommand.Build),
+        new("vid", VidCommand.Build),
+        new("access", AccessCommand.Build),
+        new("token", TokenCommand.Build),
+        new("who", WhoCommands.Who),
+        new("whoami", WhoCommands.WhoAmI),
+        new("member", WhoCommands.Member),
+        new("motd", MotdCommand.Build),
+        new("test", TestCommand.Build),
+    ];
+
+    public static IEnumerable<Command> All(Session session) => Table.Select(noun => noun.Build(session));
+
+    /// <summary>Null: none has that name.</summary>
+    public static Command? Named(string? name, Session session) =>
+        Array.Find(Table, noun => noun.Name == name)?.Build(session);
 }

@@ -23,15 +23,19 @@ internal sealed class CommandLine
     private readonly Command _root;
     private readonly HashSet<string> _names;
 
-    public CommandLine(Session session)
+    /// <param name="firstWord">
+    /// Of the only line that will run. If it names a command, no other is built: that saves a tenth of a short run.
+    /// </param>
+    public CommandLine(Session session, string? firstWord = null)
     {
         _session = session;
         _root = new Command("eos", "Store and find files in an Eos instance. Without a command: an interactive shell.");
         _root.Options.Add(new HelpOption("--help", "-?")); // -h is an option of commands (sizes for people)
         _globals.AddTo(_root);
-        foreach (var command in Nouns.All(session))
+        var only = Nouns.Named(firstWord, session);
+        foreach (var command in only is null ? Nouns.All(session) : [only])
             _root.Add(command);
-        if (!session.Terminal.IsForProgram) // they change the session of who types
+        if (only is null && !session.Terminal.IsForProgram) // they change the session of who types
             foreach (var word in ShellWords.All(session, this))
                 _root.Add(word);
         ArgumentTexts.Complete(_root);

@@ -1,4 +1,5 @@
 using Eos.Cli;
+using Eos.Cli.Commands;
 using Eos.Cli.Render;
 using Eos.Cli.Shell;
 using Eos.Tests.Support;
@@ -11,7 +12,20 @@ public class CommandReferenceTests
     /// Stale after a change of a command: `EOS_ACCEPT=1 dotnet test --filter CommandReference` writes it anew.
     /// </summary>
     [Fact]
-    public void The_reference_of_the_command_line_is_that_of_its_commands()
+    public void The_reference_of_the_command_line_is_that_of_its_commands() =>
+        RepositoryFile.MustEqual("docs/cli.md", CommandReference.Write(new CommandLine(NewSession()).Root));
+
+    [Fact]
+    public void A_command_that_is_named_first_is_built_alone()
+    {
+        var session = NewSession();
+        foreach (var name in Nouns.All(session).Select(command => command.Name))
+            Assert.Equal(name, Assert.Single(new CommandLine(session, name).Root.Subcommands).Name);
+        foreach (var other in (string[])["help", "--json", "lss"])
+            Assert.Equal(new CommandLine(session).CommandNames, new CommandLine(session, other).CommandNames);
+    }
+
+    private static Session NewSession()
     {
         var terminal = new Terminal(
             TextWriter.Null,
@@ -21,13 +35,10 @@ public class CommandReferenceTests
             outputIsTerminal: false,
             inputIsTerminal: false
         );
-        var commands = new CommandLine(
-            new Session(
-                terminal,
-                _ => throw new InvalidOperationException("nobody is asked"),
-                new Names("/nonexistent", "/nonexistent")
-            )
+        return new Session(
+            terminal,
+            _ => throw new InvalidOperationException("nobody is asked"),
+            new Names("/nonexistent", "/nonexistent")
         );
-        RepositoryFile.MustEqual("docs/cli.md", CommandReference.Write(commands.Root));
     }
 }

@@ -26,7 +26,11 @@ internal sealed class CommandLineInProcess(IEnumerable<string> places, string ke
             options => new EosClient(_link, options.Claim, patience ?? TimeSpan.FromSeconds(60)),
             Names.OfThisMachine
         ); // not disposed: the link is everybody's
-        var code = await new CommandLine(session).RunAsync(["-b", .. words], inShell: false, CancellationToken.None);
+        var code = await new CommandLine(session, words.FirstOrDefault()).RunAsync(
+            ["-b", .. words],
+            inShell: false,
+            CancellationToken.None
+        );
         return new Outcome(code, output + Encoding.UTF8.GetString(raw.ToArray()), error.ToString());
     }
 

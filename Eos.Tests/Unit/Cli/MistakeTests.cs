@@ -208,7 +208,11 @@ public class MistakeTests
             ),
             new Names("/nonexistent", "/nonexistent")
         );
-        return await new CommandLine(session).RunAsync(words, inShell: false, CancellationToken.None);
+        return await new CommandLine(session, words.FirstOrDefault()).RunAsync(
+            words,
+            inShell: false,
+            CancellationToken.None
+        );
     }
 
     /// <summary>The gateway is the namespace in memory.</summary>

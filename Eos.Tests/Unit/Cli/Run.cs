@@ -32,7 +32,7 @@ internal sealed class Run(FakeGateway gateway, string input = "")
             options => new EosClient(gateway, options.Claim with { Name = "ann", Host = "here" }),
             new Names("/nonexistent", "/nonexistent")
         );
-        return await new CommandLine(session).RunAsync(
+        return await new CommandLine(session, words.FirstOrDefault()).RunAsync(
             ["-r", "4001", "5001", .. words],
             inShell: false,
             CancellationToken.None
