@@ -34,6 +34,15 @@ public class HostSettingsTests
         );
     }
 
+    [Theory]
+    [InlineData("500ms")]
+    [InlineData("2h")]
+    public void A_time_to_trim_out_of_range_is_refused_and_0_is_none(string time)
+    {
+        Assert.Contains("trim-after", Assert.Throws<ConfigurationException>(() => Of($"trim-after = {time}")).Message);
+        Assert.Null(MemoryTrimmer.Start(Of("trim-after = 0s").TrimAfter));
+    }
+
     private static HostSettings Of(string text) =>
         HostSettings.From(
             new Settings(

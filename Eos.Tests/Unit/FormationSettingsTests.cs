@@ -1,0 +1,22 @@
+using Akka.Configuration;
+using Eos.Kernel;
+using Eos.Master;
+
+namespace Eos.Tests.Unit;
+
+public class FormationSettingsTests
+{
+    [Theory]
+    [InlineData(0)]
+    [InlineData(65537)]
+    public void A_number_of_shards_out_of_range_is_refused(int shards)
+    {
+        var config = ConfigurationFactory
+            .ParseString($"eos.namespace.shards = {shards}")
+            .SafeWithFallback(Settings.Reference);
+        var refusal = Assert.Throws<ConfigurationException>(() =>
+            FormationSettings.From(new Settings(config, "eos.formation"), new Settings(config, "eos.namespace"))
+        );
+        Assert.Contains("eos.namespace.shards", refusal.Message);
+    }
+}
