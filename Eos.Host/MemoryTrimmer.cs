@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Eos.Host;
 
 /// <summary>
@@ -12,8 +14,19 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
     /// <summary>In bytes. To compact more would stop the node for too long.</summary>
     private const long LargestHeap = 64 << 20;
 
+    /// <summary>glibc keeps what the compiler and SQLite have freed. Null: another library.</summary>
+    private static readonly MallocTrim? TrimNative = NativeLibrary.TryGetExport(
+        NativeLibrary.GetMainProgramHandle(),
+        "malloc_trim",
+        out var address
+    )
+        ? Marshal.GetDelegateForFunctionPointer<MallocTrim>(address)
+        : null;
+
     private long _allocated;
     private bool _isCompacted;
+
+    private delegate int MallocTrim(nuint spareBytes);
 
     public enum Collection
     {
@@ -46,9 +59,12 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
     private void Trim()
     {
         var collection = Decide(GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false));
+        if (collection == Collection.None)
+            return;
         if (collection == Collection.Whole)
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        else if (collection == Collection.Young)
+        else
             GC.Collect(1);
+        TrimNative?.Invoke(0);
     }
 }
