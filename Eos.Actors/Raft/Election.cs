@@ -79,11 +79,14 @@ public static class Election
 
     public static Step OnAskPreVote(RaftState s, MemberId from, AskPreVote m, Instant now)
     {
-        var granted = m.Term > s.Term && !OwesLease(s, now) && m.Last.CompareTo(s.Log.Last) >= 0;
-        return Step.Create(
-            granted ? LetGoFirst(s, from, m, now) : s,
-            new Send(from, new PreVote(granted ? m.Term : s.Term, granted))
-        );
+        var refusal = new Send(from, new PreVote(s.Term, Granted: false));
+        if (m.Term <= s.Term || OwesLease(s, now))
+            return Step.Create(s, refusal);
+        if (m.Last.CompareTo(s.Log.Last) >= 0)
+            return Step.Create(LetGoFirst(s, from, m, now), new Send(from, new PreVote(m.Term, Granted: true)));
+        // Both miss the leader, and this one has more of its log: the rest of its wait would be lost time.
+        var missesLeader = s is { Role: RoleKind.Follower, Leader: not null };
+        return Step.Create(missesLeader ? s with { Deadline = Min(s.Deadline, now) } : s, refusal);
     }
 
     /// <summary>Two that stand at the same time split the votes: whoever would elect another waits a little before it

@@ -83,4 +83,19 @@ public sealed class ElectionRulesTests
         bool Elects() =>
             _member.Answers<PreVote>(Third, new AskPreVote(_member.State.Term.Next, _member.State.Log.Last)).Granted;
     }
+
+    [Theory]
+    [InlineData(-1, RoleKind.Follower)]
+    [InlineData(0, RoleKind.PreCandidate)]
+    public void Who_refuses_a_shorter_log_stands_at_once_if_it_misses_the_leader_too(int lateMs, RoleKind role)
+    {
+        _member.Follows(Second, new Term(1), LogPosition.Start, entries: 6, committed: new LogIndex(5));
+        _member.Pass(_member.State.Settings.ElectionMin + TimeSpan.FromMilliseconds(lateMs));
+        Assert.True(_member.State.Deadline > _member.Now);
+
+        var shorter = new LogPosition(new Term(1), new LogIndex(5));
+        Assert.False(_member.Answers<PreVote>(Third, new AskPreVote(new Term(2), shorter)).Granted);
+        _member.Do(now => new Tick(now));
+        Assert.Equal(role, _member.State.Role);
+    }
 }
