@@ -7,12 +7,15 @@ public static class LogRules
 {
     /// <summary>
     /// What the engine tells too loudly: that a client has left, as an error with a stack; that a connection is over,
-    /// after the warning that says with whom; and a line for each shard that starts or stops.
+    /// after the warning that says with whom; a line for each shard that starts or stops; and two for each heartbeat
+    /// to a member of the group that is dead.
     /// </summary>
     public static bool IsNoise(string source, string text) =>
         source.Contains($"%40{TlsTransport.ClientPrefix}", StringComparison.Ordinal)
         || text.Contains($"@{TlsTransport.ClientPrefix}", StringComparison.Ordinal)
         || text == "Disassociated"
+        || text.StartsWith("Removing receive buffers for [", StringComparison.Ordinal)
+        || text.EndsWith("Keeping it quarantined.", StringComparison.Ordinal)
         || text.Contains(": Acquiring lease LeaseSettings", StringComparison.Ordinal)
         || (
             text.Contains(": Lease of shardId", StringComparison.Ordinal)

@@ -72,6 +72,12 @@ public class LogStateTests
         false
     )]
     [InlineData("akka://eos/system/sharding/dir/7", "dir: Lease of shardId [7] released.", true)]
+    [InlineData(
+        "remoting",
+        "Quarantined address [akka.tcp://eos@b:1] is still unreachable. Keeping it quarantined.",
+        true
+    )]
+    [InlineData("endpointManager", "Removing receive buffers for [akka.tcp://eos@a:1]->[akka.tcp://eos@b:1]", true)]
     [InlineData("akka://eos/user/fst-1", "a client has left", false)]
     public void Clients_that_leave_are_no_news_and_nodes_are(string source, string text, bool isNoise) =>
         Assert.Equal(isNoise, LogRules.IsNoise(source, text));
