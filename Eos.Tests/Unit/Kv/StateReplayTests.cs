@@ -44,33 +44,33 @@ public sealed class StateReplayTests : IDisposable
         );
     }
 
-    [Fact]
-    public async Task Applying_waits_for_a_file_that_can_not_be_written()
+    /// <summary>The bound is looked at between rounds, and a round takes up to 64 batches.</summary>
+    [Theory]
+    [InlineData(100, 100)]
+    [InlineData(99, 163)]
+    [InlineData(1, 163)]
+    public async Task Applying_waits_for_a_file_that_can_not_be_written(ulong beforeTheRush, ulong most)
     {
         var ear = new EngineEar();
-        using (var engine = StateFiles.Engine(Path, ear, "replay.changes = 100"))
-        {
-            var feed = new EngineFeed(engine);
-            await feed.Own("set key 1");
-            using (var other = SqliteFile.Open(Path, create: false, TimeSpan.FromMinutes(1)))
-            {
-                other.Run("BEGIN IMMEDIATE");
-                for (var i = 0; i < Sets; i++)
-                    feed.Foreign("set key 1");
-                await Eventually.Is(
-                    () => Task.FromResult(ear.AppliedUpTo.Value),
-                    at => at > 100,
-                    "it applies what may be behind"
-                );
-                await Eventually.Stays(
-                    () => ear.AppliedUpTo.Value < 400,
-                    TimeSpan.FromMilliseconds(300),
-                    "it applied more than a start may have to apply again"
-                );
-                other.Run("ROLLBACK");
-            }
-            await ear.Reaches(feed.Last.Value);
-        }
+        using var engine = StateFiles.Engine(Path, ear, "replay.changes = 100");
+        using var other = SqliteFile.Open(Path, create: false, TimeSpan.FromMinutes(1));
+        other.Run("BEGIN IMMEDIATE");
+        var feed = new EngineFeed(engine);
+        while (feed.Last.Value < beforeTheRush)
+            feed.Foreign("set key 1");
+        await ear.Reaches(beforeTheRush);
+
+        for (var i = 0; i < Sets; i++)
+            feed.Foreign("set key 1");
+        await ear.Reaches(100);
+        await Eventually.Stays(
+            () => ear.AppliedUpTo.Value <= most,
+            TimeSpan.FromMilliseconds(300),
+            "it applied more than a start may have to apply again"
+        );
+
+        other.Run("ROLLBACK");
+        await ear.Reaches(feed.Last.Value);
     }
 
     private ulong InFile
