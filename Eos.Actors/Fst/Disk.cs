@@ -55,6 +55,9 @@ public interface IDisk
     /// <summary>Room for bytes at any offset that nobody else sees, and that go when it is disposed.</summary>
     IUpdate BeginScratch(FileId file, OpenId open);
 
+    /// <summary>Whether bytes of an open are complete, and neither kept nor discarded.</summary>
+    bool IsUnsettled(FileId file, OpenId open);
+
     /// <summary>Makes the complete bytes of an open the file's bytes. Repeating it is harmless.</summary>
     void Keep(FileId file, OpenId open);
 

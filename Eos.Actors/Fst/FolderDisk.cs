@@ -73,7 +73,7 @@ public sealed partial class FolderDisk(string root) : IDisk
     public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         Guarded<IResumableUpload>(() =>
         {
-            if (File.Exists(RecordPath(file, open)))
+            if (IsUnsettled(file, open))
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
             var folder = FolderOf(file);
             if (!_folders.ContainsKey(folder) || !Directory.Exists(folder))
@@ -84,6 +84,9 @@ public sealed partial class FolderDisk(string root) : IDisk
 
             return new FolderUpload(this, file, open, PartPath(file, open), reserve, sum);
         });
+
+    /// <inheritdoc />
+    public bool IsUnsettled(FileId file, OpenId open) => File.Exists(RecordPath(file, open));
 
     /// <inheritdoc />
     public void Keep(FileId file, OpenId open) =>

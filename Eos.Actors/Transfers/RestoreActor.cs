@@ -152,7 +152,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
                     await _restorer.AttachAsync(job);
                     break;
                 default:
-                    await _restorer.MakeAsync(job);
+                    await _restorer.MakeAsync(job, fault);
                     break;
             }
 

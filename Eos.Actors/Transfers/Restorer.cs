@@ -105,8 +105,11 @@ internal sealed class Restorer(ActorGate gate, IPeers peers)
     /// Makes the replica from the first of the others that has the right bytes, and lets the directory know. EIO with
     /// the last reason when none has, and the disk's errno when it does not store them.
     /// </summary>
-    public async Task MakeAsync(RestoreJob job)
+    /// <param name="fault">What <see cref="ExamineAsync"/> has found.</param>
+    public async Task MakeAsync(RestoreJob job, ReplicaFault? fault)
     {
+        if (fault is not null && HasLeftover(job.Grant.Capability))
+            gate.Disk.Discard(job.File, job.Grant.Capability.Open);
         if (job.IsStripe)
         {
             await MakeStripeAsync(job);
@@ -162,7 +165,7 @@ internal sealed class Restorer(ActorGate gate, IPeers peers)
         ReplicaRecord stripe;
         try
         {
-            stripe = await _stripes.MakeAsync(job);
+            stripe = await _stripes.MakeAsync(job, HasLeftover(capability));
         }
         catch
         {
@@ -188,6 +191,9 @@ internal sealed class Restorer(ActorGate gate, IPeers peers)
         );
         await gate.AttachAsync(transfer, record, job.Replaces);
     }
+
+    /// <summary>An earlier try has left complete bytes here, and the directory does not count them.</summary>
+    private bool HasLeftover(Capability c) => !c.Locations.Contains(gate.Id) && gate.Disk.IsUnsettled(c.File, c.Open);
 
     private async Task<ReplicaRecord> FetchAsync(ChainGrant source)
     {

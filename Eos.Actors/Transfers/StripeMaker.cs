@@ -14,21 +14,30 @@ internal sealed class StripeMaker(ActorGate gate, IPeers peers)
     private const int PartSize = 4 * StripeGeometry.CellSize;
 
     /// <summary>Makes the stripe; its record says which it is.</summary>
+    /// <param name="hasLeftover">A sound stripe of an earlier try lies here. It is used if it is the wanted one, but
+    ///     has no say in the choice: another filesystem may be making the same.</param>
     /// <exception cref="EosException">EAGAIN: it can't be told yet which stripe is wanted. EEXIST: none is missing.
     ///     EIO: too few others can be read, or they do not give the file.</exception>
-    public async Task<ReplicaRecord> MakeAsync(RestoreJob job)
+    public async Task<ReplicaRecord> MakeAsync(RestoreJob job, bool hasLeftover)
     {
         var capability = job.Grant.Capability;
         var others = job.Grant.Others.Where(place => place.Place.Fs != gate.Id).ToList();
         var found = await Task.WhenAll(others.Select(FindAsync));
+        var own = OwnRecord(capability);
+        var ownIndex = own?.Stripe?.Index;
         var index = StripeRules.Choose(
-            new StripeQuestion(capability.Content.Layout.Stripes, gate.Id, [.. found], OwnIndex(capability))
+            new StripeQuestion(capability.Content.Layout.Stripes, gate.Id, [.. found], hasLeftover ? null : ownIndex)
             {
                 Replaces = job.Replaces,
                 Ordinal = job.Ordinal,
                 IsPlace = capability.Locations.Contains(gate.Id),
             }
         );
+        if (hasLeftover && ownIndex == index)
+            return own!;
+        if (hasLeftover)
+            gate.Disk.Discard(capability.File, capability.Open);
+
         var sources = others.Zip(found).Where(place => place.Second.Index is not null).Select(place => place.First);
         using var set = new StripeSet(peers, gate, sources, capability.Content.Layout, peers.Patience, (_, _) => { });
         var isCopy = found.Any(place => place.Index == index);
@@ -94,13 +103,13 @@ internal sealed class StripeMaker(ActorGate gate, IPeers peers)
         }
     }
 
-    /// <summary>What the record of a broken stripe says that it was; null: there is none.</summary>
-    private int? OwnIndex(Capability capability)
+    /// <summary>The record of the stripe that lies here, broken or not; null: there is none.</summary>
+    private ReplicaRecord? OwnRecord(Capability capability)
     {
         try
         {
             using var stored = gate.Disk.Open(capability.File, capability.Open);
-            return stored.Record.Stripe?.Index;
+            return stored.Record;
         }
         catch (DiskFault)
         {

@@ -70,7 +70,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     {
         var info = await InfoAsync();
         var places = info.File.Content.Locations;
-        var seventh = Enumerable.Range(1, 7).Select(id => new FsId((uint)id)).Except(places).Single();
+        var seventh = SpareBeside(places);
         await _eos.ConfigureAsync(places[2], "off");
         Assert.Equal(
             [new GatewayProtocol.ReplicaWork(GatewayProtocol.ReplicaDeed.Make, seventh, null)],
@@ -82,6 +82,42 @@ public sealed class StripedFileTests : IAsyncLifetime
         await Eventually.True(() => !_eos.Having(info.File.Id).Contains(places[2]), "the old stripe is deleted");
         await Client.CopyReplicaAsync(Path, places[0], places[2], moves: true);
         await WholeAsync(info.File.Id, [.. places.Remove(places[0]), seventh]);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public async Task A_stripe_is_moved_to_where_a_crash_left_one_unattached(int left, bool isDamaged)
+    {
+        var file = (await InfoAsync()).File;
+        var places = file.Content.Locations;
+        var spare = SpareBeside(places);
+        LeaveUnattached(file.Id, file.Open, places[left], spare, isDamaged);
+        var right = await File.ReadAllBytesAsync(_eos.DiskOf(places[0]).PathOf(file.Id));
+
+        await Client.CopyReplicaAsync(Path, places[0], spare, moves: true);
+
+        await WholeAsync(file.Id, [.. places.Remove(places[0]), spare]);
+        Assert.Equal(right, await File.ReadAllBytesAsync(_eos.DiskOf(spare).PathOf(file.Id)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_replica_is_moved_to_where_a_crash_left_one_unattached(bool isDamaged)
+    {
+        await Client.RemoveAsync(Path);
+        await Client.SetAttributesAsync("/eos/dev/e", [new("sys.forced.layout", "plain")]);
+        await Client.PutAsync(Path, new MemoryStream(Bytes));
+        var file = (await InfoAsync()).File;
+        var place = file.Content.Locations.Single();
+        var spare = SpareBeside([place]);
+        LeaveUnattached(file.Id, file.Open, place, spare, isDamaged);
+
+        await Client.CopyReplicaAsync(Path, place, spare, moves: true);
+
+        await WholeAsync(file.Id, [spare]);
     }
 
     [Fact]
@@ -119,6 +155,19 @@ public sealed class StripedFileTests : IAsyncLifetime
             Errno.NoEntry,
             (await Assert.ThrowsAsync<EosException>(() => Client.StatAsync("/eos/dev/e/g"))).Why
         );
+    }
+
+    private static FsId SpareBeside(IEnumerable<FsId> places) =>
+        Enumerable.Range(1, 7).Select(id => new FsId((uint)id)).Except(places).First();
+
+    /// <summary>What a server leaves that dies after it has made a copy, before the directory hears of it.</summary>
+    private void LeaveUnattached(FileId file, OpenId open, FsId from, FsId to, bool isDamaged)
+    {
+        using var stored = _eos.DiskOf(from).Open(file, open);
+        var bytes = File.ReadAllBytes(_eos.DiskOf(from).PathOf(file));
+        using var upload = _eos.DiskOf(to).BeginAnew(file, open, 0, stored.Record.Checksum.Type);
+        upload.Write(isDamaged ? bytes.AsSpan(1) : bytes, 0);
+        upload.Complete(stored.Record);
     }
 
     private async Task<bool> TryConvertAsync(LayoutId layout)
