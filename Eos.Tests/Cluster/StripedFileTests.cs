@@ -61,8 +61,8 @@ public sealed class StripedFileTests : IAsyncLifetime
         await File.WriteAllBytesAsync(damaged, [.. right[..^1], (byte)~right[^1]]);
 
         await Client.VerifyReplicasAsync(Path);
+        await Eventually.True(() => File.ReadAllBytes(damaged).SequenceEqual(right), "the damaged stripe is mended");
         await WholeAsync(info.File.Id, places);
-        Assert.Equal(right, await File.ReadAllBytesAsync(damaged));
     }
 
     [Fact]
