@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using Eos.Kv;
@@ -115,13 +116,15 @@ internal static class ClientCommands
 /// <summary>Connections that watch all commands of all others.</summary>
 internal sealed class Monitors
 {
-    private readonly System.Collections.Concurrent.ConcurrentDictionary<Connection, bool> _watching = new();
+    /// <summary>Every command looks at it. A concurrent dictionary takes all its locks to say that it is empty.</summary>
+    private ImmutableHashSet<Connection> _watching = [];
 
     public int Count => _watching.Count;
 
-    public void Add(Connection connection) => _watching[connection] = true;
+    public void Add(Connection connection) => ImmutableInterlocked.Update(ref _watching, all => all.Add(connection));
 
-    public void Remove(Connection connection) => _watching.TryRemove(connection, out _);
+    public void Remove(Connection connection) =>
+        ImmutableInterlocked.Update(ref _watching, all => all.Remove(connection));
 
     public void Tell(Session from, Request request)
     {
@@ -131,7 +134,7 @@ internal sealed class Monitors
         if (request.Is(0, "auth") || request.Is(0, "hello"))
             words = [Quoted(request[0]), "\"(redacted)\""];
         var line = new Push.Line($"[{from.Remote}]: {string.Join(' ', words)}");
-        foreach (var watcher in _watching.Keys)
+        foreach (var watcher in _watching)
             watcher.Push(line);
     }
 

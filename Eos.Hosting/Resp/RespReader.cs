@@ -57,12 +57,7 @@ public sealed class RespReader(RespLimits limits)
         {
             var result = await pipe.ReadAsync(cancel);
             var buffer = result.Buffer;
-            var found = 0;
-            while (found < atMost && TryRead(ref buffer, out var command))
-            {
-                into.Add(command);
-                found++;
-            }
+            var found = Read(ref buffer, into, atMost);
             pipe.AdvanceTo(buffer.Start, found == atMost ? buffer.Start : buffer.End);
             if (found > 0)
                 return true;
@@ -72,26 +67,36 @@ public sealed class RespReader(RespLimits limits)
     }
 
     /// <summary>
-    /// The next request, if all of it is there. What is consumed is cut off the buffer's front, also when the request
-    /// is not complete.
+    /// Adds the requests that are whole, at most <paramref name="atMost"/>, and returns their number. What is consumed
+    /// is cut off the buffer's front, also when the last request is not complete.
     /// </summary>
-    /// <exception cref="RespProtocolException"/>
-    public bool TryRead(ref ReadOnlySequence<byte> buffer, out RespCommand command)
+    /// <exception cref="RespProtocolException">The requests before the malformed one have been added.</exception>
+    public int Read(ref ReadOnlySequence<byte> buffer, ICollection<RespCommand> into, int atMost)
+    {
+        var bytes = new SequenceReader<byte>(buffer);
+        var found = 0;
+        for (; found < atMost && TryRead(ref bytes, out var command); found++)
+            into.Add(command);
+        buffer = bytes.UnreadSequence;
+        return found;
+    }
+
+    private bool TryRead(ref SequenceReader<byte> bytes, out RespCommand command)
     {
         command = default;
-        while (!buffer.IsEmpty)
+        while (!bytes.End)
         {
             if (_bulkLength >= 0)
             {
-                if (!FillBulk(ref buffer))
+                if (!FillBulk(ref bytes))
                     return false;
             }
             else if (_expected > 0)
             {
-                if (!BeginBulk(ref buffer))
+                if (!BeginBulk(ref bytes))
                     return false;
             }
-            else if (!BeginCommand(ref buffer))
+            else if (!BeginCommand(ref bytes))
             {
                 return false;
             }
@@ -110,12 +115,12 @@ public sealed class RespReader(RespLimits limits)
     /// <summary>
     /// A line that begins with * announces an array; any other is a command by itself. Empty ones mean nothing.
     /// </summary>
-    private bool BeginCommand(ref ReadOnlySequence<byte> buffer)
+    private bool BeginCommand(ref SequenceReader<byte> bytes)
     {
-        var isArray = First(buffer) == '*';
+        var isArray = bytes.IsNext((byte)'*');
         if (
             !Line(
-                ref buffer,
+                ref bytes,
                 isArray ? HeaderBytes : Limits.InlineBytes,
                 isArray ? "too big mbulk count string" : "too big inline request",
                 out var line
@@ -135,13 +140,13 @@ public sealed class RespReader(RespLimits limits)
         return true;
     }
 
-    private bool BeginBulk(ref ReadOnlySequence<byte> buffer)
+    private bool BeginBulk(ref SequenceReader<byte> bytes)
     {
-        if (First(buffer) is var first && first != '$')
+        if (bytes.TryPeek(out var first) && first != '$')
             throw new RespProtocolException(
                 $"Protocol error: expected '$', got '{(first is > 32 and < 127 ? (char)first : '?')}'"
             );
-        if (!Line(ref buffer, HeaderBytes, "too big bulk count string", out var line))
+        if (!Line(ref bytes, HeaderBytes, "too big bulk count string", out var line))
             return false;
         if (!Number(line, out var length) || length < 0 || length > Limits.SkippedBytes)
             throw new RespProtocolException("Protocol error: invalid bulk length");
@@ -157,8 +162,8 @@ public sealed class RespReader(RespLimits limits)
         _bulkFilled = 0;
         (_bulk, _bulkStart) =
             _refusal is not null ? (null, 0)
-            : length > SmallWord ? (new byte[Math.Min(_bulkLength, Math.Max(FirstPiece, buffer.Length))], 0)
-            : Small((int)length, buffer.Length);
+            : length > SmallWord ? (new byte[Math.Min(_bulkLength, Math.Max(FirstPiece, bytes.Remaining))], 0)
+            : Small((int)length, bytes.Remaining);
         return true;
     }
 
@@ -173,24 +178,21 @@ public sealed class RespReader(RespLimits limits)
         return (_slab, _slabUsed - length);
     }
 
-    private bool FillBulk(ref ReadOnlySequence<byte> buffer)
+    private bool FillBulk(ref SequenceReader<byte> bytes)
     {
-        var piece = (int)Math.Min(buffer.Length, _bulkLength - _bulkFilled);
+        var piece = (int)Math.Min(bytes.Remaining, _bulkLength - _bulkFilled);
         if (_bulk is not null)
         {
             if (_bulkStart + _bulkFilled + piece > _bulk.Length)
                 Array.Resize(ref _bulk, (int)Math.Min(_bulkLength, Math.Max(2L * _bulk.Length, _bulkFilled + piece)));
-            buffer.Slice(0, piece).CopyTo(_bulk.AsSpan(_bulkStart + _bulkFilled));
+            bytes.TryCopyTo(_bulk.AsSpan(_bulkStart + _bulkFilled, piece));
         }
-        buffer = buffer.Slice(piece);
+        bytes.Advance(piece);
         _bulkFilled += piece;
-        if (_bulkFilled < _bulkLength || buffer.Length < 2)
+        if (_bulkFilled < _bulkLength || bytes.Remaining < 2)
             return false;
-        Span<byte> end = stackalloc byte[2];
-        buffer.Slice(0, 2).CopyTo(end);
-        if (!end.SequenceEqual("\r\n"u8))
+        if (!bytes.IsNext("\r\n"u8, advancePast: true))
             throw new RespProtocolException("Protocol error: invalid bulk length");
-        buffer = buffer.Slice(2);
         _words.Add(_bulk is null ? default : new ReadOnlyMemory<byte>(_bulk, _bulkStart, _bulkLength));
         _bulk = null;
         _bulkLength = -1;
@@ -198,34 +200,17 @@ public sealed class RespReader(RespLimits limits)
     }
 
     /// <summary>A line without its end, which is LF or CR LF.</summary>
-    private bool Line(ref ReadOnlySequence<byte> buffer, int most, string tooLong, out ReadOnlySpan<byte> line)
+    private bool Line(ref SequenceReader<byte> bytes, int most, string tooLong, out ReadOnlySpan<byte> line)
     {
         line = default;
-        var end = buffer.Slice(_searched).PositionOf((byte)'\n');
-        var length = end is { } at ? buffer.Slice(0, at).Length : buffer.Length;
-        if (length > most)
+        var mayEnd = _searched == 0 || bytes.UnreadSequence.Slice(_searched).PositionOf((byte)'\n') is not null;
+        var isWhole = mayEnd && bytes.TryReadTo(out line, (byte)'\n');
+        if ((isWhole ? line.Length : bytes.Remaining) > most)
             throw new RespProtocolException($"Protocol error: {tooLong}");
-        if (end is not { } found)
-        {
-            _searched = buffer.Length;
-            return false;
-        }
-        _searched = 0;
-        var whole = buffer.Slice(0, found);
-        line = whole.IsSingleSegment ? whole.FirstSpan : whole.ToArray();
+        _searched = isWhole ? 0 : bytes.Remaining;
         if (line is [.., (byte)'\r'])
             line = line[..^1];
-        buffer = buffer.Slice(buffer.GetPosition(1, found));
-        return true;
-    }
-
-    /// <summary>The first segment of a sequence may be empty.</summary>
-    private static byte First(in ReadOnlySequence<byte> buffer)
-    {
-        if (buffer.FirstSpan is [var first, ..])
-            return first;
-        new SequenceReader<byte>(buffer).TryPeek(out var found);
-        return found;
+        return isWhole;
     }
 
     private static bool Number(ReadOnlySpan<byte> line, out long value) =>

@@ -114,6 +114,7 @@ public sealed class RespServer : IAsyncDisposable
             MaxReadBufferSize = SocketBuffer,
             MaxWriteBufferSize = SocketBuffer,
             UnsafePreferInlineScheduling = true,
+            WaitForDataBeforeAllocatingBuffer = false, // 4 KiB for a connection, and one system call less for a request
             CreateBoundListenSocket = Listen,
         };
         var factory = new SocketTransportFactory(Options.Create(options), NullLoggerFactory.Instance);

@@ -85,8 +85,7 @@ public class RespProperties
         {
             there = Math.Min(bytes.Length, there + random.Next(1, random.Next(2) == 0 ? 4 : 5000));
             var buffer = Segments(bytes.AsMemory(consumed, there - consumed), random);
-            while (reader.TryRead(ref buffer, out var command))
-                found.Add(command);
+            reader.Read(ref buffer, found, int.MaxValue);
             consumed = there - (int)buffer.Length;
         }
         return found;

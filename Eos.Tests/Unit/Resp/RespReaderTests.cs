@@ -13,11 +13,10 @@ public class RespReaderTests
     private static string[] Read(string text, RespLimits? limits = null)
     {
         var reader = new RespReader(limits ?? Limits);
-        var found = new List<string>();
+        var found = new List<RespCommand>();
         var buffer = new ReadOnlySequence<byte>(Encoding.Latin1.GetBytes(text));
-        while (reader.TryRead(ref buffer, out var command))
-            found.Add(string.Join('|', command.Words.Select(w => Encoding.Latin1.GetString(w.Span))));
-        return [.. found];
+        reader.Read(ref buffer, found, int.MaxValue);
+        return [.. found.Select(c => string.Join('|', c.Words.Select(w => Encoding.Latin1.GetString(w.Span))))];
     }
 
     private static string Refusal(string text) => Assert.Throws<RespProtocolException>(() => Read(text)).Message;
@@ -86,8 +85,7 @@ public class RespReaderTests
         foreach (var piece in all.Chunk(100_000))
         {
             var buffer = new ReadOnlySequence<byte>((byte[])[.. rest, .. piece]);
-            while (reader.TryRead(ref buffer, out var command))
-                found.Add(command);
+            reader.Read(ref buffer, found, int.MaxValue);
             rest = buffer.ToArray();
         }
         Assert.Equal([null, why, null], found.Select(c => c.Refusal));
