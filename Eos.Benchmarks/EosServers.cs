@@ -9,15 +9,20 @@ internal sealed class EosServers : IAsyncDisposable
     private HostNodes? _nodes;
     private int _leader;
 
-    public static async Task<EosServers> StartAsync(string folder)
+    /// <param name="program">The Eos.Host.dll of another build; null: ours.</param>
+    public static async Task<EosServers> StartAsync(string folder, string? program = null)
     {
         if (!ServerProcess.Exists("redis-benchmark"))
             throw new InvalidOperationException("needs redis-benchmark (Debian package redis-tools)");
         var servers = new EosServers();
         try
         {
-            servers._nodes = await HostNodes.StartAsync(folder, Count, "qdb", i =>
-                [$"eos.resp.port={servers._redis[i]}"]
+            servers._nodes = await HostNodes.StartAsync(
+                folder,
+                Count,
+                "qdb",
+                i => [$"eos.resp.port={servers._redis[i]}"],
+                program
             );
             await ServerProcess.UntilAsync(servers.FindLeaderAsync, "a leader");
             return servers;

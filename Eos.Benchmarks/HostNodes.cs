@@ -4,7 +4,7 @@ namespace Eos.Benchmarks;
 internal sealed class HostNodes : IAsyncDisposable
 {
     /// <summary>The node as users run it, compiled ahead of time; without one, that of this build.</summary>
-    private static readonly string Program = Environment.GetEnvironmentVariable("EOS_NODE")
+    private static readonly string OwnProgram = Environment.GetEnvironmentVariable("EOS_NODE")
         ?? Path.Combine(AppContext.BaseDirectory, "Eos.Host.dll");
 
     private readonly List<ServerProcess> _nodes = [];
@@ -22,11 +22,13 @@ internal sealed class HostNodes : IAsyncDisposable
 
     /// <summary>The first one makes the keys by which the nodes of an instance know each other.</summary>
     /// <param name="settings">Of each node, key=value.</param>
+    /// <param name="program">The Eos.Host.dll of another build; null: ours.</param>
     public static async Task<HostNodes> StartAsync(
         string folder,
         int count,
         string roles,
-        Func<int, IEnumerable<string>> settings
+        Func<int, IEnumerable<string>> settings,
+        string? program = null
     )
     {
         var nodes = new HostNodes(count) { Keytab = Path.Combine(folder, "node1", "keytab") };
@@ -39,7 +41,7 @@ internal sealed class HostNodes : IAsyncDisposable
                     File.Copy(nodes.Keytab, Path.Combine(data, "keytab"));
                 List<string> arguments =
                 [
-                    Program,
+                    program ?? OwnProgram,
                     "--data",
                     data,
                     "--name",

@@ -1,4 +1,5 @@
 using Eos.Benchmarks;
+using Eos.Kernel;
 
 var all = typeof(IBenchmark)
     .Assembly.GetTypes()
@@ -16,5 +17,13 @@ if (args.Length == 0 || all.FirstOrDefault(b => b.Name == args[0]) is not { } ch
         Console.Error.WriteLine($"  {b.Name, -12} {b.Purpose}");
     return args.Length == 0 ? 0 : 22;
 }
-await chosen.Run(args[1..]);
-return 0;
+try
+{
+    await chosen.Run(args[1..]);
+    return 0;
+}
+catch (EosException e)
+{
+    Console.Error.WriteLine($"error: {e.Message} (errc={(int)e.Why}) ({e.Why.Text()})");
+    return (int)e.Why;
+}

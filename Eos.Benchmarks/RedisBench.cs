@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Benchmarks;
 
@@ -10,6 +11,7 @@ namespace Eos.Benchmarks;
 public sealed class RedisBench : IBenchmark
 {
     private const int Keys = 100_000;
+    private const string Beside = "beside=";
     private static readonly string Value = new('x', 100);
 
     private sealed record Case(string Name, int Clients, int Pipeline, int Requests, string[] Command);
@@ -45,16 +47,20 @@ public sealed class RedisBench : IBenchmark
     public string Name => "redis";
 
     public string Purpose =>
-        "[rounds, default 3] [ours]: commands/s of three nodes over the Redis protocol, and of Redis and etcd in "
-        + "the same run; `ours` leaves those out";
+        "[rounds, default 3] [ours] [beside=CHECKOUT]: commands/s of three nodes over the Redis protocol, and of Redis "
+        + "and etcd in the same run; `ours` leaves those out, `beside` adds the build of another checkout";
 
     public async Task Run(string[] args)
     {
         var rounds = args.Where(a => int.TryParse(a, out _)).Select(int.Parse).DefaultIfEmpty(3).First();
+        var otherProgram = FindOtherProgram(args);
         var folder = Directory.CreateTempSubdirectory("eos-bench-redis-").FullName;
         try
         {
             await using var eos = await EosServers.StartAsync(Path.Combine(folder, "eos"));
+            await using var other = otherProgram is null
+                ? null
+                : await EosServers.StartAsync(Path.Combine(folder, "other"), otherProgram);
             await using var redis = args.Contains("ours")
                 ? null
                 : await RedisServer.StartAsync(Path.Combine(folder, "redis"));
@@ -62,12 +68,19 @@ public sealed class RedisBench : IBenchmark
                 ? null
                 : await EtcdServers.StartAsync(Path.Combine(folder, "etcd"));
             var found = new Dictionary<(string System, string Case), List<LoadResult>>();
+            List<(string Name, EosServers Servers)> builds = other is null
+                ? [("eos", eos)]
+                : [("eos", eos), ("other", other)];
             for (var round = 0; round <= rounds; round++)
             {
+                builds.Reverse(); // the second shares the machine with what the first still writes
                 foreach (var c in Cases)
                 {
                     // the first round warms up: code is compiled, files grow
-                    await MeasureAsync("eos", c.Name, round, found, () => eos.LoadAsync(RedisArguments(c), c.Requests));
+                    foreach (var (name, servers) in builds)
+                        await MeasureAsync(name, c.Name, round, found, () =>
+                            servers.LoadAsync(RedisArguments(c), c.Requests)
+                        );
                     if (redis is not null)
                         await MeasureAsync("redis", c.Name, round, found, () =>
                             redis.LoadAsync(RedisArguments(c), c.Requests)
@@ -85,6 +98,17 @@ public sealed class RedisBench : IBenchmark
         {
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    /// <summary>Null: no other checkout is named.</summary>
+    private static string? FindOtherProgram(string[] args)
+    {
+        if (args.FirstOrDefault(a => a.StartsWith(Beside, StringComparison.Ordinal)) is not { } word)
+            return null;
+        var program = Path.GetFullPath(Path.Combine(word[Beside.Length..], "artifacts", "host", "Eos.Host.dll"));
+        return File.Exists(program)
+            ? program
+            : throw new EosException(Errno.NoEntry, $"there is no {program}: run ./eos build in that checkout");
     }
 
     private static string[] RedisArguments(Case c) =>
@@ -121,7 +145,7 @@ public sealed class RedisBench : IBenchmark
         foreach (var c in Cases)
         {
             var ours = Median(found[("eos", c.Name)], r => r.PerSecond);
-            foreach (var system in new[] { "eos", "redis", "etcd" })
+            foreach (var system in new[] { "eos", "other", "redis", "etcd" })
             {
                 if (!found.TryGetValue((system, c.Name), out var results))
                     continue;
