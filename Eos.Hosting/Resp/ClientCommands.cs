@@ -116,7 +116,7 @@ internal static class ClientCommands
 /// <summary>Connections that watch all commands of all others.</summary>
 internal sealed class Monitors
 {
-    /// <summary>Every command looks at it. A concurrent dictionary takes all its locks to say that it is empty.</summary>
+    /// <summary>Read for each command. A concurrent dictionary takes all its locks to say that it is empty.</summary>
     private ImmutableHashSet<Connection> _watching = [];
 
     public int Count => _watching.Count;
