@@ -26,7 +26,7 @@ internal static class NodeShards
         var sharding = ClusterSharding.Get(system);
         var settings = SettingsOf(system);
         var memory = MemorySettings.From(new Settings(config, "eos.namespace").Section("memory"));
-        var budget = memory.BudgetOf(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        var budget = memory.BudgetOf(ProcessLimits.Memory);
         var stores = StoresOf(system);
         var parts = new DirectoryParts(
             () => sharding.ShardRegion(DirectorySharding.TypeName),
