@@ -33,7 +33,12 @@ internal sealed record CopyOrder((string Host, int Port) Source, string Path, Ro
     }
 
     /// <summary>Null: all is well so far.</summary>
-    public async Task<TransferRefusal?> SyncAsync(ServedFile to, TimeSpan patience, CancellationToken cancel)
+    /// <param name="write">Stores bytes in the target at an offset.</param>
+    public async Task<TransferRefusal?> SyncAsync(
+        Func<long, ReadOnlyMemory<byte>, CancellationToken, Task<TransferRefusal?>> write,
+        TimeSpan patience,
+        CancellationToken cancel
+    )
     {
         if (!_isReady)
         {
@@ -48,7 +53,7 @@ internal sealed record CopyOrder((string Host, int Port) Source, string Path, Ro
                 patience,
                 cancel
             );
-            var refusal = await source.CopyAsync(to, cancel);
+            var refusal = await source.CopyAsync(write, cancel);
             IsDone = refusal is null;
             return refusal;
         }

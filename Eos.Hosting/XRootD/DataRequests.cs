@@ -100,7 +100,10 @@ internal sealed partial class DataRequests(
     private async Task<Reply> SyncAsync(ServedFile file, CancellationToken cancel)
     {
         if (file.Order is { } order)
-            return await order.SyncAsync(file, patience, cancel) is { } failure ? Refused(failure) : Reply.Done;
+        {
+            var failure = await order.SyncAsync((at, run, end) => StoreAsync(file, at, run, end), patience, cancel);
+            return failure is null ? Reply.Done : Refused(failure);
+        }
         await file.BeginTurnAsync(cancel);
         try
         {

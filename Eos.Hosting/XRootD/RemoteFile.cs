@@ -55,7 +55,10 @@ internal sealed class RemoteFile : IAsyncDisposable
     }
 
     /// <summary>Null: the other file has all bytes.</summary>
-    public async Task<TransferRefusal?> CopyAsync(ServedFile to, CancellationToken cancel)
+    public async Task<TransferRefusal?> CopyAsync(
+        Func<long, ReadOnlyMemory<byte>, CancellationToken, Task<TransferRefusal?>> write,
+        CancellationToken cancel
+    )
     {
         var buffer = ArrayPool<byte>.Shared.Rent(BufferLength);
         try
@@ -81,7 +84,7 @@ internal sealed class RemoteFile : IAsyncDisposable
                     {
                         var run = buffer.AsMemory(0, Math.Min(left, BufferLength));
                         await FillAsync(run);
-                        if (await StoreAsync(to, at, run, cancel) is { } refusal)
+                        if (await write(at, run, cancel) is { } refusal)
                             return refusal;
                         at += run.Length;
                         left -= run.Length;
@@ -103,24 +106,6 @@ internal sealed class RemoteFile : IAsyncDisposable
         _connection.Dispose();
         _deadline.Dispose();
         return ValueTask.CompletedTask;
-    }
-
-    private static async Task<TransferRefusal?> StoreAsync(
-        ServedFile to,
-        long at,
-        ReadOnlyMemory<byte> bytes,
-        CancellationToken cancel
-    )
-    {
-        await to.BeginTurnAsync(cancel);
-        try
-        {
-            return await to.WriteAsync(at, bytes, cancel);
-        }
-        finally
-        {
-            to.EndTurn();
-        }
     }
 
     private async Task LogInAsync(RootSession client)
