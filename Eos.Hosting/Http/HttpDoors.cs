@@ -1,6 +1,7 @@
 using System.Net;
 using Eos.Client;
 using Eos.Host.Authentication;
+using Eos.Host.Callers;
 using Eos.Host.XRootD;
 using Eos.Host.XRootD.Commands;
 using Eos.Identity;
@@ -87,7 +88,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 doors.MgmPort = await doors.StartNamespaceAsync(
                     settings,
                     client,
-                    tickets,
+                    new CallerResolver(tickets),
                     health,
                     log,
                     root,
@@ -126,7 +127,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private async Task<int> StartNamespaceAsync(
         HttpSettings settings,
         Func<EosClient> client,
-        TicketSigner? tickets,
+        CallerResolver callers,
         Func<Health> health,
         ILoggerProvider? log,
         RootSettings? root,
@@ -135,7 +136,7 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var server = Build(settings, settings.MgmPort, log, _ => { }, settings.Tls);
-        var door = new NamespaceDoor(client, new CallerProof(tickets), _meter, server.Logger);
+        var door = new NamespaceDoor(client, callers, _meter, server.Logger);
         server.Run(http =>
             RequestPath.Read(http) switch
             {
@@ -155,7 +156,7 @@ public sealed class HttpDoors : IAsyncDisposable
         if (root is not null)
             RootPort = Listen(
                 root.PlaceOfNames(settings.Bind),
-                ForNames(RootLogOf(server), settings, root, client, tickets, commands)
+                ForNames(RootLogOf(server), settings, root, client, callers, commands)
             );
         return port;
     }
@@ -165,7 +166,7 @@ public sealed class HttpDoors : IAsyncDisposable
         HttpSettings settings,
         RootSettings root,
         Func<EosClient> client,
-        TicketSigner? tickets,
+        CallerResolver callers,
         CommandRunner? commands
     )
     {
@@ -175,7 +176,7 @@ public sealed class HttpDoors : IAsyncDisposable
             isManager: true,
             settings.ClientTimeout,
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
-            session => new NameRequests(session, client, tickets, users, commands),
+            session => new NameRequests(session, client, callers, users, commands),
             log
         )
         {

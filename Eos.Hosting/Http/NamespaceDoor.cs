@@ -6,6 +6,7 @@ using System.Text;
 using System.Text.Json;
 using Eos.Client;
 using Eos.Gateway;
+using Eos.Host.Callers;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Transfers;
@@ -19,7 +20,7 @@ namespace Eos.Host.Http;
 /// The namespace port: `/eos/…` by HTTP. Bytes are moved at the data port, to which GET and PUT are redirected; the
 /// body of a PUT is not read here.
 /// </summary>
-internal sealed class NamespaceDoor(Func<EosClient> client, CallerProof proof, HttpMeter meter, ILogger log)
+internal sealed class NamespaceDoor(Func<EosClient> client, CallerResolver callers, HttpMeter meter, ILogger log)
 {
     /// <summary>EOS: the path that is meant, whatever the URL says.</summary>
     private const string LogicalName = "eos.lfn";
@@ -73,11 +74,7 @@ internal sealed class NamespaceDoor(Func<EosClient> client, CallerProof proof, H
             var other => throw new EosException(Errno.NotSupported, $"{other} is not known here"),
         };
 
-    private EosClient ClientOf(HttpContext http)
-    {
-        var plain = client();
-        return plain.As(proof.FindClaim(http, plain.Claim));
-    }
+    private EosClient ClientOf(HttpContext http) => callers.ClientFor(client(), HttpCaller.Read(http));
 
     private async Task OpenForWriteAsync(HttpContext http, string path)
     {

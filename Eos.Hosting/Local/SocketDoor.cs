@@ -4,6 +4,8 @@ using Akka.Actor;
 using Akka.Event;
 using Eos.Api;
 using Eos.Gateway;
+using Eos.Host.Authentication;
+using Eos.Host.Callers;
 using Eos.Identity;
 using Eos.Kernel;
 
@@ -24,6 +26,7 @@ public sealed class SocketDoor : IAsyncDisposable
     private readonly SocketSettings _settings;
     private readonly Func<byte[]> _key;
     private readonly IClock _clock;
+    private readonly CallerResolver _callers;
     private readonly CancellationTokenSource _ended = new();
     private readonly SemaphoreSlim _room;
     private readonly Task _listening;
@@ -45,6 +48,7 @@ public sealed class SocketDoor : IAsyncDisposable
         Path = path;
         _key = key;
         _clock = clock;
+        _callers = new CallerResolver(new TicketSigner(key, settings.TicketLife, clock));
         _room = new SemaphoreSlim(settings.MaxClients);
         _listening = ListenAsync();
     }
@@ -191,11 +195,10 @@ public sealed class SocketDoor : IAsyncDisposable
         }
     }
 
-    private string TicketFor(PeerUser peer) =>
-        SignedTicket.Sign(
-            new Ticket(Proof.UnixSocket, peer.Uid, peer.Gid, "", "localhost", _clock.Now + _settings.TicketLife),
-            _key()
-        );
+    private string TicketFor(PeerUser peer) => _callers.TicketFor(ProofOf(peer));
+
+    private static CallerProof ProofOf(PeerUser peer) =>
+        new("unix", "localhost", new ClientIdentity(Proof.UnixSocket, "") { User = (peer.Uid, peer.Gid) });
 
     /// <summary>Null: the request is that of the process at the other end.</summary>
     private Refusal? Refusal(GatewayProtocol.Claim claim, PeerUser peer)

@@ -3,8 +3,8 @@ using System.Text;
 using Eos.Api;
 using Eos.Client;
 using Eos.Gateway;
+using Eos.Host.Callers;
 using Eos.Host.XRootD.Commands;
-using Eos.Identity;
 using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
@@ -16,7 +16,7 @@ namespace Eos.Host.XRootD;
 internal sealed partial class NameRequests(
     RootSession session,
     Func<EosClient> client,
-    TicketSigner? tickets,
+    CallerResolver callers,
     OwnerNames names,
     CommandRunner? commands
 ) : IRootRequests
@@ -68,35 +68,17 @@ internal sealed partial class NameRequests(
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>
-    /// The caller as it has logged in, with what it says in the query of a path. Without a proof it is nobody, unless a
-    /// token or a rule about its machine says more.
-    /// </summary>
+    /// <summary>The caller as it has logged in, with what it says in the query of a path.</summary>
     private EosClient ClientFor(RootPath path)
     {
-        var plain = client();
-        var caller = session.Client;
-        var app = path.Value("eos.app");
-        var claim = plain.Claim with
+        var proof = new CallerProof("unix", session.Host, session.Client)
         {
-            Name = caller.Name.Length > 0 ? caller.Name : plain.Claim.Name,
-            Host = session.Host,
-            App = app.Length > 0 ? app : "root",
-            Door = plain.Claim.Door.Length == 0 ? "" : "unix",
-            Token = path.Value("authz") is { Length: > 0 } token ? token : caller.Token,
+            Token = path.Value("authz"),
+            App = path.Value("eos.app") is { Length: > 0 } app ? app : "root",
             RoleUid = NumberOf(path, "eos.ruid"),
             RoleGid = NumberOf(path, "eos.rgid"),
         };
-        if (caller.Proof == Proof.None || tickets is null)
-            return plain.As(claim);
-
-        // The gateway looks the user's groups up. Tickets end, and a command may take longer.
-        return plain.As(claim with { Uid = caller.User.Uid }, c =>
-            c with
-            {
-                Ticket = tickets.Sign(caller.Proof, caller.User, caller.Name, session.Host),
-            }
-        );
+        return callers.ClientFor(client(), proof);
     }
 
     private static uint? NumberOf(RootPath path, string key)

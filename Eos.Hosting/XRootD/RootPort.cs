@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using Eos.Host.Authentication;
+using Eos.Host.Callers;
 using Eos.Kernel;
 using Microsoft.Extensions.Logging;
 
@@ -55,8 +56,7 @@ internal sealed class RootPort(
         session.HasEnded();
     }
 
-    private static string AddressOf(IPEndPoint end) =>
-        (end.Address.IsIPv4MappedToIPv6 ? end.Address.MapToIPv4() : end.Address).ToString();
+    private static string AddressOf(IPEndPoint end) => CallerProof.HostOf(end.Address);
 }
 
 /// <summary>How a host and a port are written for clients.</summary>

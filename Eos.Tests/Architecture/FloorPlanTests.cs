@@ -38,6 +38,7 @@ public class FloorPlanTests
         "Eos.Actors",
         // ports
         "Eos.Hosting/Authentication",
+        "Eos.Hosting/Callers",
         "Eos.Hosting/XRootD",
         "Eos.Hosting/Http",
         "Eos.Hosting/Local",

@@ -132,4 +132,13 @@ public class HouseTests
     private static bool IsShell(string line) =>
         line.StartsWith("Eos.Actors/Kernel/", StringComparison.Ordinal)
         || line.StartsWith("Eos.Actors/Client/", StringComparison.Ordinal);
+
+    [Fact]
+    public void Ports_leave_claims_and_tickets_to_CallerResolver() =>
+        Assert.Empty(
+            SourceTree
+                .Lines(new Regex(@"SignedTicket\.Sign|\b(Ticket|Door) = "), "Eos.Hosting")
+                .Where(l => !l.StartsWith("Eos.Hosting/Callers/", StringComparison.Ordinal))
+                .ToList()
+        );
 }

@@ -1,0 +1,27 @@
+using System.Net;
+using Eos.Host.Authentication;
+
+namespace Eos.Host.Callers;
+
+/// <summary>What a port has seen of a caller, and what the caller asks for with one request.</summary>
+/// <param name="Protocol">As rules name a caller without proof: `unix`, `http`, `https`.</param>
+/// <param name="Host">The caller's address.</param>
+/// <param name="Identity">What the login or the handshake of TLS has proved.</param>
+internal sealed record CallerProof(string Protocol, string Host, ClientIdentity Identity)
+{
+    /// <summary>The token of this request, which counts instead of the login's. Empty: none.</summary>
+    public string Token { get; init; } = "";
+
+    /// <summary>The application, for statistics and limits. Empty: the node's default.</summary>
+    public string App { get; init; } = "";
+
+    /// <summary>As whom the caller wants to act; null: as itself.</summary>
+    public uint? RoleUid { get; init; }
+
+    /// <inheritdoc cref="RoleUid"/>
+    public uint? RoleGid { get; init; }
+
+    /// <summary>An address as rules write it: one of IPv4 is the same at a port that listens for IPv6 too.</summary>
+    public static string HostOf(IPAddress address) =>
+        (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
+}

@@ -1,0 +1,39 @@
+using Eos.Client;
+using Eos.Identity;
+
+namespace Eos.Host.Callers;
+
+/// <summary>
+/// Turns what a port has seen of a caller into what the gateway is told, the same for all protocols. The gateway maps
+/// it to a user. A caller without proof is nobody, unless a token or a rule about its machine says more.
+/// </summary>
+/// <param name="tickets">Null: proofs count for nothing.</param>
+internal sealed class CallerResolver(TicketSigner? tickets)
+{
+    /// <summary>A client that acts for the caller over the link of the node's own.</summary>
+    public EosClient ClientFor(EosClient node, CallerProof proof)
+    {
+        var identity = proof.Identity;
+        var own = node.Claim;
+        var claim = own with
+        {
+            Name = identity.Name.Length > 0 ? identity.Name : own.Name,
+            Host = proof.Host,
+            App = proof.App.Length > 0 ? proof.App : own.App,
+            Door = own.Door.Length == 0 ? "" : proof.Protocol,
+            Token = proof.Token.Length > 0 ? proof.Token : identity.Token,
+            Ticket = "",
+            RoleUid = proof.RoleUid ?? own.RoleUid,
+            RoleGid = proof.RoleGid ?? own.RoleGid,
+        };
+        if (identity.Proof == Proof.None || tickets is null)
+            return node.As(claim);
+
+        // Tickets expire, and a command may take longer: each request gets a new one.
+        return node.As(claim with { Uid = identity.User.Uid }, next => next with { Ticket = TicketFor(proof) });
+    }
+
+    /// <summary>The node's signature that it has seen the proof. Empty: proofs count for nothing.</summary>
+    public string TicketFor(CallerProof proof) =>
+        tickets?.Sign(proof.Identity.Proof, proof.Identity.User, proof.Identity.Name, proof.Host) ?? "";
+}
