@@ -126,7 +126,7 @@ internal sealed partial class NameRequests(
         await foreach (var entry in caller.ListAsync(path.Path, isDetailed, cancel))
         {
             if (await IsItselfAsync(caller, path.Path, entry, cancel))
-                return Reply.Error(RootError.Filesystem, $"{path.Path} is no directory");
+                return Reply.Error(Errno.NotADirectory, $"{path.Path} is not a directory");
             list.Add(entry);
             if (list.Length >= PartLength)
                 await session

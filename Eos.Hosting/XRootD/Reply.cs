@@ -15,10 +15,9 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
     /// <summary>Text that ends with a NUL, as clients expect it of most answers.</summary>
     public static Reply Text(string text) => Ok(Encoding.UTF8.GetBytes(text + "\0"));
 
-    public static Reply Error(RootError number, string text) =>
-        new(ResponseStatus.Error, NumberAndText((int)number, text + "\0"));
+    public static Reply Error(RootError number, string text) => Error(number, text, RootErrors.WordsOf(number));
 
-    public static Reply Error(Errno why, string text) => Error(RootErrors.NumberOf(why), text);
+    public static Reply Error(Errno why, string text) => Error(RootErrors.NumberOf(why), text, why.Text());
 
     /// <summary>The client is to ask the same again after so many seconds.</summary>
     public static Reply Wait(int seconds, string text) => new(ResponseStatus.Wait, NumberAndText(seconds, text + "\0"));
@@ -51,6 +50,16 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
         ResponseWriter.WriteHead(body.AsSpan(8), stream, Status, Body.Length);
         Body.Span.CopyTo(body.AsSpan(headLength));
         return new Reply(ResponseStatus.Attention, body, Data);
+    }
+
+    /// <summary>
+    /// Several errnos share one number, so programs look for the C library's words. XRootD writes them in lower case.
+    /// </summary>
+    private static Reply Error(RootError number, string text, string words)
+    {
+        words = words.ToLowerInvariant();
+        var whole = text.Contains(words, StringComparison.Ordinal) ? text : $"{text}; {words}";
+        return new Reply(ResponseStatus.Error, NumberAndText((int)number, whole + "\0"));
     }
 
     private static byte[] NumberAndText(int number, string text)

@@ -56,4 +56,30 @@ internal static class RootErrors
             Errno.TimedOut => RootError.TimedOut,
             _ => RootError.Filesystem,
         };
+
+    /// <summary>What clients make of a number; null: it stands for many errnos, or for none of Eos.</summary>
+    public static Errno? ErrnoOf(RootError number) =>
+        number switch
+        {
+            RootError.ArgumentInvalid or RootError.ArgumentMissing => Errno.Invalid,
+            RootError.ArgumentTooLong => Errno.NameTooLong,
+            RootError.InputOutput => Errno.InputOutput,
+            RootError.NoMemory => Errno.OutOfMemory,
+            RootError.NoSpace => Errno.NoSpace,
+            RootError.NotAuthorized => Errno.AccessDenied,
+            RootError.NotFound => Errno.NoEntry,
+            RootError.Unsupported => Errno.NotSupported,
+            RootError.NoServer => Errno.NetworkUnreachable,
+            RootError.IsDirectory => Errno.IsADirectory,
+            RootError.Exists => Errno.Exists,
+            RootError.OverQuota => Errno.QuotaExceeded,
+            RootError.ReadOnly => Errno.ReadOnly,
+            RootError.NoAttribute => Errno.NoData,
+            RootError.TimedOut => Errno.TimedOut,
+            _ => null,
+        };
+
+    /// <summary>The C library's text for a number; empty: it has none that would help.</summary>
+    public static string WordsOf(RootError number) =>
+        number == RootError.FileNotOpen ? "Bad file descriptor" : ErrnoOf(number)?.Text() ?? "";
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
+using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
@@ -25,7 +26,17 @@ internal sealed record RootAnswer(ushort Stream, int Status, byte[] Body, byte[]
     public string Text => Encoding.UTF8.GetString(Body).TrimEnd('\0');
 
     /// <summary>Behind the number.</summary>
-    public string Message => Encoding.UTF8.GetString(Body.AsSpan(4)).TrimEnd('\0');
+    public string WholeMessage => Encoding.UTF8.GetString(Body.AsSpan(4)).TrimEnd('\0');
+
+    /// <summary>The same without the C library's words at the end of an error.</summary>
+    public string Message =>
+        Enum.GetValues<Errno>()
+            .Select(errno => $"; {errno.Text().ToLowerInvariant()}")
+            .Append("; bad file descriptor")
+            .FirstOrDefault(WholeMessage.EndsWith)
+            is { } words
+            ? WholeMessage[..^words.Length]
+            : WholeMessage;
 
     /// <summary>The delayed answer that an "attention" holds.</summary>
     public RootAnswer Inner =>

@@ -85,6 +85,15 @@ public sealed class NameTests : IAsyncLifetime
         Assert.Equal(3004, (await _client.AskAsync(Write, "00000000", "bytes")).Number);
     }
 
+    [Theory]
+    [InlineData(Open, ForNew, "/eos/dev/denied?oss.asize=5", "no write permission; permission denied")]
+    [InlineData(Open, ForReading, "/eos/dev", "/eos/dev is a directory")]
+    [InlineData(Stat, "", "relative", "a path begins with a slash; invalid argument")]
+    [InlineData(3032, "", "x", "request 3032 is not supported; operation not supported")]
+    [InlineData(Close, "", "", "files are open at data ports only; bad file descriptor")]
+    public async Task Refusals_have_the_words_of_their_errno_once(int code, string head, string path, string text) =>
+        Assert.Equal(text, (await _client.AskAsync(code, head, path)).WholeMessage);
+
     [Fact]
     public async Task Another_instance_is_named_by_its_port_of_this_protocol()
     {
@@ -98,7 +107,7 @@ public sealed class NameTests : IAsyncLifetime
         _port.Gateway.File("/eos/dev/a", 1).File("/eos/dev/b", 2).File("/eos/dev/c", 3).File("/eos/dev/d", 4);
         Assert.Equal("a\nb\nc\nd", (await _client.AskAsync(List, "", "/eos//dev/")).Text);
         Assert.Empty(_port.Gateway.Asked.OfType<GatewayProtocol.Stat>());
-        Assert.Equal("/eos/dev/a is no directory", (await _client.AskAsync(List, "", "/eos/dev/a")).Message);
+        Assert.Equal("/eos/dev/a is not a directory", (await _client.AskAsync(List, "", "/eos/dev/a")).Message);
         Assert.StartsWith(
             ".\n0 0 0 0\na\n",
             (await _client.AskAsync(List, "000000000000000000000000000000 02", "/eos/dev")).Text,
