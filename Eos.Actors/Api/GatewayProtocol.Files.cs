@@ -42,6 +42,9 @@ public static partial class GatewayProtocol
     ///     things are put into a directory that is there.</param>
     public sealed record Rename(Head Head, string From, string To, bool Overwrite) : IRequest
     {
+        /// <summary>As in rename(2): the target is the new name, never a directory to put things into.</summary>
+        internal bool IsExact { get; init; }
+
         string IRequest.Command => "Rename";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", From), ("target", To)];

@@ -44,8 +44,9 @@ public static partial class GatewayWire
                     w.Text(2, m.From);
                     w.Text(3, m.To);
                     w.Flag(4, m.Overwrite);
+                    w.Flag(5, m.IsExact);
                 },
-                r => new Rename(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4))
+                r => new Rename(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4)) { IsExact = r.Flag(5) }
             ),
             Request<OpenWrite>(
                 "gw.open-write",

@@ -108,6 +108,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     public Task RenameAsync(string from, string to, bool overwrite = false, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new Rename(head, from, to, overwrite), cancel);
 
+    /// <summary>As rename(2): a file replaces a file, and a directory an empty directory.</summary>
+    internal Task RenameOverAsync(string from, string to, CancellationToken cancel) =>
+        AskAsync<Done>(head => new Rename(head, from, to, Overwrite: true) { IsExact = true }, cancel);
+
     /// <summary>Where to read; not from the filesystems that are excluded.</summary>
     /// <param name="options">EOS's query keys, as `eos.excludefsid`.</param>
     public Task<Redirect> OpenReadAsync(

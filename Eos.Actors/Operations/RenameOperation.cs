@@ -29,7 +29,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         (var to, refused) = await ParseAsync(request.To);
         if (refused is not null)
             return refused;
-        if (from.IsRoot || (to.IsRoot && !request.Overwrite))
+        if (from.IsRoot || (to.IsRoot && (!request.Overwrite || request.IsExact)))
             return Refuse(Errno.Busy, "/: can't be renamed");
 
         var ((source, found), missing) = await LookAtAsync(from, Op);
@@ -100,12 +100,14 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             if (end is not null)
                 return new(end);
             named = new Target(path, found.Self, found.Entry);
-            var isFile = found.Entry is FileEntry { File.IsLink: false };
+            var isFile = found.Entry is FileEntry { File: var file } && (!file.IsLink || request.IsExact);
             if (isFile && (to.MustBeDirectory || moved is ChildEntry))
                 return Refuse(Errno.NotADirectory, $"{to}: is not a directory");
             if (found.Entry is null && to.MustBeDirectory && moved is FileEntry)
                 return Refuse(Errno.NoEntry, $"{to}: no such directory");
-            if (!request.Overwrite || found.Entry is null || isFile)
+            if (request.IsExact && found.Entry is ChildEntry && moved is FileEntry)
+                return Refuse(Errno.IsADirectory, $"{to}: is a directory");
+            if (!request.Overwrite || request.IsExact || found.Entry is null || isFile)
                 return named;
         }
 

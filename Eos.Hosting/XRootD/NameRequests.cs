@@ -181,7 +181,7 @@ internal sealed partial class NameRequests(
             throw new EosException(Errno.Invalid, "two names are needed");
         var from = RootPath.Parse(Request.TextOf(text[..length]));
         var to = RootPath.Parse(Request.TextOf(text[(length + 1)..]));
-        await ClientFor(to).RenameAsync(from.Path, to.Path, overwrite: false, cancel);
+        await ClientFor(to).RenameOverAsync(from.Path, to.Path, cancel);
         return Reply.Done;
     }
 

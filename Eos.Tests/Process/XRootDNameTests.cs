@@ -1,0 +1,43 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Names by `root://` behave as on a server of XRootD.</summary>
+public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly XRootDTools _tools = new(one.Node.Status.Values["root"]);
+
+    public void Dispose() => _folder.Dispose();
+
+    [XRootDFact]
+    public async Task Mv_replaces_what_rename_replaces_and_moves_nothing_into_a_directory()
+    {
+        await StoreAsync("/eos/dev/mv/f", "old");
+        await StoreAsync("/eos/dev/mv/full/f.tmp", "new");
+        await StoreAsync("/eos/dev/mv/full/stays", "stays");
+        await _tools.AskAsync("mkdir", "/eos/dev/mv/empty");
+        await one.Node.CliAsync("ln", "/eos/dev/mv/link", "/eos/dev/mv/empty");
+
+        Assert.Equal("", await MoveAsync("full/f.tmp", "f"));
+        Assert.Equal("", await MoveAsync("f", "f"));
+        Assert.Equal("new", await _tools.AskAsync("cat", "/eos/dev/mv/f"));
+        Assert.Equal("[3016]", await MoveAsync("f", "empty"));
+        Assert.Equal("[3005]", await MoveAsync("empty", "f"));
+        Assert.Equal("[3018]", await MoveAsync("empty", "full"));
+        Assert.Equal("", await MoveAsync("f", "link"));
+        Assert.Equal("new", await _tools.AskAsync("cat", "/eos/dev/mv/link"));
+        Assert.Equal("", await MoveAsync("full", "empty"));
+        Assert.Equal("", await MoveAsync("empty", "empty"));
+        Assert.Equal("/eos/dev/mv/empty/stays", await _tools.AskAsync("ls", "/eos/dev/mv/empty"));
+
+        Task<string> MoveAsync(string from, string to) =>
+            _tools.AskAsync("mv", $"/eos/dev/mv/{from}", $"/eos/dev/mv/{to}");
+    }
+
+    private async Task StoreAsync(string path, string content)
+    {
+        await File.WriteAllTextAsync(_folder.Of("upload"), content);
+        await _tools.CopyAsync("-p", _folder.Of("upload"), _tools.Url(path));
+    }
+}
