@@ -16,6 +16,9 @@ public static partial class GatewayProtocol
     /// </summary>
     public sealed record MakeDirectory(Head Head, string Path, bool Parents, uint? Mode) : IPathRequest
     {
+        /// <summary>Missing parents get the mode too, and not that of the directory above them.</summary>
+        internal bool IsModeForParents { get; init; }
+
         string IRequest.Command => "Mkdir";
     }
 

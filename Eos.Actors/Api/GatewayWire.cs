@@ -19,8 +19,12 @@ public static partial class GatewayWire
                     w.Text(2, m.Path);
                     w.Flag(3, m.Parents);
                     w.Optional(4, m.Mode);
+                    w.Flag(5, m.IsModeForParents);
                 },
                 r => new MakeDirectory(HeadOf(r), r.Text(2), r.Flag(3), (uint?)r.Optional(4))
+                {
+                    IsModeForParents = r.Flag(5),
+                }
             ),
             Request<RemoveFile>(
                 "gw.rm",

@@ -64,6 +64,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     ) => AskAsync<Done>(head => new MakeDirectory(head, path, parents, mode), cancel);
 
+    /// <summary>Makes a directory and its missing parents, all with this mode. Null: as their parent's.</summary>
+    internal Task MakeDirectoriesAsync(string path, uint? mode, CancellationToken cancel) =>
+        AskAsync<Done>(head => new MakeDirectory(head, path, Parents: true, mode) { IsModeForParents = true }, cancel);
+
     /// <summary>All names of a directory in order, page by page; of a file, itself.</summary>
     public async IAsyncEnumerable<Entry> ListAsync(
         string path,

@@ -45,7 +45,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
             Call,
             path.Name,
             child,
-            isLast ? request.Mode : null
+            isLast || request.IsModeForParents ? request.Mode : null
         ));
         if (end is not null)
             return end;

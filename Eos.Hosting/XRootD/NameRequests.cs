@@ -161,13 +161,18 @@ internal sealed partial class NameRequests(
         return Reply.Text("Sw" + RootHost.Write(session.Here));
     }
 
+    /// <summary>Clients count on XRootD's habit of adding all rights of the owner to the mode.</summary>
     private async Task<Reply> MakeDirectoryAsync(Request request, CancellationToken cancel)
     {
         const int withParents = 1;
+        const uint ownerRights = 0x1c0; // 0700
         var path = RootPath.Parse(request.Text);
-        var mode = request.UInt16(18);
-        await ClientFor(path)
-            .MakeDirectoryAsync(path.Path, (request.Byte(4) & withParents) != 0, mode == 0 ? null : mode, cancel);
+        uint? mode = request.UInt16(18) is > 0 and var asked ? asked | ownerRights : null;
+        var caller = ClientFor(path);
+        if ((request.Byte(4) & withParents) != 0)
+            await caller.MakeDirectoriesAsync(path.Path, mode, cancel);
+        else
+            await caller.MakeDirectoryAsync(path.Path, parents: false, mode, cancel);
         return Reply.Done;
     }
 

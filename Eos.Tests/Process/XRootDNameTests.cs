@@ -35,6 +35,16 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
             _tools.AskAsync("mv", $"/eos/dev/mv/{from}", $"/eos/dev/mv/{to}");
     }
 
+    [XRootDFact]
+    public async Task Mkdir_gives_the_owner_all_rights_and_missing_parents_the_same_mode()
+    {
+        Assert.Equal("", await _tools.AskAsync("mkdir", "-p", "-mr--r-----", "/eos/dev/modes/inner"));
+
+        foreach (var path in new[] { "/eos/dev/modes", "/eos/dev/modes/inner" })
+            Assert.Matches("Mode: +[02]740", await _tools.AskAsync("stat", path));
+        await StoreAsync("/eos/dev/modes/inner/f", "x");
+    }
+
     private async Task StoreAsync(string path, string content)
     {
         await File.WriteAllTextAsync(_folder.Of("upload"), content);
