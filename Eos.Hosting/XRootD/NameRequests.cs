@@ -127,13 +127,41 @@ internal sealed partial class NameRequests(
         {
             if (await IsItselfAsync(caller, path.Path, entry, cancel))
                 return Reply.Error(Errno.NotADirectory, $"{path.Path} is not a directory");
-            list.Add(entry);
+            if ((isDetailed ? await FollowAsync(caller, path.Path, entry, cancel) : entry) is { } shown)
+                list.Add(shown);
             if (list.Length >= PartLength)
                 await session
                     .Stream(0)
                     .SendAsync(request.Stream, new Reply(ResponseStatus.OkSoFar, list.Take(isLast: false)));
         }
         return Reply.Ok(list.Take(isLast: true));
+    }
+
+    /// <summary>
+    /// The protocol knows no links: a list says of one what `stat` says. Null: it leads nowhere, and is left out.
+    /// </summary>
+    private static async Task<GatewayProtocol.Entry?> FollowAsync(
+        EosClient caller,
+        string directory,
+        GatewayProtocol.Entry entry,
+        CancellationToken cancel
+    )
+    {
+        if (entry.Kind != GatewayProtocol.EntryKind.Link)
+            return entry;
+        try
+        {
+            var target = await caller.StatAsync($"{directory.TrimEnd('/')}/{entry.Name}", cancel);
+            return target with { Name = entry.Name };
+        }
+        catch (EosException broken) when (broken.Why is Errno.NoEntry or Errno.NotADirectory or Errno.Loop)
+        {
+            return null;
+        }
+        catch (EosException hidden) when (hidden.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.Remote)
+        {
+            return entry;
+        }
     }
 
     /// <summary>The list of a file is the file itself; but a directory may have a file of its own name.</summary>

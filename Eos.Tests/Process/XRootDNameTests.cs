@@ -45,6 +45,19 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
         await StoreAsync("/eos/dev/modes/inner/f", "x");
     }
 
+    [XRootDFact]
+    public async Task A_list_shows_what_links_lead_to_so_that_a_tree_with_links_is_copied()
+    {
+        await StoreAsync("/eos/dev/links/d/f", "eleven char");
+        foreach (var (name, target) in new[] { ("to-d", "d"), ("to-f", "d/f"), ("broken", "none"), ("loop", "loop") })
+            await one.Node.CliAsync("ln", $"/eos/dev/links/{name}", $"/eos/dev/links/{target}");
+
+        Assert.Matches(" 11 .*/to-f", await _tools.AskAsync("ls", "-l", "/eos/dev/links"));
+        await _tools.CopyAsync("-r", _tools.Url("/eos/dev/links"), _folder.Path);
+        Assert.Equal("eleven char", await File.ReadAllTextAsync(_folder.Of("links/to-d/f")));
+        Assert.Equal("eleven char", await File.ReadAllTextAsync(_folder.Of("links/to-f")));
+    }
+
     private async Task StoreAsync(string path, string content)
     {
         await File.WriteAllTextAsync(_folder.Of("upload"), content);
