@@ -270,6 +270,7 @@ public sealed class HttpDoors : IAsyncDisposable
             {
                 kestrel.AddServerHeader = false;
                 kestrel.AllowSynchronousIO = false;
+                kestrel.AllowHostHeaderOverride = true; // a whole URL in the request line counts (RFC 9112, 3.2.2)
                 kestrel.Limits.MaxRequestBodySize = null;
                 kestrel.Limits.MaxRequestLineSize = 32 * 1024;
                 kestrel.Limits.MaxRequestBufferSize = Math.Max(1 << 20, PipeBlocks * settings.BlockSize);

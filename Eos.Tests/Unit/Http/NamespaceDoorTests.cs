@@ -228,6 +228,17 @@ public sealed class NamespaceDoorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_whole_URL_in_the_request_line_counts_instead_of_the_Host_header()
+    {
+        foreach (var port in new[] { _port.Port, _port.Data.Port })
+        {
+            using var raw = await RawHttp.ConnectAsync(port);
+            await raw.SendAsync($"GET http://127.0.0.1:{port}/health HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+            Assert.DoesNotContain("400 Bad Request", await raw.ReadAsync("\r\n\r\n"));
+        }
+    }
+
+    [Fact]
     public async Task Delete_removes_files_and_empty_directories()
     {
         _port.Gateway.File("/eos/dev/f", 5).Directory("/eos/dev/d");
