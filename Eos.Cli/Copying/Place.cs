@@ -29,7 +29,7 @@ internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarg
             : new(PlaceKind.Local, Local(typed), slash);
     }
 
-    /// <summary>`eos.lfn` says which path is meant, whatever stands before it.</summary>
+    /// <summary>`eos.prefix` is put before the path, and `eos.lfn` replaces it.</summary>
     private static Place Remote(string typed)
     {
         var mark = QueryAt(typed);
@@ -45,10 +45,11 @@ internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarg
                         StringComparer.Ordinal
                     )
                     .ToImmutableSortedDictionary(key => key.Key, key => key.Last(), StringComparer.Ordinal);
-        var path = query.GetValueOrDefault("eos.lfn", mark < 0 ? typed : typed[..mark]);
+        var prefixed = query.GetValueOrDefault("eos.prefix") + (mark < 0 ? typed : typed[..mark]);
+        var path = query.GetValueOrDefault("eos.lfn", prefixed);
         return new(PlaceKind.Remote, RemotePath.Resolve("/", path), path.EndsWith('/'))
         {
-            Query = query.Remove("eos.lfn"),
+            Query = query.Remove("eos.lfn").Remove("eos.prefix"),
         };
     }
 

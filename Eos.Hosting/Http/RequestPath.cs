@@ -14,10 +14,16 @@ internal static class RequestPath
     public const string Rule = "the path of the URL is not valid: names are UTF-8 and contain no '/'";
 
     /// <summary>
-    /// Decoded once, without empty names, `.` and `..`; a slash at its end stays. Null: it has no valid names.
+    /// Decoded once, without empty names, `.` and `..`; a slash at its end stays. EOS's `eos.prefix` is put before it.
+    /// Null: it has no valid names.
     /// </summary>
-    public static string? Read(HttpContext http) =>
-        Decode(PathOf(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget));
+    public static string? Read(HttpContext http)
+    {
+        var prefix = http.Request.Query["eos.prefix"].ToString().Split('/').Select(Uri.EscapeDataString);
+        return Decode(
+            string.Join('/', prefix) + PathOf(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget)
+        );
+    }
 
     /// <summary>The target without its query and, if it has one, the server's name (RFC 9112, section 3.2.2).</summary>
     private static string PathOf(string target)

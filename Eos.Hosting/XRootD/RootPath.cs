@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Gateway;
+using Eos.Host.XRootD.Commands;
 using Eos.Kernel;
 using Eos.Scheduling;
 
@@ -43,7 +44,10 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
         var query = mark < 0 ? GatewayProtocol.NoOptions : ParseQuery(text[(mark + 1)..]);
         if (query.ContainsKey(EncodedKey))
             path = Decode(path);
-        return new RootPath(query.GetValueOrDefault("eos.lfn") is { Length: > 0 } meant ? meant : Fold(path), query);
+        if (query.GetValueOrDefault("eos.lfn") is { Length: > 0 } meant)
+            return new RootPath(meant, query);
+        var isCommand = CommandFiles.IsOne(Fold(path));
+        return new RootPath(Fold(isCommand ? path : query.GetValueOrDefault("eos.prefix") + path), query);
     }
 
     /// <summary>The path that a percent-encoded one stands for.</summary>

@@ -58,6 +58,15 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
         Assert.Equal("eleven char", await File.ReadAllTextAsync(_folder.Of("links/to-f")));
     }
 
+    [XRootDFact]
+    public async Task A_prefix_is_put_before_the_path()
+    {
+        await StoreAsync("/store/f?eos.prefix=/eos/dev/site", "prefixed");
+
+        Assert.Equal("prefixed", await _tools.AskAsync("cat", "/eos/dev/site/store/f"));
+        Assert.Equal("prefixed", await _tools.AskAsync("cat", "/f?eos.prefix=/eos/dev/site/store/"));
+    }
+
     private async Task StoreAsync(string path, string content)
     {
         await File.WriteAllTextAsync(_folder.Of("upload"), content);

@@ -63,6 +63,7 @@ public class PathsTests
             )
         );
         Assert.Equal("/eos/dev/real", Place.Parse("/eos/dev/other?eos.lfn=/eos/dev/real").Path);
+        Assert.Equal("/eos/dev/real", Place.Parse("root://host//real?eos.prefix=/eos/dev").Path);
         Assert.True(Place.Parse("/eos/dev/?eos.space=s").InTheLarge);
     }
 

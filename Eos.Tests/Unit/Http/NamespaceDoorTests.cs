@@ -227,6 +227,16 @@ public sealed class NamespaceDoorTests : IAsyncLifetime
         Assert.Equal(method == "HEAD", _port.Gateway.Has("/eos/dev/g"));
     }
 
+    [Theory]
+    [InlineData("/f%25?eos.prefix=/eos/dev/a%2520b", 5)]
+    [InlineData("/f?eos.prefix=/eos/none&eos.lfn=/eos/dev/g", 7)]
+    public async Task A_prefix_in_the_query_is_put_before_the_path(string target, int length)
+    {
+        _port.Gateway.File("/eos/dev/a%20b/f%", 5).File("/eos/dev/g", 7);
+        using var answer = await _port.Client.SendAsync(new HttpRequestMessage(HttpMethod.Head, target));
+        Assert.Equal(length, answer.Content.Headers.ContentLength);
+    }
+
     [Fact]
     public async Task A_whole_URL_in_the_request_line_counts_instead_of_the_Host_header()
     {
