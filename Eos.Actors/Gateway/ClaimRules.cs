@@ -30,7 +30,7 @@ public static class ClaimRules
             RoleUid = c.RoleUid,
             RoleGid = c.RoleGid,
             Key = c.Key,
-            Token = c.Token,
+            Token = BareToken(c.Token),
         };
         if (c.Ticket.Length == 0)
             return (claimed, null);
@@ -48,5 +48,13 @@ public static class ClaimRules
                 },
                 null
             );
+    }
+
+    /// <summary>Tools of the grid put the value of an HTTP header into a URL: `authz=Bearer%20zteos64%3A…`.</summary>
+    private static string BareToken(string given)
+    {
+        const string scheme = "Bearer ";
+        var text = Uri.UnescapeDataString(given);
+        return text.StartsWith(scheme, StringComparison.OrdinalIgnoreCase) ? text[scheme.Length..] : text;
     }
 }

@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A token behind the path opens a closed directory to XRootD's programs.</summary>
+public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsyncLifetime
+{
+    private const string Closed = "/eos/dev/closed";
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly XRootDTools _tools = new(one.Node.Status.Values["root"]);
+    private string _token = "";
+
+    public async Task InitializeAsync()
+    {
+        await one.Node.CliAsync("mkdir", "-p", Closed);
+        await one.Node.CliAsync("chmod", "700", Closed);
+        await one.Node.CliAsync("space", "config", "default", "space.token.generation=1");
+        var issued = await one.Node.CliAsync(
+            $"token --path {Closed}/ --permission rwx --tree --expires 4000000000".Split(' ')
+        );
+        _token = Regex.Match(issued.Output, @"zteos64:\S+").Value;
+        await File.WriteAllTextAsync(_folder.Of("f"), "secret");
+    }
+
+    public Task DisposeAsync()
+    {
+        _folder.Dispose();
+        return Task.CompletedTask;
+    }
+
+    [XRootDFact]
+    public async Task A_token_may_be_written_as_the_value_of_an_HTTP_header()
+    {
+        await _tools.CopyAsync(_folder.Of("f"), _tools.Url($"{Closed}/bearer?authz=Bearer%20{_token}"));
+
+        var escaped = Uri.EscapeDataString($"Bearer {_token}");
+        Assert.Equal("secret", await _tools.AskAsync("cat", $"{Closed}/bearer?authz={escaped}"));
+        using var http = OwnHttp.Client($"http://{one.Node.Status.Values["http"]}");
+        Assert.Equal("secret", await http.GetStringAsync($"{Closed}/bearer?authz={escaped}"));
+        Assert.Equal("[3010]", await _tools.AskAsync("stat", $"{Closed}/bearer"));
+    }
+}
