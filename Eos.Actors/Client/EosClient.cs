@@ -17,6 +17,17 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     private readonly Lazy<Transfer> _transfer = new(() => new Transfer(link.Transfer));
     private readonly Lazy<Suspects> _suspects = new(() => new Suspects(link.Transfer.Avoid, SystemClock.Instance));
 
+    /// <summary>Shares the connections to data ports: nobody disposes a client that was made from another.</summary>
+    private EosClient(EosClient origin, IGatewayLink link, Claim claim, TimeSpan? timeout)
+        : this(link, claim, timeout)
+    {
+        _transfer = origin._transfer;
+        _suspects = origin._suspects;
+        Operations = origin.Operations;
+        Warned = origin.Warned;
+        Prove = origin.Prove;
+    }
+
     public Claim Claim => claim;
 
     /// <summary>
@@ -26,7 +37,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     public Action<string>? Warned { get; set; }
 
     /// <summary>Shared with clients for others, so that directories hear soon which answers have arrived.</summary>
-    private OpSequence Operations { get; init; } = new();
+    private OpSequence Operations { get; } = new();
 
     private Func<Claim, Claim> Prove { get; init; } = c => c;
 
@@ -37,22 +48,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     /// <summary>The same with proofs that end.</summary>
     /// <param name="prove">Adds a proof to the claim of each request.</param>
-    public EosClient As(Claim other, Func<Claim, Claim> prove) =>
-        new(link, other, timeout)
-        {
-            Operations = Operations,
-            Warned = Warned,
-            Prove = prove,
-        };
+    public EosClient As(Claim other, Func<Claim, Claim> prove) => new(this, link, other, timeout) { Prove = prove };
 
     /// <summary>The same client, which waits for an answer as long as that takes.</summary>
-    public EosClient WithoutTimeout() =>
-        new(link, claim)
-        {
-            Operations = Operations,
-            Warned = Warned,
-            Prove = Prove,
-        };
+    public EosClient WithoutTimeout() => new(this, link, claim, timeout: null);
 
     /// <summary>
     /// Makes a directory; with <paramref name="parents"/> also what is missing above it. Mode null: as the parent's.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
 
@@ -23,23 +24,24 @@ internal sealed partial class NameRequests
         };
 
     /// <summary>
-    /// Two words, which clients compare with their own: the type as they name it, and the stored value.
+    /// Two words, which clients compare with their own: the type as they name it, and the value.
     /// </summary>
     private async Task<Reply> ChecksumAsync(RootPath path, CancellationToken cancel)
     {
-        var entry = await ClientFor(path).StatAsync(path.Path, cancel);
+        var caller = ClientFor(path);
+        var entry = await caller.StatAsync(path.Path, cancel);
         if (entry.Kind == GatewayProtocol.EntryKind.Directory)
             return Reply.Error(RootError.IsDirectory, $"{path.Path} is a directory");
         var stored = entry.Checksum;
+        var hasStored = stored.Hex.Length > 0;
         var asked = path.Value("cks.type");
         if (asked.Length == 0)
-            asked = ChecksumWords.NameOf(stored.Type);
-        if (!ChecksumNames.TryParse(asked, out var type) || type != stored.Type || stored.Hex.Length == 0)
-            return Reply.Error(
-                RootError.Server,
-                $"no {asked} is stored of {path.Path}, but {ChecksumWords.NameOf(stored.Type)}"
-            );
-        return Reply.Text($"{asked} {stored.Hex}");
+            asked = ChecksumWords.NameOf(hasStored ? stored.Type : ChecksumType.Adler32);
+        if (ChecksumWords.Parse(asked) is not { } type)
+            return Reply.Error(RootError.Server, $"checksums of the type {asked} are not supported");
+        var sum =
+            hasStored && type == stored.Type ? stored : await caller.ComputeChecksumAsync(path.Path, type, cancel);
+        return Reply.Text($"{asked} {sum.Hex}");
     }
 
     private async Task<Reply> AttributeTextAsync(RootPath path, CancellationToken cancel)

@@ -43,7 +43,7 @@ internal static class ServerWords
         word switch
         {
             "bind_max" => "15",
-            "chksum" => $"0:{ChecksumWords.NameOf(ChecksumType.Adler32)}",
+            "chksum" => ChecksumWords.Offered,
             "fattr" => "248 65536",
             "pio_max" => "5",
             "readv_ior_max" => $"{FileRange.MostBytes}",
@@ -58,6 +58,16 @@ internal static class ServerWords
 /// <summary>XRootD's names of checksums, where EOS has others.</summary>
 internal static class ChecksumWords
 {
+    /// <summary>What both Eos and XRootD's clients compute, the preferred type first.</summary>
+    public const string Offered = "0:adler32,1:crc32c,2:md5";
+
+    /// <summary>Null: Eos does not compute it.</summary>
+    public static ChecksumType? Parse(string name)
+    {
+        var isNamed = ChecksumNames.TryParse(name, out var type);
+        return isNamed && type != ChecksumType.None && ChecksumStream.Knows(type) ? type : null;
+    }
+
     public static string NameOf(ChecksumType type) =>
         type switch
         {

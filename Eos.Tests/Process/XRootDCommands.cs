@@ -59,7 +59,7 @@ internal static class XRootDCommands
         Assert.Equal(Content.Trim(), await tools.AskAsync("cat", file));
         Assert.Equal("rootd", await tools.AskAsync("tail", "-c", "6", file));
         Assert.Equal("adler32 23dd04df", await tools.AskAsync("query", "checksum", file));
-        Assert.Equal("0:adler32", await tools.AskAsync("query", "config", "chksum"));
+        Assert.StartsWith("0:adler32,", await tools.AskAsync("query", "config", "chksum"));
         (string Part, string[] Words)[] others =
         [
             ("drwxr-x---", ["ls", "-l", folder]),

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -65,6 +66,21 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
 
         Assert.Equal("prefixed", await _tools.AskAsync("cat", "/eos/dev/site/store/f"));
         Assert.Equal("prefixed", await _tools.AskAsync("cat", "/f?eos.prefix=/eos/dev/site/store/"));
+    }
+
+    [XRootDFact]
+    public async Task Checksums_that_are_not_stored_are_computed()
+    {
+        var bytes = HttpFiles.Bytes(1, (5 << 20) + 1);
+        await File.WriteAllBytesAsync(_folder.Of("f"), bytes);
+        foreach (var type in new[] { "md5", "crc32c", "auto" })
+            await _tools.CopyAsync("-f", "-C", type, _folder.Of("f"), _tools.Url("/eos/dev/sums"));
+
+        Assert.Equal(
+            $"sha256 {Convert.ToHexStringLower(SHA256.HashData(bytes))}",
+            await _tools.AskAsync("query", "checksum", "/eos/dev/sums?cks.type=sha256")
+        );
+        Assert.Equal("[3012]", await _tools.AskAsync("query", "checksum", "/eos/dev/sums?cks.type=none"));
     }
 
     private async Task StoreAsync(string path, string content)
