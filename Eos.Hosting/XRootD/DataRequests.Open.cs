@@ -19,6 +19,7 @@ internal sealed partial class DataRequests
         var options = (OpenOptions)request.UInt16(6);
         if (RootHost.Parse(path.Value(RedirectKeys.Manager)) is { } manager)
             session.Manager = manager;
+        session.Opened.Add(request);
         if (_files.Count >= mostFiles)
             return Reply.Error(RootError.NoMemory, $"a client may have {mostFiles} files open");
         if ((options & OpenOptions.Writing) == 0)

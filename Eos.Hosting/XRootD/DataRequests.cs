@@ -52,7 +52,7 @@ internal sealed partial class DataRequests(
                 RootError.Unsupported,
                 "attributes are asked by path, not of an open file"
             ),
-            _ when IsForNames(request) => AskForNames(),
+            _ when IsForNames(request) => AskForNames(request),
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
         };
 
@@ -166,9 +166,9 @@ internal sealed partial class DataRequests(
                 or RequestCode.Attributes
                 or RequestCode.Prepare;
 
-    private Reply AskForNames() =>
+    private Reply AskForNames(Request request) =>
         session.Manager is var (host, port)
-            ? Reply.Redirect(RootHost.Write(host), port)
+            ? session.Opened.Redirect(request, host, port)
             : Reply.Error(
                 RootError.Unsupported,
                 "this port has contents of files; names are at the port of eos.root.port"

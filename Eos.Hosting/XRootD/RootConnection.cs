@@ -274,9 +274,9 @@ internal sealed class RootConnection(RootPort port, Socket socket)
             return Reply.Error(RootError.InvalidRequest, "there is a login already");
         _session = port.Open(_client, (IPEndPoint)socket.LocalEndPoint!, writer);
         _session.Ending.Register(Abort);
-        _session.App = RootPath
-            .ParseQuery(Encoding.UTF8.GetString(request.Payload.Span))
-            .GetValueOrDefault("xrd.appname", "");
+        var told = RootPath.ParseQuery(Encoding.UTF8.GetString(request.Payload.Span));
+        _session.App = told.GetValueOrDefault("xrd.appname", "");
+        _session.ChecksumKeys = OpenedPaths.KeysOfLogin(told);
         var user = Encoding.ASCII.GetString(request.Head.Span.Slice(8, 8)).TrimEnd('\0');
         _session.Process = $"{user}.{request.Int32(4)}";
         if (port.Authentications is not { } authentications)

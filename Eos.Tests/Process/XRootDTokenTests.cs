@@ -41,4 +41,18 @@ public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsy
         Assert.Equal("secret", await http.GetStringAsync($"{Closed}/bearer?authz={escaped}"));
         Assert.Equal("[3010]", await _tools.AskAsync("stat", $"{Closed}/bearer"));
     }
+
+    [XRootDFact]
+    public async Task Checksums_are_compared_after_uploads_downloads_and_third_party_copies()
+    {
+        var first = _tools.Url($"{Closed}/first?authz={_token}");
+        var second = _tools.Url($"/second?eos.prefix={Closed}&authz={_token}");
+
+        await _tools.CopyAsync("-C", "adler32", _folder.Of("f"), first);
+        await _tools.CopyAsync("-C", "adler32", "--tpc", "only", first, second);
+        await _tools.CopyAsync("-C", "md5", second, _folder.Of("back"));
+
+        Assert.Equal("secret", await File.ReadAllTextAsync(_folder.Of("back")));
+        Assert.Equal("[3010]", await _tools.AskAsync("query", "checksum", $"{Closed}/first"));
+    }
 }
