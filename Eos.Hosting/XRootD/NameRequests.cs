@@ -214,7 +214,8 @@ internal sealed partial class NameRequests(
             throw new EosException(Errno.Invalid, "two names are needed");
         var from = RootPath.Parse(Request.TextOf(text[..length]));
         var to = RootPath.Parse(Request.TextOf(text[(length + 1)..]));
-        await ClientFor(to).RenameOverAsync(from.Path, to.Path, cancel);
+        var keys = from.Query.SetItems(to.Query); // a token may stand behind either name
+        await ClientFor(to with { Query = keys }).RenameOverAsync(from.Path, to.Path, cancel);
         return Reply.Done;
     }
 

@@ -55,4 +55,13 @@ public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsy
         Assert.Equal("secret", await File.ReadAllTextAsync(_folder.Of("back")));
         Assert.Equal("[3010]", await _tools.AskAsync("query", "checksum", $"{Closed}/first"));
     }
+
+    [XRootDFact]
+    public async Task The_token_of_mv_may_stand_behind_either_name()
+    {
+        await _tools.CopyAsync(_folder.Of("f"), _tools.Url($"{Closed}/a?authz={_token}"));
+
+        Assert.Equal("", await _tools.AskAsync("mv", $"{Closed}/a?authz={_token}", $"{Closed}/b"));
+        Assert.Equal("", await _tools.AskAsync("mv", $"{Closed}/b", $"{Closed}/c?authz={_token}"));
+    }
 }
