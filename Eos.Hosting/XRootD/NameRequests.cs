@@ -38,6 +38,7 @@ internal sealed partial class NameRequests(
         {
             _ when FindAnswer(request) is { } answer => answer,
             RequestCode.Open when IsCommand(request) => await RunCommandAsync(request, cancel),
+            RequestCode.Open when TreeCopy.Redirect(request, session.Here) is { } meant => meant,
             RequestCode.Open => await OpenAsync(request, cancel),
             RequestCode.Truncate when !request.Payload.IsEmpty => await TruncateAsync(request, cancel),
             RequestCode.Stat when !request.Payload.IsEmpty => await StatAsync(request, cancel),

@@ -64,4 +64,17 @@ public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsy
         Assert.Equal("", await _tools.AskAsync("mv", $"{Closed}/a?authz={_token}", $"{Closed}/b"));
         Assert.Equal("", await _tools.AskAsync("mv", $"{Closed}/b", $"{Closed}/c?authz={_token}"));
     }
+
+    [XRootDFact]
+    public async Task A_tree_is_uploaded()
+    {
+        Directory.CreateDirectory(_folder.Of("tree/a b"));
+        await File.WriteAllTextAsync(_folder.Of("tree/f"), "upper");
+        await File.WriteAllTextAsync(_folder.Of("tree/a b/f"), "lower");
+
+        await _tools.CopyAsync("-r", _folder.Of("tree"), _tools.Url($"{Closed}/?authz={_token}"));
+
+        Assert.Equal("upper", await _tools.AskAsync("cat", $"{Closed}/tree/f?authz={_token}"));
+        Assert.Equal("lower", await _tools.AskAsync("cat", $"{Closed}/tree/a b/f?authz={_token}"));
+    }
 }
