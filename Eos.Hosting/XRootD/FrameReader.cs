@@ -46,6 +46,14 @@ internal sealed class FrameReader(Stream source, TimeSpan idle, TimeSpan patienc
         return request with { Payload = payload };
     }
 
+    /// <summary>Waits until there is something to read; false: the client has closed the connection.</summary>
+    public async ValueTask<bool> WaitForBytesAsync()
+    {
+        if (_unread.IsEmpty)
+            _unread = _buffer.AsMemory(0, await _source.ReadAsync(_buffer, _deadline.Token));
+        return !_unread.IsEmpty;
+    }
+
     /// <summary>Reads all of these bytes.</summary>
     /// <exception cref="InvalidDataException">The client has closed the connection before.</exception>
     public async ValueTask ReadBytesAsync(Memory<byte> into)

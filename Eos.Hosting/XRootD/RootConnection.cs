@@ -4,8 +4,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
-using Eos.Api;
-using Eos.Client;
 using Eos.Host.Authentication;
 using Eos.Kernel;
 using Microsoft.Extensions.Logging;
@@ -23,7 +21,6 @@ internal sealed class RootConnection(RootPort port, Socket socket)
 
     private const int MostAtOnce = 16;
     private const int HandshakeLength = 20;
-    private const int LateAnswerSeconds = 1800;
     private const int DataServerFlags = 0x00200001; // a data server, with pgread and pgwrite
     private const int ManagerFlags = 0x00000002;
     private const int HasTls = unchecked((int)0x80000000);
@@ -37,6 +34,9 @@ internal sealed class RootConnection(RootPort port, Socket socket)
     private RootSession? _session;
     private ClientLogin? _login;
     private IRootRequests? _requests;
+    private BoundConnection? _bound;
+
+    private RequestRunner Runner => field ??= new RequestRunner(port, request => _requests?.Blocks(request) != false);
 
     /// <summary>Ends the connection and what runs for it.</summary>
     public void Abort() => _ = _closed.CancelAsync();
@@ -50,12 +50,14 @@ internal sealed class RootConnection(RootPort port, Socket socket)
         try
         {
             await ShakeHandsAsync(reader, writer);
-            while (await reader.ReadAsync() is { } request)
+            while (_bound is null && await reader.ReadAsync() is { } request)
             {
                 if (_requests?.Blocks(request) == false)
                     await WorkQueue.Shared.LendThread();
                 await TakeAsync(request, reader, writer, end);
             }
+            if (_bound is not null)
+                await _bound.RunAsync();
         }
         catch (Exception e)
             when (e is InvalidDataException or IOException or OperationCanceledException or AuthenticationException)
@@ -96,7 +98,7 @@ internal sealed class RootConnection(RootPort port, Socket socket)
         }
         if (IsForConnection(request.Code))
         {
-            if (await AnswerForConnectionAsync(request, writer, end) is { } reply)
+            if (await AnswerForConnectionAsync(request, reader, writer, end) is { } reply)
                 await writer.SendAsync(request.Stream, reply);
             return;
         }
@@ -110,7 +112,10 @@ internal sealed class RootConnection(RootPort port, Socket socket)
         if (FrameReader.BringsBytes(request.Code) || request.Code == RequestCode.WriteVector)
         {
             var taken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _ = AnswerAndLeaveAsync(request, writer, () => ReceiveAsync(request, requests, reader, taken, end.Token));
+            var bound = _session!.FindSourceOf(request);
+            Task<Task<Reply>> Read(FrameReader from) => requests.ReceiveAsync(request, from, end.Token);
+            Task<Task<Reply>> Receive() => bound is null ? Read(reader) : bound.ReadAsync(Read, end.Token);
+            _ = AnswerAndLeaveAsync(request, bound?.Writer ?? writer, () => ReceiveAsync(request, Receive, taken));
             await taken.Task;
             return;
         }
@@ -120,16 +125,14 @@ internal sealed class RootConnection(RootPort port, Socket socket)
     /// <param name="taken">Is completed when the next request can be read.</param>
     private static async Task<Reply?> ReceiveAsync(
         Request request,
-        IRootRequests requests,
-        FrameReader reader,
-        TaskCompletionSource taken,
-        CancellationToken cancel
+        Func<Task<Task<Reply>>> receive,
+        TaskCompletionSource taken
     )
     {
         Task<Reply> answer;
         try
         {
-            answer = await requests.ReceiveAsync(request, reader, cancel);
+            answer = await receive();
         }
         catch (Exception e)
         {
@@ -169,7 +172,7 @@ internal sealed class RootConnection(RootPort port, Socket socket)
     {
         try
         {
-            await AnswerAsync(request, writer, work);
+            await Runner.AnswerAsync(request, writer, work);
         }
         catch (Exception e)
             when (e is OperationCanceledException or IOException or InvalidDataException or ObjectDisposedException)
@@ -181,56 +184,6 @@ internal sealed class RootConnection(RootPort port, Socket socket)
             _room.Release();
         }
     }
-
-    /// <summary>
-    /// A client that hears nothing for a minute connects anew and repeats its request, which would then happen twice.
-    /// So an answer that takes long is announced.
-    /// </summary>
-    private async Task AnswerAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
-    {
-        var answering = ExplainAsync(request, work);
-        var patience = IsAnsweredInParts(request.Code) ? Timeout.InfiniteTimeSpan : port.Settings.AnnounceAfter;
-        await ((Task)answering).WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (answering.IsCompleted)
-        {
-            if (await answering is { } reply)
-                await writer.SendAsync(request.Stream, reply);
-            return;
-        }
-        await Task.WhenAll(writer.SendAsync(request.Stream, Reply.WaitForAnswer(LateAnswerSeconds)), answering);
-        if (await answering is { } late)
-            await writer.SendAsync(0, late.AsAttention(request.Stream));
-    }
-
-    private async Task<Reply?> ExplainAsync(Request request, Func<Task<Reply?>> work)
-    {
-        try
-        {
-            // Disks and logins block their thread, and the client may have to be told.
-            return await (_requests?.Blocks(request) == false ? work() : Task.Run(work));
-        }
-        catch (RoutedException routed)
-        {
-            return Reply.Redirect(RootHost.Write(routed.To.Host), routed.To.Port);
-        }
-        catch (EosException refusal)
-        {
-            return Reply.Error(refusal.Why, refusal.Message);
-        }
-        catch (RootException refusal)
-        {
-            return Reply.Error(refusal.Number, refusal.Message);
-        }
-        catch (Exception fault) when (fault is not (InvalidDataException or IOException or OperationCanceledException))
-        {
-            port.Log.LogError(fault, "root:// {Code} has failed", request.Code);
-            return Reply.Error(RootError.Server, "an error of the server, which its log explains");
-        }
-    }
-
-    /// <summary>These send their answer in parts, or are asked again without harm.</summary>
-    private static bool IsAnsweredInParts(RequestCode code) =>
-        code is RequestCode.Read or RequestCode.PageRead or RequestCode.ReadVector or RequestCode.List;
 
     private static bool IsForConnection(RequestCode code) =>
         code
@@ -245,6 +198,7 @@ internal sealed class RootConnection(RootPort port, Socket socket)
     /// <summary>Null: there is no answer.</summary>
     private async Task<Reply?> AnswerForConnectionAsync(
         Request request,
+        FrameReader reader,
         ResponseWriter writer,
         CancellationTokenSource end
     )
@@ -254,9 +208,9 @@ internal sealed class RootConnection(RootPort port, Socket socket)
             case RequestCode.Login:
                 return LogIn(request, writer);
             case RequestCode.Auth:
-                return await ExplainAsync(request, () => AuthenticateAsync(request, end.Token));
+                return await Runner.ExplainAsync(request, () => AuthenticateAsync(request, end.Token));
             case RequestCode.Bind:
-                return Bind(request, writer, end);
+                return Bind(request, new BoundConnection(reader, writer, port.Patience, end.Token), end.Token);
             case RequestCode.EndSession:
                 if (port.Find(IdOf(request)) is { } before && before != _session)
                     await before.EndAsync();
@@ -312,14 +266,15 @@ internal sealed class RootConnection(RootPort port, Socket socket)
     }
 
     /// <summary>This connection becomes a further one of another's session.</summary>
-    private Reply Bind(Request request, ResponseWriter writer, CancellationTokenSource end)
+    private Reply Bind(Request request, BoundConnection bound, CancellationToken end)
     {
         if (port.IsManager || _session is not null || port.Find(IdOf(request)) is not { } session)
             return Reply.Error(RootError.InvalidRequest, "there is no session to join");
-        if (session.AddStream(writer) is not { } number)
+        if (session.AddStream(bound) is not { } number)
             return Reply.Error(RootError.Unsupported, "the session has enough connections");
         session.Ending.Register(Abort);
-        end.Token.Register(() => session.RemoveStream(number));
+        end.Register(() => session.RemoveStream(number));
+        _bound = bound;
         return Reply.Ok(new[] { number });
     }
 

@@ -5,7 +5,7 @@ namespace Eos.Host.XRootD;
 
 /// <summary>
 /// One client that has logged in: who it says it is, and the connections that it has. Requests come by the first; the
-/// others only take bytes of files.
+/// others only carry bytes of files.
 /// </summary>
 /// <param name="id">16 bytes that nobody can guess: who knows them may end the session, or join it.</param>
 /// <param name="host">The client's address.</param>
@@ -14,7 +14,7 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
 {
     private const int MostStreams = 15;
 
-    private readonly ConcurrentDictionary<byte, ResponseWriter> _streams = new();
+    private readonly ConcurrentDictionary<byte, BoundConnection> _streams = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -46,10 +46,16 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
     public CancellationToken Ending => _ending.Token;
 
     /// <summary>The connection by which bytes go; the first one if there is no such number.</summary>
-    public ResponseWriter Stream(byte number) => _streams.GetValueOrDefault(number, first);
+    public ResponseWriter Stream(byte number) => _streams.GetValueOrDefault(number)?.Writer ?? first;
+
+    /// <summary>The connection by which the bytes of a write come; null: the first one.</summary>
+    public BoundConnection? FindSourceOf(Request write) =>
+        FrameReader.BringsBytes(write.Code) && write.PayloadLength > 0
+            ? _streams.GetValueOrDefault(write.Byte(16))
+            : null;
 
     /// <summary>The number of a further connection; null: there are enough.</summary>
-    public byte? AddStream(ResponseWriter stream)
+    public byte? AddStream(BoundConnection stream)
     {
         for (byte number = 1; number <= MostStreams; number++)
             if (_streams.TryAdd(number, stream))
