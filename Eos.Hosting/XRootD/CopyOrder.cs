@@ -63,23 +63,24 @@ internal sealed record CopyOrder((string Host, int Port) Source, string Path, Ro
         }
     }
 
-    /// <summary>
-    /// A client must not reach by this server what it can't reach itself: services of this machine, and addresses that
-    /// have a meaning on one network link only, as those by which clouds tell machines their secrets.
-    /// </summary>
+    /// <summary>Connects to an address that was checked, and not to the name, which could change its meaning.</summary>
     private async Task<TcpClient> ConnectAsync(TimeSpan patience, CancellationToken cancel)
     {
-        var isLocal = IPAddress.TryParse(Client.Host, out var from) && IPAddress.IsLoopback(from);
+        var sources = CopySources.For(Client);
         var addresses = await Dns.GetHostAddressesAsync(Source.Host, cancel);
         var allowed = addresses
-            .Where(address => IsPublic(address) || (isLocal && IPAddress.IsLoopback(address)))
-            .ToArray();
-        if (allowed.Length == 0)
+            .Select(address => sources.Admit(new IPEndPoint(address, Source.Port)))
+            .OfType<IPEndPoint>()
+            .ToList();
+        if (allowed.Count == 0)
             throw new InvalidDataException("no copies are fetched from this address");
         var connection = new TcpClient { NoDelay = true };
         try
         {
-            await connection.ConnectAsync(allowed, Source.Port, cancel).AsTask().WaitAsync(patience, cancel);
+            await connection
+                .ConnectAsync([.. allowed.Select(place => place.Address)], Source.Port, cancel)
+                .AsTask()
+                .WaitAsync(patience, cancel);
             return connection;
         }
         catch
@@ -87,15 +88,5 @@ internal sealed record CopyOrder((string Host, int Port) Source, string Path, Ro
             connection.Dispose();
             throw;
         }
-    }
-
-    internal static bool IsPublic(IPAddress address)
-    {
-        if (address.IsIPv4MappedToIPv6)
-            address = address.MapToIPv4();
-        var bytes = address.GetAddressBytes();
-        var isLinkLocal = address.IsIPv6LinkLocal || (bytes.Length == 4 && bytes[0] == 169 && bytes[1] == 254);
-        var isNowhere = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
-        return !isLinkLocal && !isNowhere && !IPAddress.IsLoopback(address);
     }
 }

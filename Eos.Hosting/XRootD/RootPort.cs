@@ -41,7 +41,10 @@ internal sealed class RootPort(
     public RootSession Open(IPEndPoint client, IPEndPoint here, ResponseWriter writer)
     {
         var id = new Guid(RandomNumberGenerator.GetBytes(16));
-        var session = new RootSession(id, AddressOf(client), (settings.Host ?? AddressOf(here), here.Port), writer);
+        var session = new RootSession(id, AddressOf(client), (settings.Host ?? AddressOf(here), here.Port), writer)
+        {
+            LocalEnd = here,
+        };
         _sessions[id] = session;
         return session;
     }

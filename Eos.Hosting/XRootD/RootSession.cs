@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Eos.Host.Authentication;
 
 namespace Eos.Host.XRootD;
@@ -23,6 +24,9 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
     public string Host => host;
 
     public (string Host, int Port) Here => here;
+
+    /// <summary>This end of the first connection.</summary>
+    public required IPEndPoint LocalEnd { get; init; }
 
     /// <summary>Who the client is, as its login says.</summary>
     public ClientIdentity Client { get; set; } = ClientIdentity.Nobody;

@@ -72,20 +72,30 @@ public sealed class CopyTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("192.0.2.7", true)]
-    [InlineData("10.0.0.7", true)]
-    [InlineData("2001:db8::7", true)]
-    [InlineData("127.0.0.1", false)]
-    [InlineData("127.8.0.1", false)]
-    [InlineData("::1", false)]
-    [InlineData("::ffff:127.0.0.1", false)]
-    [InlineData("0.0.0.0", false)]
-    [InlineData("::", false)]
-    [InlineData("169.254.169.254", false)]
-    [InlineData("::ffff:169.254.169.254", false)]
-    [InlineData("fe80::1", false)]
-    public void Clients_do_not_reach_by_a_server_what_is_not_theirs(string address, bool isPublic) =>
-        Assert.Equal(isPublic, CopyOrder.IsPublic(IPAddress.Parse(address)));
+    [InlineData("192.0.2.2", "192.0.2.7:1094", "192.0.2.7:1094")]
+    [InlineData("192.0.2.2", "10.0.0.7:1094", "10.0.0.7:1094")]
+    [InlineData("192.0.2.2", "[2001:db8::7]:1094", "[2001:db8::7]:1094")]
+    [InlineData("192.0.2.2", "192.0.2.1:1094", null)]
+    [InlineData("192.0.2.2", "[::ffff:192.0.2.1]:1094", null)]
+    [InlineData("192.0.2.2", "[2001:db8::1%3]:1094", null)]
+    [InlineData("192.0.2.2", "127.8.0.1:1094", null)]
+    [InlineData("192.0.2.2", "[::1]:1094", null)]
+    [InlineData("192.0.2.2", "[::ffff:127.0.0.1]:1094", null)]
+    [InlineData("192.0.2.2", "0.0.0.0:1094", null)]
+    [InlineData("192.0.2.2", "[::]:1094", null)]
+    [InlineData("192.0.2.2", "[::ffff:169.254.0.9]:1094", null)]
+    [InlineData("192.0.2.2", "[fe80::1]:1094", null)]
+    [InlineData("192.0.2.2", "127.0.0.1:1095", "192.0.2.1:1095")]
+    [InlineData("192.0.2.1", "127.0.0.1:1094", "127.0.0.1:1094")]
+    [InlineData("127.0.0.1", "192.0.2.1:1094", "192.0.2.1:1094")]
+    [InlineData("127.0.0.1", "169.254.0.9:1094", null)]
+    public void Clients_do_not_reach_by_a_server_what_is_not_theirs(string client, string source, string? reached)
+    {
+        IPAddress[] own = [IPAddress.Parse("192.0.2.1"), IPAddress.Parse("2001:db8::1")];
+        var sources = new CopySources(IPAddress.Parse(client), new IPEndPoint(own[0], 1095), own);
+
+        Assert.Equal(reached, sources.Admit(IPEndPoint.Parse(source))?.ToString());
+    }
 
     [Fact]
     public async Task By_TLS_everything_is_as_without()
