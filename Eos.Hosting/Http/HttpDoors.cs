@@ -242,7 +242,10 @@ public sealed class HttpDoors : IAsyncDisposable
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
             session => new DataRequests(session, files, waiting, grants, root.MaxFiles, settings.PeerTimeout, clock),
             log
-        );
+        )
+        {
+            Authorities = new SourceAuthorities(settings.Tls?.Authorities ?? ""),
+        };
     }
 
     private Task MetricsAsync(HttpContext http)

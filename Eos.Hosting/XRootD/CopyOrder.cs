@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Eos.Kernel;
 using Eos.Transfers;
 
@@ -9,27 +10,35 @@ namespace Eos.Host.XRootD;
 /// A third-party copy to this server: the client has opened the target here, and names the source. Its first `sync`
 /// asks whether all is ready, the second starts the copy and is answered at its end.
 /// </summary>
-/// <param name="Source">Host and port of the source's server.</param>
-/// <param name="Path">The path there, with the key that the client has told the source too.</param>
-internal sealed record CopyOrder((string Host, int Port) Source, string Path, RootSession Client)
+/// <param name="source">With the key that the client has told the source too.</param>
+internal sealed class CopyOrder(SourceUrl source, RootSession client)
 {
+    private const int MostRedirects = 16;
+
     private bool _isReady;
 
     /// <summary>All bytes are here: the file may be closed.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Null: the open file is no target of a copy.</summary>
-    /// <exception cref="EosException">EINVAL: it does not name its source. ENOTSUP: a source with TLS.</exception>
+    /// <exception cref="EosException">ENOTSUP: a source of another protocol.</exception>
     public static CopyOrder? Find(RootPath path, RootSession client)
     {
         if (path.Value("tpc.src") is not { Length: > 0 } named)
             return null;
-        if (path.Value("tpc.spr") is not ("" or "root" or "xroot"))
-            throw new EosException(Errno.NotSupported, "the source must be reached by root://");
-        const int usualPort = 1094;
-        var source = RootHost.Parse(named) ?? (named, usualPort);
+        var protocol = path.Value("tpc.spr");
+        if (protocol is not ("" or "root" or "xroot" or "roots" or "xroots"))
+            throw new EosException(Errno.NotSupported, "the source must be reached by root:// or roots://");
+        var server = named.Split('@')[^1];
+        var (host, port) = RootHost.Parse(server) ?? (server, SourceUrl.UsualPort);
         var file = path.Value("tpc.lfn") is { Length: > 0 } other ? other : path.Path;
-        return new CopyOrder(source, $"{file}?tpc.key={path.Value("tpc.key")}", client);
+
+        // the keys behind the source's path, such as its token, come with tabs between them
+        var query = RootPath
+            .ParseQuery(path.Value("tpc.scgi").Replace('\t', '&'))
+            .SetItem("tpc.key", path.Value("tpc.key"))
+            .SetItem("tpc.stage", "copy");
+        return new CopyOrder(new SourceUrl(host, port, file, query, protocol.EndsWith('s')), client);
     }
 
     /// <summary>Null: all is well so far.</summary>
@@ -45,48 +54,49 @@ internal sealed record CopyOrder((string Host, int Port) Source, string Path, Ro
             _isReady = true;
             return null;
         }
+        var url = source with { Query = source.Query.SetItem("tpc.org", await OriginAsync(cancel)) };
         try
         {
-            await using var source = await RemoteFile.OpenAsync(
-                await ConnectAsync(patience, cancel),
-                this,
-                patience,
-                cancel
-            );
-            var refusal = await source.CopyAsync(write, cancel);
-            IsDone = refusal is null;
-            return refusal;
+            for (var redirects = 0; redirects <= MostRedirects; redirects++)
+            {
+                using var connection = new SourceConnection(patience, cancel);
+                await connection.OpenAsync(url, CopySources.For(client), client.Authorities);
+                (var file, url) = await RemoteFile.OpenAsync(connection, url);
+                if (file is null)
+                    continue;
+                var refusal = await file.CopyAsync(write, cancel);
+                IsDone = refusal is null;
+                return refusal;
+            }
+            return Refuse(Errno.Loop, "it redirects without end");
         }
-        catch (Exception e) when (e is SocketException or IOException or InvalidDataException or TimeoutException)
+        catch (EosException refusal)
         {
-            return new TransferRefusal(Errno.Communication, $"the source at {RootHost.Write(Source)}: {e.Message}");
+            return Refuse(refusal.Why, refusal.Message);
         }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return Refuse(Errno.TimedOut, "it does not answer");
+        }
+        catch (Exception e)
+            when (e is SocketException or IOException or InvalidDataException or AuthenticationException)
+        {
+            return Refuse(Errno.Communication, e.Message);
+        }
+
+        TransferRefusal Refuse(Errno why, string text) => new(why, $"the source at {url.Server}: {text}");
     }
 
-    /// <summary>Connects to an address that was checked, and not to the name, which could change its meaning.</summary>
-    private async Task<TcpClient> ConnectAsync(TimeSpan patience, CancellationToken cancel)
+    /// <summary>XRootD's servers know clients by their process and the name of their machine.</summary>
+    private async Task<string> OriginAsync(CancellationToken cancel)
     {
-        var sources = CopySources.For(Client);
-        var addresses = await Dns.GetHostAddressesAsync(Source.Host, cancel);
-        var allowed = addresses
-            .Select(address => sources.Admit(new IPEndPoint(address, Source.Port)))
-            .OfType<IPEndPoint>()
-            .ToList();
-        if (allowed.Count == 0)
-            throw new InvalidDataException("no copies are fetched from this address");
-        var connection = new TcpClient { NoDelay = true };
         try
         {
-            await connection
-                .ConnectAsync([.. allowed.Select(place => place.Address)], Source.Port, cancel)
-                .AsTask()
-                .WaitAsync(patience, cancel);
-            return connection;
+            return $"{client.Process}@{(await Dns.GetHostEntryAsync(client.Host, cancel)).HostName}";
         }
-        catch
+        catch (SocketException)
         {
-            connection.Dispose();
-            throw;
+            return $"{client.Process}@{client.Host}";
         }
     }
 }

@@ -32,6 +32,9 @@ internal sealed class RootPort(
     /// <summary>How clients log in; null: without any word, because capabilities say what they may do.</summary>
     public Authentications? Authentications { get; init; }
 
+    /// <inheritdoc cref="RootSession.Authorities"/>
+    public SourceAuthorities Authorities { get; init; } = new("");
+
     public TimeSpan Patience => patience;
 
     public SslServerAuthenticationOptions? Tls => tls;
@@ -44,6 +47,7 @@ internal sealed class RootPort(
         var session = new RootSession(id, AddressOf(client), (settings.Host ?? AddressOf(here), here.Port), writer)
         {
             LocalEnd = here,
+            Authorities = Authorities,
         };
         _sessions[id] = session;
         return session;

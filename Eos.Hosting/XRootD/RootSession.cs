@@ -28,6 +28,9 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
     /// <summary>This end of the first connection.</summary>
     public required IPEndPoint LocalEnd { get; init; }
 
+    /// <summary>Who vouches for the sources of its third-party copies.</summary>
+    public required SourceAuthorities Authorities { get; init; }
+
     /// <summary>Who the client is, as its login says.</summary>
     public ClientIdentity Client { get; set; } = ClientIdentity.Nobody;
 

@@ -33,6 +33,7 @@ public sealed class NodeWithCertificate : IAsyncLifetime
             "ssl.port=0",
             $"ssl.certificate.path={Node.Scratch("server.p12")}",
             "ssl.certificate.password=word",
+            $"ssl.authorities={Authorities}",
         ];
         await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", $"eos.http.{setting}" })]);
     }
@@ -58,6 +59,8 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
         await _tools.CopyAsync("-C", "adler32", _folder.Of("f"), url);
         await _tools.CopyAsync("-S", "2", url, _folder.Of("back"));
         Assert.Equal(_bytes, await File.ReadAllBytesAsync(_folder.Of("back")));
+
+        await _tools.CopyAsync("--tpc", "only", "-C", "adler32", url, url + ".copy");
     }
 
     [XRootDPeerFact]

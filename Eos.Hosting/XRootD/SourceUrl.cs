@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+
+namespace Eos.Host.XRootD;
+
+/// <summary>The source of a third-party copy. Its query may have a token: it is not for logs or error texts.</summary>
+/// <param name="IsSecure">It is reached by TLS only.</param>
+internal sealed record SourceUrl(
+    string Host,
+    int Port,
+    string Path,
+    ImmutableSortedDictionary<string, string> Query,
+    bool IsSecure
+)
+{
+    public const int UsualPort = 1094;
+
+    public string Server => RootHost.Write((Host, Port));
+
+    /// <summary>What an open asks for.</summary>
+    public string PathAndQuery => $"{Path}?{string.Join('&', Query.Select(pair => $"{pair.Key}={pair.Value}"))}";
+
+    /// <summary>The bearer token in the query; empty: none.</summary>
+    public string Token => Uri.UnescapeDataString(Query.GetValueOrDefault("authz", "")).Split(' ')[^1];
+
+    /// <summary>Where a redirect leads. What began with TLS keeps it.</summary>
+    /// <param name="port">Below zero: the text is a whole URL.</param>
+    /// <exception cref="InvalidDataException">It leads to no server of this protocol.</exception>
+    public SourceUrl Redirect(int port, string text)
+    {
+        var parts = text.Split('?');
+        var next = this with { Query = Query.SetItems(RootPath.ParseQuery(parts.ElementAtOrDefault(1) ?? "")) };
+        if (port is >= 0 and <= ushort.MaxValue)
+            return next with { Host = parts[0].Trim('[', ']'), Port = port == 0 ? UsualPort : port };
+        if (parts[0].Split("://", 2) is not [("root" or "xroot" or "roots" or "xroots") and var scheme, var rest])
+            throw new InvalidDataException("it redirects to another protocol");
+
+        var place = rest.Split('/', 2);
+        var server = place[0].Split('@')[^1];
+        var (host, number) = RootHost.Parse(server) ?? (server.Trim('[', ']'), UsualPort);
+        var path = place is [_, { Length: > 0 } other] ? other : Path;
+        return next with { Host = host, Port = number, Path = path, IsSecure = IsSecure || scheme.EndsWith('s') };
+    }
+}
