@@ -156,6 +156,7 @@ public sealed class HttpDoors : IAsyncDisposable
         if (root is not null)
             RootPort = Listen(
                 root.PlaceOfNames(settings.Bind),
+                settings.Connections,
                 ForNames(RootLogOf(server), settings, root, client, callers, commands)
             );
         return port;
@@ -189,9 +190,9 @@ public sealed class HttpDoors : IAsyncDisposable
         };
     }
 
-    private int Listen(RootEndPoint place, RootPort port)
+    private int Listen(RootEndPoint place, ConnectionBudget budget, RootPort port)
     {
-        var listener = new RootListener(place, port, _stalled.WatchAsync);
+        var listener = new RootListener(place, port, budget, _stalled.WatchAsync);
         _listeners.Add(listener);
         return listener.Port;
     }
@@ -226,6 +227,7 @@ public sealed class HttpDoors : IAsyncDisposable
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),
+                settings.Connections,
                 ForFiles(RootLogOf(server), settings, root, files, data.Clock)
             );
         return port;
@@ -289,15 +291,19 @@ public sealed class HttpDoors : IAsyncDisposable
                     {
                         Watched(listen);
                         listen.UseHttps(secure);
+                        listen.Use(next => connection => HttpConnections.IdentifyAsync(connection, next));
                     });
                 }
             });
         more(builder.Services);
-        return builder.Build();
+        var server = builder.Build();
+        server.Use(HttpConnections.RefuseOrServeAsync);
+        return server;
 
         void Watched(ListenOptions listen)
         {
             listen.Protocols = HttpProtocols.Http1;
+            listen.Use(next => connection => HttpConnections.AdmitAsync(settings.Connections, connection, next));
             listen.Use(next => connection => _stalled.RunAsync(connection, next));
         }
     }

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Eos.Host.Callers;
 using Eos.Kernel;
 using Eos.Transfers;
 
@@ -36,6 +37,9 @@ public sealed record HttpSettings(
 
     /// <summary>A stripe that has not come for so long is computed from others.</summary>
     public required TimeSpan StripePatience { get; init; }
+
+    /// <summary>What its connections count against.</summary>
+    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 
     /// <summary>What of them holds for bytes, by whatever protocol they go.</summary>
     internal TransferSettings Transfers =>

@@ -123,8 +123,12 @@ public sealed class SocketDoor : IAsyncDisposable
         {
             using (socket)
             {
+                var peer = PeerUser.Read(socket);
+                using var lease = _settings.Connections.Admit(ConnectionBudget.NameOf(ProofOf(peer).Identity)!);
+                if (lease is null)
+                    return;
                 await using var stream = new NetworkStream(socket);
-                await ConverseAsync(stream, PeerUser.Read(socket)).ConfigureAwait(false);
+                await ConverseAsync(stream, peer, lease.Refusal).ConfigureAwait(false);
             }
         }
         catch (Exception e)
@@ -144,10 +148,13 @@ public sealed class SocketDoor : IAsyncDisposable
         }
     }
 
-    private async Task ConverseAsync(NetworkStream stream, PeerUser peer)
+    /// <param name="tooMany">Why the connection is refused; null: it is served.</param>
+    private async Task ConverseAsync(NetworkStream stream, PeerUser peer, string? tooMany)
     {
         var frames = Channel.CreateBounded<byte[]>(new BoundedChannelOptions(MostWaiting) { SingleReader = true });
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_ended.Token);
+        if (tooMany is not null)
+            end.CancelAfter(ConnectionBudget.RefusalTime);
         var answers = _system.ActorOf(Props.CreateBy(new Producer(() => new Answers(frames.Writer))));
         var writing = WriteAsync();
         var renewing = RenewAsync();
@@ -159,6 +166,8 @@ public sealed class SocketDoor : IAsyncDisposable
                     await frames
                         .Writer.WriteAsync(SocketFrames.OfTicket(TicketFor(peer)), end.Token)
                         .ConfigureAwait(false);
+                else if (message is GatewayProtocol.IRequest refused && tooMany is not null)
+                    answers.Tell(new GatewayProtocol.Refused(refused.Head.Op, Errno.Busy, tooMany));
                 else if (message is GatewayProtocol.IRequest request && Refusal(request.Head.Claim, peer) is { } no)
                     answers.Tell(new GatewayProtocol.Refused(request.Head.Op, no.Why, no.Text));
                 else if (message is GatewayProtocol.IRequest or GatewayProtocol.Acknowledge or GatewayProtocol.Abandon)

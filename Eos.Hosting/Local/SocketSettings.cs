@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Eos.Host.Callers;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host.Local;
@@ -9,6 +10,9 @@ namespace Eos.Host.Local;
 /// <param name="MaxClients">Connections at a time.</param>
 public sealed record SocketSettings(string Path, TimeSpan TicketLife, int MaxClients)
 {
+    /// <summary>What its connections count against.</summary>
+    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
+
     public const string Off = "off",
         InData = "data";
 

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Akka.Event;
+using Eos.Host.Callers;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -183,13 +184,18 @@ public sealed class RespServer : IAsyncDisposable
 
     private async Task ServeAsync(ConnectionContext accepted)
     {
+        using var lease = Settings.Connections.Admit(
+            CallerProof.HostOf(((IPEndPoint)accepted.RemoteEndPoint!).Address)
+        );
         try
         {
+            if (lease is null)
+                return;
             if (_tls is null)
-                await ServeAsync(accepted, accepted.Transport).ConfigureAwait(false);
+                await ServeAsync(accepted, accepted.Transport, lease).ConfigureAwait(false);
             else if (await OpenAsync(_tls, accepted).ConfigureAwait(false) is { } stream)
             {
-                await ServeAsync(accepted, stream).ConfigureAwait(false);
+                await ServeAsync(accepted, stream, lease).ConfigureAwait(false);
                 await stream.EndAsync().ConfigureAwait(false);
             }
         }
@@ -229,7 +235,7 @@ public sealed class RespServer : IAsyncDisposable
         }
     }
 
-    private async Task ServeAsync(ConnectionContext accepted, IDuplexPipe pipe)
+    private async Task ServeAsync(ConnectionContext accepted, IDuplexPipe pipe, ConnectionBudget.Lease lease)
     {
         var connection = new Connection(
             this,
@@ -241,7 +247,7 @@ public sealed class RespServer : IAsyncDisposable
         );
         try
         {
-            if (Refuse(accepted.RemoteEndPoint) is { } refusal)
+            if (Refuse(accepted.RemoteEndPoint, lease) is { } refusal)
             {
                 Interlocked.Increment(ref _rejected);
                 new RespWriter(pipe.Output).Error(refusal);
@@ -257,8 +263,8 @@ public sealed class RespServer : IAsyncDisposable
         }
     }
 
-    private string? Refuse(EndPoint? remote) =>
-        _connections.Count >= Settings.MaxClients ? "ERR max number of clients reached"
+    private string? Refuse(EndPoint? remote, ConnectionBudget.Lease lease) =>
+        _connections.Count >= Settings.MaxClients || lease.Refusal is not null ? "ERR max number of clients reached"
         : !Password.Serves(remote)
             ? "DENIED this node has no password (eos.resp.password) and serves clients on its own machine only "
                 + "(eos.resp.open)"

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Eos.Host.Callers;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host.Resp;
@@ -58,6 +59,9 @@ public sealed record RespSettings(
     TimeSpan CheckInterval
 )
 {
+    /// <summary>What its connections count against.</summary>
+    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
+
     private const int StrangersWords = 10;
     private const int StrangersBytes = 16 << 10;
 

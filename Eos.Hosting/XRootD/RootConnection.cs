@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using Eos.Host.Authentication;
+using Eos.Host.Callers;
 using Eos.Kernel;
 using Microsoft.Extensions.Logging;
 
@@ -14,7 +15,7 @@ namespace Eos.Host.XRootD;
 /// One connection: the handshake, the login, and then requests, of which several run at once. What does not follow the
 /// protocol ends this connection and nothing else.
 /// </summary>
-internal sealed class RootConnection(RootPort port, Socket socket)
+internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBudget.Lease lease)
 {
     /// <summary>5.1.1: the first version whose clients move pages with checksums.</summary>
     public const int Version = 0x511;
@@ -47,6 +48,8 @@ internal sealed class RootConnection(RootPort port, Socket socket)
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token, stopping);
         using var reader = new FrameReader(_plain, port.Settings.IdleTimeout, port.Patience, end.Token);
         var writer = new ResponseWriter(_plain, _closed.Token);
+        if (lease.Refusal is not null)
+            _closed.CancelAfter(ConnectionBudget.RefusalTime);
         try
         {
             await ShakeHandsAsync(reader, writer);
@@ -233,9 +236,9 @@ internal sealed class RootConnection(RootPort port, Socket socket)
         _session.ChecksumKeys = OpenedPaths.KeysOfLogin(told);
         var user = Encoding.ASCII.GetString(request.Head.Span.Slice(8, 8)).TrimEnd('\0');
         _session.Process = $"{user}.{request.Int32(4)}";
-        if (port.Authentications is not { } authentications)
+        if (lease.Refusal is not null || port.Authentications is not { } authentications)
         {
-            _requests = port.Serve(_session);
+            _requests = Serve(_session);
             return Reply.Ok(_session.Id.ToByteArray());
         }
         // clients take the first way that they can go, and after an error the next
@@ -256,7 +259,7 @@ internal sealed class RootConnection(RootPort port, Socket socket)
             if (await authentications.CheckAsync(request.Payload, _login, cancel) is not { } client)
                 return new Reply(ResponseStatus.AuthMore, _login.Question);
             _session.Client = client;
-            _requests ??= port.Serve(_session);
+            _requests ??= Serve(_session);
             return Reply.Done;
         }
         catch (ProofException refusal)
@@ -265,9 +268,21 @@ internal sealed class RootConnection(RootPort port, Socket socket)
         }
     }
 
+    /// <summary>From here on the connection counts for the user who has logged in.</summary>
+    private IRootRequests Serve(RootSession session)
+    {
+        lease.MoveTo(session.Client);
+        if (lease.Refusal is not { } refusal)
+            return port.Serve(session);
+        _closed.CancelAfter(ConnectionBudget.RefusalTime);
+        return new RefusedRequests(refusal);
+    }
+
     /// <summary>This connection becomes a further one of another's session.</summary>
     private Reply Bind(Request request, BoundConnection bound, CancellationToken end)
     {
+        if (lease.Refusal is { } refusal)
+            return Reply.Error(RootError.Overloaded, refusal);
         if (port.IsManager || _session is not null || port.Find(IdOf(request)) is not { } session)
             return Reply.Error(RootError.InvalidRequest, "there is no session to join");
         if (session.AddStream(bound) is not { } number)

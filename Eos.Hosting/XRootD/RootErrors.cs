@@ -25,6 +25,7 @@ internal enum RootError
     ChecksumWrong = 3019,
     InProgress = 3020,
     OverQuota = 3021,
+    Overloaded = 3024,
     ReadOnly = 3025,
     NoAttribute = 3027,
     AuthenticationFailed = 3030,

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using Eos.Host.Callers;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;
@@ -20,11 +21,13 @@ internal sealed class RootListener
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _aborting = new();
     private readonly RootPort _port;
+    private readonly ConnectionBudget _budget;
     private readonly WatchConnection _watch;
     private readonly Task _accepting;
 
-    public RootListener(RootEndPoint place, RootPort port, WatchConnection watch)
+    public RootListener(RootEndPoint place, RootPort port, ConnectionBudget budget, WatchConnection watch)
     {
+        _budget = new ConnectionBudget(port.Settings.MaxConnections, within: budget);
         _port = port;
         _watch = watch;
         var socket = place.Listen();
@@ -75,16 +78,21 @@ internal sealed class RootListener
             socket.Dispose();
             return;
         }
-        var serving = _connections[socket] = Task.Run(() => ServeAsync(socket));
+        if (_budget.Admit(CallerProof.HostOf(((IPEndPoint)socket.RemoteEndPoint!).Address)) is not { } lease)
+        {
+            socket.Dispose();
+            return;
+        }
+        var serving = _connections[socket] = Task.Run(() => ServeAsync(socket, lease));
         serving.ContinueWith(_ => _connections.TryRemove(socket, out var _), TaskScheduler.Default);
     }
 
-    private async Task ServeAsync(Socket socket)
+    private async Task ServeAsync(Socket socket, ConnectionBudget.Lease lease)
     {
         try
         {
             socket.NoDelay = true;
-            var connection = new RootConnection(_port, socket);
+            var connection = new RootConnection(_port, socket, lease);
             await using var aborts = _aborting.Token.Register(connection.Abort);
             await _watch(socket, connection.Abort, () => connection.RunAsync(_stopping.Token));
         }
@@ -95,6 +103,7 @@ internal sealed class RootListener
         finally
         {
             socket.Dispose();
+            lease.Dispose();
         }
     }
 }

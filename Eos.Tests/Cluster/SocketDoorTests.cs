@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Eos.Api;
 using Eos.Cli;
 using Eos.Client;
+using Eos.Host.Callers;
 using Eos.Host.Local;
 using Eos.Identity;
 using Eos.Kernel;
@@ -254,5 +255,18 @@ public sealed class SocketDoorTests : IAsyncLifetime
         Assert.Null(Open(Reference with { Path = SocketSettings.Off }));
         Assert.Null(Open(Reference with { Path = _folder.Of(new string('x', 200)) }));
         Assert.Null(Open(Reference with { Path = _folder.Of("missing/socket") }));
+    }
+
+    [Fact]
+    public async Task A_user_with_too_many_connections_is_told_so()
+    {
+        var budget = new ConnectionBudget(2);
+        using var other = budget.Admit($"uid {Posix.Uid}");
+        await using var door = Open(Reference with { Connections = budget }, "full")!;
+        await using var client = new EosClient(SocketLink.To(door.Path), Claim.Nobody, TimeSpan.FromSeconds(60));
+
+        var refused = await Assert.ThrowsAsync<EosException>(() => client.StatAsync("/eos"));
+
+        Assert.StartsWith($"too many connections: uid {Posix.Uid} has 1", refused.Message);
     }
 }
