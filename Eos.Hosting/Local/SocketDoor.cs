@@ -106,15 +106,17 @@ public sealed class SocketDoor : IAsyncDisposable
             while (true)
             {
                 await _room.WaitAsync(_ended.Token).ConfigureAwait(false);
-                var socket = await _listener.AcceptAsync(_ended.Token).ConfigureAwait(false);
+                var socket = await Accepting.NextAsync(_listener.AcceptAsync, Warn, _ended.Token).ConfigureAwait(false);
                 _ = ServeAsync(socket);
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
             if (!_ended.IsCancellationRequested)
                 _system.Log.Warning("the Unix socket at {0} has ended: {1}", Path, e.Message);
         }
+
+        void Warn(string text) => _system.Log.Warning("connections at {0} are not accepted: {1}", Path, text);
     }
 
     private async Task ServeAsync(Socket socket)

@@ -15,8 +15,6 @@ internal delegate Task WatchConnection(Socket socket, Action abort, Func<Task> s
 /// </summary>
 internal sealed class RootListener
 {
-    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
-
     private readonly ConcurrentDictionary<Socket, Task> _connections = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _aborting = new();
@@ -51,22 +49,17 @@ internal sealed class RootListener
     private async Task AcceptAsync(Socket socket)
     {
         using var listening = socket;
-        while (!_stopping.IsCancellationRequested)
+        try
         {
-            try
-            {
-                Admit(await listening.AcceptAsync(_stopping.Token));
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-            catch (SocketException failure) // out of file handles, for one
-            {
-                _port.Log.LogWarning("root://: a connection is not accepted: {Text}", failure.Message);
-                await Task.Delay(AcceptPause);
-            }
+            while (true)
+                Admit(await Accepting.NextAsync(listening.AcceptAsync, Warn, _stopping.Token));
         }
+        catch (OperationCanceledException)
+        {
+            // the port is closed
+        }
+
+        void Warn(string text) => _port.Log.LogWarning("root://: connections are not accepted: {Text}", text);
     }
 
     private void Admit(Socket socket)

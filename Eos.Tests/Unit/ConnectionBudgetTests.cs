@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Host.Resp;
@@ -83,6 +84,19 @@ public sealed class ConnectionBudgetTests
 
         second.Dispose();
         await Eventually.Is(() => port.Client.GetAsync("/health"), answer => answer.IsSuccessStatusCode, "served");
+    }
+
+    [Fact]
+    public async Task A_port_accepts_again_after_the_process_had_too_many_open_files()
+    {
+        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var warnings = new List<string>();
+        var failures = 2;
+        ValueTask<Socket> Accept(CancellationToken _) =>
+            failures-- > 0 ? throw new SocketException((int)SocketError.TooManyOpenSockets) : new(client);
+
+        Assert.Same(client, await Accepting.NextAsync(Accept, warnings.Add, CancellationToken.None));
+        Assert.Single(warnings);
     }
 
     private static List<ConnectionBudget.Lease> Fill(ConnectionBudget budget, string caller)
