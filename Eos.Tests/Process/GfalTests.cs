@@ -1,0 +1,69 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A test that needs the programs of gfal2.</summary>
+public sealed class GfalFactAttribute : FactAttribute
+{
+    public GfalFactAttribute() =>
+        Skip = Child.Missing(
+            "needs the Debian packages gfal2-util-scripts, gfal2-plugin-xrootd and gfal2-plugin-file",
+            "gfal-copy"
+        );
+}
+
+/// <summary>The programs of gfal2, on which FTS and Rucio are built, by `root://` against one node.</summary>
+public sealed class GfalTests(OneNode one) : IClassFixture<OneNode>, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [GfalFact]
+    public async Task Files_are_copied_up_between_servers_and_down_with_checksums()
+    {
+        var bytes = HttpFiles.Bytes(1, (3 << 20) + 1);
+        await File.WriteAllBytesAsync(_folder.Of("f"), bytes);
+
+        await RunAsync("copy", "-p", "-K", "adler32", Local("f"), Url("copies/new/f"));
+        Assert.Equal(17, (await TryAsync("copy", Local("f"), Url("copies/new/f"))).Code); // EEXIST
+        await RunAsync("copy", "-f", "-K", "md5", Local("f"), Url("copies/new/f"));
+        await RunAsync("copy", "-K", "adler32", Url("copies/new/f"), Url("copies/g"));
+        await RunAsync("copy", "-K", "adler32", Url("copies/g"), Local("back"));
+
+        Assert.Equal(bytes, await File.ReadAllBytesAsync(_folder.Of("back")));
+    }
+
+    [GfalFact]
+    public async Task Names_are_made_listed_renamed_and_removed()
+    {
+        await File.WriteAllTextAsync(_folder.Of("f"), "hello xrootd\n");
+        await RunAsync("mkdir", "-p", Url("names/d"));
+        Assert.Equal(17, (await TryAsync("mkdir", Url("names/d"))).Code); // EEXIST
+        await RunAsync("copy", Local("f"), Url("names/f.tmp"));
+        await RunAsync("copy", Local("f"), Url("names/f"));
+
+        await RunAsync("rename", Url("names/f.tmp"), Url("names/f"));
+        Assert.Matches(@"^d.* d\s+-.* 13 .* f$", await RunAsync("ls", "-l", Url("names")));
+        Assert.Matches(@"Size: 13\s+regular file", await RunAsync("stat", Url("names/f")));
+        Assert.EndsWith(" 23dd04df", await RunAsync("sum", Url("names/f"), "ADLER32"));
+
+        await RunAsync("rm", "-r", Url("names"));
+        Assert.Equal(2, (await TryAsync("stat", Url("names"))).Code); // ENOENT
+    }
+
+    private string Url(string path) => $"root://{one.Node.Status.Values["root"]}//eos/dev/{path}";
+
+    private string Local(string name) => $"file://{_folder.Of(name)}";
+
+    /// <summary>The programs take the first Python on the path, which need not be Debian's.</summary>
+    private static Task<Outcome> TryAsync(string command, params string[] words) =>
+        Child.RunAsync($"gfal-{command}", words, [("GFAL_PYTHONBIN", "/usr/bin/python3")]);
+
+    private static async Task<string> RunAsync(string command, params string[] words)
+    {
+        var outcome = await TryAsync(command, words);
+        Assert.True(outcome.Code == 0, $"gfal-{command} {string.Join(' ', words)}: {outcome}");
+        return outcome.Output.Trim();
+    }
+}
