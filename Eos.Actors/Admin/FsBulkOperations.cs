@@ -38,7 +38,7 @@ internal sealed class FsCloneOperation(
             {
                 // a stripe is stored once: it moves
                 var isStripe = record.Content.Layout.IsCoded;
-                var sources = isStripe ? Serving(record) : [Fs];
+                var sources = SourcesOf(record, Fs, moves: isStripe);
                 orders.Add(
                     new FstProtocol.RestoreReplica(
                         target,
@@ -59,7 +59,7 @@ internal sealed class FsCloneOperation(
 }
 
 /// <summary>
-/// `fs dropfiles`: every replica of the filesystem is given up, as `file drop` does; the last one of a file stays, and
+/// `fs dropfiles`: every replica of the filesystem is given up, as `file drop` does; one that its file needs stays, and
 /// is told. Forced: the namespace forgets them at once, also the last ones, and their bytes stay where they are.
 /// </summary>
 internal sealed class FsDropFilesOperation(
@@ -73,9 +73,15 @@ internal sealed class FsDropFilesOperation(
     protected override async Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
     {
         var there = files.Where(f => f.Record is not null).ToList();
-        var replies = await ChangeEachAsync(there, Drop);
+        var verified = isForced ? [] : await VerifyAsync(there);
+        var dropping = there.Where(file => isForced || verified.ContainsKey(file.Id)).ToList();
+        var replies = await ChangeEachAsync(dropping, (file, call) =>
+            isForced
+                ? new DirectoryProtocol.TagPlace(file.Parent, call, file.Name, Fs, PlaceTag.Remove)
+                : new DirectoryProtocol.DropReplica(file.Parent, call, file.Name, Fs) { Keeping = verified[file.Id] }
+        );
         Lines.AddRange(
-            there.Zip(replies, (file, reply) =>
+            dropping.Zip(replies, (file, reply) =>
                 reply is DirectoryProtocol.Done
                     ? $"success: dropped stripe on fs={Fs} path={PlainText.Name(file.Path)}"
                     : $"error: {RefusalOf(reply, file.Path).Text}"
@@ -83,10 +89,25 @@ internal sealed class FsDropFilesOperation(
         );
     }
 
-    private DirectoryProtocol.ICommand Drop(FsFile file, DirectoryProtocol.Call call) =>
-        isForced
-            ? new DirectoryProtocol.TagPlace(file.Parent, call, file.Name, Fs, PlaceTag.Remove)
-            : new DirectoryProtocol.DropReplica(file.Parent, call, file.Name, Fs);
+    /// <summary>The files that stay readable without this filesystem. Each of the others gets a line.</summary>
+    private async Task<Dictionary<FileId, DirectoryProtocol.VerifiedReplicas>> VerifyAsync(List<FsFile> files)
+    {
+        var guard = new DropGuard(Context, Op);
+        var drops = files.ConvertAll(file =>
+            DropOf(EosPath.Parse(file.Path).Path ?? EosPath.Root.Child(file.Name), file.Parent, file.Record!, Fs)
+        );
+        var readable = new Dictionary<FileId, DirectoryProtocol.VerifiedReplicas>();
+        foreach (var (file, drop, verified) in files.Zip(drops, await guard.VerifyAsync(drops)))
+        {
+            var refusal = ReplicaRules.WhyNeeded(drop.File, file.Name, Fs)
+                ?? guard.RefuseOrRepair(drop, verified, drop.File.Content.Layout.Needed);
+            if (refusal is not null)
+                Lines.Add($"error: {file.Path}: {refusal.Text}");
+            else
+                readable[file.Id] = verified;
+        }
+        return readable;
+    }
 }
 
 /// <summary>

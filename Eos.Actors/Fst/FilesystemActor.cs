@@ -242,7 +242,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                     door.Tell(x.Message);
                 break;
             case FilesystemEffect.ToRestorer x:
-                _restorer.Tell(x.Message);
+                _restorer.Forward(x.Message);
                 break;
             case FilesystemEffect.ToDirectory x:
                 _parts.Directories.Tell(x.Message, Self);

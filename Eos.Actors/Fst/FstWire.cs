@@ -117,12 +117,26 @@ public static class FstWire
                     w.Flag(3, m.Whole);
                     w.UInt(4, (ulong)m.Corrects);
                     w.UInt(5, m.Rate);
+                    if (m.Asked is { } asked)
+                        w.Value(6, KernelShapes.Op, asked);
                 },
                 r => new VerifyReplica(FsOf(r, 1), r.Text(2), r.Flag(3))
                 {
                     Corrects = (Correction)r.UInt(4),
                     Rate = r.UInt(5),
+                    Asked = r.OptionalValue(6, KernelShapes.Op),
                 }
+            ),
+            Manifest.Create<ReplicaVerified>(
+                "fst.verified",
+                (m, w) =>
+                {
+                    w.Value(1, KernelShapes.Op, m.Asked);
+                    w.UInt(2, m.Fs.Value);
+                    w.UInt(3, m.File.Value);
+                    w.Flag(4, m.IsGood);
+                },
+                r => new ReplicaVerified(OpOf(r, 1), FsOf(r, 2), new FileId(r.UInt(3)), r.Flag(4))
             ),
             Manifest.Create<CorrectFile>(
                 "fst.correct",

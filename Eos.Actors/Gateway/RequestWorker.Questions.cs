@@ -20,6 +20,7 @@ internal sealed partial class RequestWorker : IOperationContext
 {
     private readonly Dictionary<(DirectoryId, OpId), DirectoryQuestion> _open = [];
     private readonly Queue<TreePart> _unacknowledged = new();
+    private readonly Dictionary<(FileId File, FsId Fs), FstProtocol.VerifyReplica> _verifying = [];
     private TaskCompletionSource? _nextAnswer;
     private TaskCompletionSource? _clientIsReady;
     private NodeSurvey? _survey;
@@ -132,6 +133,24 @@ internal sealed partial class RequestWorker : IOperationContext
             _parts.Views.Tell(new ViewProtocol.Deliver(order, Self), Self);
     }
 
+    async Task<ImmutableHashSet<(FileId File, FsId Fs)>> IOperationContext.VerifyAsync(
+        ImmutableArray<FstProtocol.VerifyReplica> orders
+    )
+    {
+        _mayHearMore = true;
+        foreach (var order in orders)
+            _verifying[(SignedCapability.Peek(order.Capability)!.File, order.Fs)] = order;
+        Order([.. orders]);
+        var good = ImmutableHashSet<(FileId, FsId)>.Empty;
+        while (_verifying.Count > 0)
+        {
+            var result = await ReceiveAsync<FstProtocol.ReplicaVerified>();
+            if (_verifying.Remove((result.File, result.Fs)) && result.IsGood)
+                good = good.Add((result.File, result.Fs));
+        }
+        return good;
+    }
+
     public Task SendPartAsync(TreePart part)
     {
         var numbered = part with { Run = _run, Sequence = ++_sent };
@@ -227,6 +246,7 @@ internal sealed partial class RequestWorker : IOperationContext
             _parts.Directories.Tell(question.Message, Self);
         if (_moving is { } order)
             _parts.Mover.Tell(order, Self);
+        Order([.. _verifying.Values]);
         _pause = _hasAsked ? _settings.RetryInterval : _pause * 1.5;
         _hasAsked = false;
         RepeatAfter(_pause);

@@ -71,11 +71,17 @@ public static partial class DirectoryProtocol
     /// <summary>Gives up one place of a file; its bytes there go. Root only; EBUSY for the last place.</summary>
     public sealed record DropReplica(DirectoryId Directory, Call Call, string Name, FsId Fs) : IFileCommand
     {
+        /// <summary>EAGAIN if the file has other bytes now, or has lost one of these.</summary>
+        internal VerifiedReplicas? Keeping { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             ReplicaRules.DropReplica(directory, this, facts);
     }
+
+    /// <summary>The filesystems that have read one version of a file whole, and found it right.</summary>
+    internal sealed record VerifiedReplicas(FileId File, OpenId Open, uint Generation, ImmutableArray<FsId> Good);
 
     /// <summary>
     /// Gives an entry another name here. <paramref name="Overwrite"/>: a file of the new name is replaced.

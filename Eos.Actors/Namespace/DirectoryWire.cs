@@ -14,6 +14,18 @@ namespace Eos.Namespace;
 /// </summary>
 public static class DirectoryWire
 {
+    private static readonly Shape<VerifiedReplicas> Verified = new(
+        "verified-replicas",
+        (v, w) =>
+        {
+            w.UInt(1, v.File.Value);
+            w.Value(2, KernelShapes.Open, v.Open);
+            w.UInt(3, v.Generation);
+            w.Filesystems(4, v.Good);
+        },
+        r => new VerifiedReplicas(new FileId(r.UInt(1)), r.Part(2, KernelShapes.Open), r.UInt32(3), r.Filesystems(4))
+    );
+
     internal static readonly Shape<Call> CallShape = new(
         "call",
         (v, w) =>
@@ -98,8 +110,12 @@ public static class DirectoryWire
                 {
                     w.Text(3, m.Name);
                     w.UInt(4, m.Fs.Value);
+                    w.Part(5, Verified, m.Keeping);
                 },
                 r => new DropReplica(To(r), CallOf(r), r.Text(3), new FsId(r.UInt32(4)))
+                {
+                    Keeping = r.OptionalPart(5, Verified),
+                }
             ),
             Command<AskRemoved>(
                 "dir.ask-removed",

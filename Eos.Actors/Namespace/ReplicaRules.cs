@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -73,10 +74,10 @@ public static class ReplicaRules
         var locations = entry.File.Content.Locations;
         if (!locations.Contains(c.Fs))
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' has no replica on filesystem {c.Fs}");
-        if (entry.File.Content.Layout is { IsCoded: true } coded && locations.Length <= coded.Needed)
-            return c.Refuse(Errno.Busy, $"'{c.Name}' has {locations.Length} stripes, and can't be read with fewer");
-        return locations.Length == 1
-            ? c.Refuse(Errno.Busy, $"filesystem {c.Fs} has the last replica of '{c.Name}'")
+        if (c.Keeping is { } verified && !StillHas(entry.File, verified))
+            return c.Refuse(Errno.TryAgain, $"'{c.Name}' has changed since its replicas were verified");
+        return WhyNeeded(entry.File, c.Name, c.Fs) is { } needed
+            ? c.Refuse(needed)
             : Decision.Accept(
                 new ReplicaDetached(c.StampAt(facts), c.Name, entry.File.Id, c.Fs),
                 c.Done(),
@@ -93,6 +94,21 @@ public static class ReplicaRules
             ? Decision.Accept(new LayoutChanged(c.StampAt(facts), c.Name, c.File, c.Layout), c.Done())
             : c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
     }
+
+    /// <summary>EBUSY if the file has no replica or stripe to spare, good or bad.</summary>
+    internal static Refusal? WhyNeeded(FileRecord file, string name, FsId fs)
+    {
+        var count = file.Content.Locations.Length;
+        if (file.Content.Layout is { IsCoded: true } coded && count <= coded.Needed)
+            return new Refusal(Errno.Busy, $"'{name}' has {count} stripes, and can't be read with fewer");
+        return count == 1 ? new Refusal(Errno.Busy, $"filesystem {fs} has the last replica of '{name}'") : null;
+    }
+
+    private static bool StillHas(FileRecord file, VerifiedReplicas verified) =>
+        file.Id == verified.File
+        && file.Open == verified.Open
+        && file.Content.Generation == verified.Generation
+        && verified.Good.All(file.Content.Locations.Contains);
 
     /// <summary>By the name that it had, else by its number, after a renaming.</summary>
     private static FileEntry? Find(DirectoryState s, string name, FileId file) =>

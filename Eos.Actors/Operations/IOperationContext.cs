@@ -77,6 +77,12 @@ public interface IOperationContext
     /// <summary>Gives orders to filesystems. They are not answered.</summary>
     void Order(ImmutableArray<FstProtocol.IOrder> orders);
 
+    /// <summary>Gives orders that name this request, and repeats each until its filesystem has answered.</summary>
+    /// <returns>The replicas that are good.</returns>
+    internal Task<ImmutableHashSet<(FileId File, FsId Fs)>> VerifyAsync(
+        ImmutableArray<FstProtocol.VerifyReplica> orders
+    ) => Task.FromResult(ImmutableHashSet<(FileId, FsId)>.Empty);
+
     /// <summary>Sends the client a part of the answer. Waits if the client has not taken the parts before it.</summary>
     Task SendPartAsync(TreePart part);
 }

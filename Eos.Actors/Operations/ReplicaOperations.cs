@@ -65,6 +65,21 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             }
         );
 
+    /// <summary>Where a new replica or stripe is read from, the first choice first.</summary>
+    /// <param name="moves">The source comes last then: a repair of it would bring it back after the move.</param>
+    private protected ImmutableArray<FsId> SourcesOf(FileRecord file, FsId source, bool moves)
+    {
+        var others = Serving(file).Remove(source);
+        return moves ? [.. others, source] : [source, .. others];
+    }
+
+    /// <summary>The replica on one filesystem is to go, and all others are to stay.</summary>
+    private protected DropRequest DropOf(EosPath path, DirectoryId parent, FileRecord file, FsId fs)
+    {
+        var serving = Serving(file);
+        return new DropRequest(file, serving.Remove(fs), Capability(path, parent, file, serving));
+    }
+
     /// <summary>Why the second filesystem can't fetch the file's bytes from the first; null: it can.</summary>
     protected Refusal? WhyNot(FileRecord file, FsId source, FsId target)
     {
@@ -113,26 +128,41 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
             return Refuse(refusal, path);
 
         var text = Capability(path, found.Parent, file, serving);
-        var kept = serving.Except(plan.Drops);
+        if (!plan.Drops.IsEmpty)
+            return await DropSurplusAsync(path, found, new DropRequest(file, serving, text));
+
         Context.Order([
             .. plan.Restorations.Select(
                 (r, i) => new FstProtocol.RestoreReplica(r.Target, text, r.Replaces) { Ordinal = (uint)i }
             ),
-            .. kept.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: false)),
+            .. serving.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: false)),
         ]);
-        var replies = await ChangeEachAsync(plan.Drops, (fs, call) =>
-            new DirectoryProtocol.DropReplica(found.Parent, call, found.Entry.Name, fs)
-        );
-        var left = replies.Select(reply => WhyLeft(reply, path.ToString())).FirstOrDefault(why => why is not null);
-        if (left is not null)
-            return Refuse(left);
         return new Arranged(
             Op,
-            [
-                .. plan.Restorations.Select(r => new ReplicaWork(ReplicaDeed.Make, r.Target, serving[0])),
-                .. plan.Drops.Select(fs => new ReplicaWork(ReplicaDeed.Drop, fs, null)),
-            ]
+            [.. plan.Restorations.Select(r => new ReplicaWork(ReplicaDeed.Make, r.Target, serving[0]))]
         );
+    }
+
+    /// <summary>Keeps as many good replicas as the layout has. All others are dropped.</summary>
+    private async Task<IFinal> DropSurplusAsync(EosPath path, FoundFile found, DropRequest drop)
+    {
+        var content = drop.File.Content;
+        var guard = new DropGuard(Context, Op);
+        var verified = (await guard.VerifyAsync(drop))[0];
+        if (guard.RefuseOrRepair(drop, verified, content.Layout.Stripes) is { } refusal)
+            return Refuse(refusal, path);
+
+        // it is not known here which stripe is on which filesystem, so all good ones stay
+        if (!content.Layout.IsCoded)
+            verified = verified with { Good = verified.Good[..content.Layout.Stripes] };
+        var surplus = content.Locations.RemoveRange(verified.Good);
+        var replies = await ChangeEachAsync(surplus, (fs, call) =>
+            new DirectoryProtocol.DropReplica(found.Parent, call, found.Entry.Name, fs) { Keeping = verified }
+        );
+        var left = replies.Select(reply => WhyLeft(reply, path.ToString())).FirstOrDefault(why => why is not null);
+        return left is null
+            ? new Arranged(Op, [.. surplus.Select(fs => new ReplicaWork(ReplicaDeed.Drop, fs, null))])
+            : Refuse(left);
     }
 }
 
@@ -189,7 +219,7 @@ public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity wh
         var isStripe = found.Record.Content.Layout.IsCoded;
         if (isStripe && !request.Moves)
             return Refuse(Errno.NotSupported, $"{path}: each stripe is stored once; it can be moved");
-        var text = Capability(path, found.Parent, found.Record, isStripe ? Serving(found.Record) : [source]);
+        var text = Capability(path, found.Parent, found.Record, SourcesOf(found.Record, source, request.Moves));
         Context.Order([new FstProtocol.RestoreReplica(target, text, request.Moves ? source : null)]);
         var work = new ReplicaWork(request.Moves ? ReplicaDeed.Move : ReplicaDeed.Make, target, source);
         return new Arranged(Op, [work]);
@@ -258,20 +288,30 @@ public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, O
     }
 }
 
-/// <summary>`file drop`.</summary>
+/// <summary>`file drop`: the file must stay readable from good replicas or stripes.</summary>
 public sealed class DropReplicaOperation(DropReplica request, VirtualIdentity who, OperationFacts facts)
-    : Operation(request.Head, who, facts)
+    : ReplicaOperation(request.Head, who, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (path, refused) = await ParseFileAsync(request.Path);
-        if (refused is not null)
-            return refused;
-        return await ChangeAtAsync(path.Parent, path, directory => new DirectoryProtocol.DropReplica(
-            directory,
-            Call,
-            path.Name,
-            request.Fs
-        ));
+        var ((path, found), end) = await FindFileAsync(request.Path);
+        if (end is not null)
+            return end;
+        var file = found.Record;
+        var guard = new DropGuard(Context, Op);
+        DirectoryProtocol.VerifiedReplicas? verified = null;
+
+        // without a replica there the directory answers: it knows a repetition of a drop that is done
+        if (file.Content.Locations.Contains(request.Fs))
+        {
+            if (ReplicaRules.WhyNeeded(file, found.Entry.Name, request.Fs) is { } needed)
+                return Refuse(needed, path);
+            var drop = DropOf(path, found.Parent, file, request.Fs);
+            verified = (await guard.VerifyAsync(drop))[0];
+            if (guard.RefuseOrRepair(drop, verified, file.Content.Layout.Needed) is { } refusal)
+                return Refuse(refusal, path);
+        }
+        var command = new DirectoryProtocol.DropReplica(found.Parent, Call, found.Entry.Name, request.Fs);
+        return OutcomeOf(await AskAsync(command with { Keeping = verified }), path);
     }
 }

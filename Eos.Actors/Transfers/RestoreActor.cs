@@ -34,6 +34,8 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         Receive<FstProtocol.RestoreReplica>(x =>
             Take(RestoreTask.Attach, x.Capability, x.Replaces, ordinal: (int)x.Ordinal)
         );
+        var verifier = Context.ActorOf(VerifyActor.Props(_fs, _restorer, settings), "verifier");
+        Receive<FstProtocol.VerifyReplica>(x => x.Asked is not null, x => verifier.Forward(x));
         Receive<FstProtocol.VerifyReplica>(x =>
             Take(
                 x.Corrects == 0

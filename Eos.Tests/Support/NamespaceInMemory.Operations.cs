@@ -172,6 +172,12 @@ public sealed partial class NamespaceInMemory
 
         public void Order(ImmutableArray<FstProtocol.IOrder> orders) => eos.Ordered.AddRange(orders);
 
+        /// <summary>There are no bytes in memory, so every replica is good.</summary>
+        Task<ImmutableHashSet<(FileId File, FsId Fs)>> IOperationContext.VerifyAsync(
+            ImmutableArray<FstProtocol.VerifyReplica> orders
+        ) =>
+            Task.FromResult(orders.Select(o => (SignedCapability.Peek(o.Capability)!.File, o.Fs)).ToImmutableHashSet());
+
         public Task SendPartAsync(TreePart part)
         {
             eos.Parts.Add(part);

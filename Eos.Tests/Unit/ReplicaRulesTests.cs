@@ -138,6 +138,15 @@ public class ReplicaRulesTests
     }
 
     [Fact]
+    public void A_drop_is_refused_if_a_replica_that_it_relies_on_is_gone()
+    {
+        _directory.Ask<FstProtocol.Committed>(Attachment(Two));
+        var verified = new VerifiedReplicas(File().Id, File().Open, File().Content.Generation, [Three]);
+        var drop = new DropReplica(DirectoryModel.Id, _directory.Call(), "f", Two) { Keeping = verified };
+        Assert.Equal(Errno.TryAgain, _directory.Ask<Refused>(drop).Why);
+    }
+
+    [Fact]
     public void Only_root_drops_replicas_and_never_the_last()
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
