@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Persistence;
 using Eos.Journal;
 using Eos.Kernel;
+using Eos.Kv;
 using Eos.Namespace;
 using Settings = Eos.Kernel.Settings;
 
@@ -58,13 +59,13 @@ internal static class NodeShards
             .Get(system)
             .StartProxy(DirectorySharding.TypeName, SettingsOf(system).Role, new DirectoryExtractor(shards));
 
-    public static IActorRef StartNumbers(ActorSystem system)
+    public static IActorRef StartNumbers(ActorSystem system, IClock clock)
     {
         var sharding = ClusterSharding.Get(system);
         var settings = SettingsOf(system);
         return sharding.Start(
             IdAllocator.Name,
-            _ => IdAllocator.Props(),
+            _ => IdAllocator.Props(() => LowestId(system, clock)),
             settings,
             new IdExtractor(),
             sharding.DefaultShardAllocationStrategy(settings),
@@ -111,6 +112,21 @@ internal static class NodeShards
                 : null
         );
         return () => group.Session.Holds;
+    }
+
+    /// <summary>
+    /// A restored group does not know which ids were used after its checkpoint, or after an earlier restore. Its ids
+    /// go on at the time in microseconds, which grows faster than ids are used. Null: the session has not begun.
+    /// </summary>
+    private static ulong? LowestId(ActorSystem system, IClock clock)
+    {
+        if (!KeepsRows(system))
+            return 0;
+        var session = KvGroup.Get(system).Session.Begun;
+        if (!session.IsCompletedSuccessfully)
+            return null;
+        var isRestored = session.GetAwaiter().GetResult().Token >= GroupRestore.Gap;
+        return isRestored ? (ulong)clock.Now.Nanoseconds / 1000 : 0;
     }
 
     /// <summary>Where directories are stored: in the group, or in what this node has of its own.</summary>

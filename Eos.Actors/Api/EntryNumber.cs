@@ -36,7 +36,7 @@ public readonly record struct EntryNumber(FileId? File, DirectoryId? Directory)
             {
                 'f' => new EntryNumber(new FileId(number), null),
                 'i' when number >= InodeBit => new EntryNumber(new FileId(number & ~InodeBit), null),
-                'i' when number >> InodeShift > 0 => new EntryNumber(new FileId(number >> InodeShift), null),
+                'i' when number % (1UL << InodeShift) == 0 => new EntryNumber(new FileId(number >> InodeShift), null),
                 _ => new EntryNumber(null, new DirectoryId(number)),
             },
             null

@@ -5,6 +5,9 @@ namespace Eos.Kernel;
 /// <summary>Number of a file: unique for ever, never reused, not ordered in time across nodes. 0 is no file.</summary>
 public readonly record struct FileId(ulong Value) : IComparable<FileId>
 {
+    /// <summary>EOS's inode: the id shifted by 28 bits, or, if too large for that, with the highest bit set.</summary>
+    public ulong Inode => Value < 1UL << 35 ? Value << 28 : Value | 1UL << 63;
+
     public int CompareTo(FileId other) => Value.CompareTo(other.Value);
 
     /// <summary>Lower-case hexadecimal, at least eight digits: EOS's fxid.</summary>

@@ -26,8 +26,16 @@ public sealed class IdAllocator : ReceivePersistentActor
     private readonly Queue<OpId> _remembered = new();
     private IdState _state = IdState.Empty;
 
+    private readonly Func<ulong?> _findLowest;
+    private ulong? _lowest;
+
     public IdAllocator()
+        : this(() => 0) { }
+
+    /// <param name="findLowest">Gives the lowest id that may be used, or null while that is not known.</param>
+    public IdAllocator(Func<ulong?> findLowest)
     {
+        _findLowest = findLowest;
         var plugins = PersistencePlugins.Find(Context.System);
         JournalPluginId = plugins.Journal;
         SnapshotPluginId = plugins.Snapshots;
@@ -48,6 +56,8 @@ public sealed class IdAllocator : ReceivePersistentActor
 
     public static Props Props() => Akka.Actor.Props.Create(() => new IdAllocator());
 
+    internal static Props Props(Func<ulong?> findLowest) => Akka.Actor.Props.Create(() => new IdAllocator(findLowest));
+
     /// <summary>A number that was not stored as given would be given twice.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => Context.Stop(Self);
 
@@ -66,7 +76,10 @@ public sealed class IdAllocator : ReceivePersistentActor
             DeferAsync(earlier, asker.Tell); // it may not be stored yet
             return;
         }
-        var first = _state.Next[c.Counter];
+        _lowest ??= _findLowest();
+        if (_lowest is not { } lowest)
+            return; // the question is repeated
+        var first = Math.Max(_state.Next[c.Counter], lowest);
         var granted = new BlockGranted(c.Counter, first + c.Count);
         var taken = new BlockTaken(c.Counter, first, c.Count, c.Op);
         _state = _state.Apply(granted);

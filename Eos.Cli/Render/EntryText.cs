@@ -99,7 +99,7 @@ internal static class EntryText
     public static ulong Inode(Entry entry) => Inode(entry.Kind, entry.Id);
 
     /// <inheritdoc cref="Inode(Entry)"/>
-    public static ulong Inode(EntryKind kind, ulong id) => kind == EntryKind.File ? id << 28 : id;
+    public static ulong Inode(EntryKind kind, ulong id) => kind == EntryKind.File ? new FileId(id).Inode : id;
 
     /// <summary>`Nov 21 04:40`, or `Nov 21  2025` for what is older than half a year or lies in the future.</summary>
     public static string Date(Instant time, Instant now, TimeZoneInfo zone)

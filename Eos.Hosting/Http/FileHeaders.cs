@@ -8,16 +8,14 @@ namespace Eos.Host.Http;
 /// <summary>What both ports say of a file in the same words: entity tag, digests, time of modification.</summary>
 internal static class FileHeaders
 {
-    private const int InodeShift = 28;
-
     /// <summary>
-    /// EOS's entity tag: inode and checksum, quoted; the inode is the file id shifted by 28 bits. A file without a
-    /// checksum has its time of modification there, because its bytes may change and it stays the same file.
+    /// EOS's entity tag: inode and checksum, quoted. A file without a checksum has its time of modification
+    /// there, because its bytes may change and it stays the same file.
     /// </summary>
     public static string Tag(FileId file, Checksum checksum, Instant modified)
     {
         var content = checksum.Hex.Length > 0 ? checksum.Hex : modified.ToString();
-        return string.Create(CultureInfo.InvariantCulture, $"\"{unchecked(file.Value << InodeShift)}:{content}\"");
+        return string.Create(CultureInfo.InvariantCulture, $"\"{file.Inode}:{content}\"");
     }
 
     public static void Write(HttpResponse response, FileId file, Checksum checksum, Instant modified)

@@ -9,8 +9,6 @@ namespace Eos.Host.XRootD;
 /// <summary>What is known of a file or directory, in the protocol's words.</summary>
 internal static class StatText
 {
-    /// <summary>EOS's inodes of files, so that they differ from those of directories.</summary>
-    private const int InodeShift = 28;
     private const int MayEnter = 1,
         IsDirectory = 2,
         MayRead = 16,
@@ -19,7 +17,7 @@ internal static class StatText
     public static string Of(ServedFile file) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{file.Id.Value << InodeShift} {file.Length} {MayRead | MayWrite} {file.Modified.Seconds}"
+            $"{(long)file.Id.Inode} {file.Length} {MayRead | MayWrite} {file.Modified.Seconds}"
         );
 
     /// <remarks>
@@ -29,7 +27,7 @@ internal static class StatText
     {
         var (mode, owner, times, _) = entry.Attributes;
         var isDirectory = entry.Kind == GatewayProtocol.EntryKind.Directory;
-        var id = isDirectory ? entry.Id : entry.Id << InodeShift;
+        var id = (long)(isDirectory ? entry.Id : new FileId(entry.Id).Inode); // signed in the protocol
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{id} {entry.Size} {FlagsOf(isDirectory, mode)} {times.Modified.Seconds} {times.Changed.Seconds} "
@@ -46,8 +44,8 @@ internal static class StatText
         var (type, inode) = entry.Kind switch
         {
             GatewayProtocol.EntryKind.Directory => (0x4000u, entry.Id),
-            GatewayProtocol.EntryKind.Link => (0xa000u, entry.Id << InodeShift),
-            _ => (0x8000u, entry.Id << InodeShift),
+            GatewayProtocol.EntryKind.Link => (0xa000u, new FileId(entry.Id).Inode),
+            _ => (0x8000u, new FileId(entry.Id).Inode),
         };
         var sectors = (entry.Size + sectorSize - 1) / sectorSize;
         var (modified, changed) = (times.Modified, times.Changed);

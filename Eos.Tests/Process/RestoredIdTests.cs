@@ -1,0 +1,39 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>An instance of `./eos up` that is restored from a checkpoint.</summary>
+public sealed class RestoredIdTests
+{
+    [Fact]
+    public async Task No_id_is_used_again_after_two_restores_of_one_checkpoint()
+    {
+        using var script = StartScript.OfThisBuild();
+        script["EOS_QUIET"] = "1";
+        script["EOS_DATA"] = script.Of("data");
+        script["EOS_UP_TIMEOUT"] = "240";
+        var run = await script.RunAsync(
+            """
+            set -eo pipefail; trap './eos down' EXIT
+            ./eos up
+            port=$(./eos status | sed 's/.* redis=[^:]*:\([0-9]*\).*/\1/')
+            exec 3<>/dev/tcp/127.0.0.1/$port; printf 'quarkdb-checkpoint %s\r\n' "$PWD/backup" >&3; read -r ok <&3
+            for cluster in two three; do
+              ./eos down; rm -r data/node1/qdb
+              ./eos restore backup --cluster $cluster >&2
+              ./eos up
+              ./eos mkdir /eos/dev/d
+              ./eos cp eos /eos/dev/d/f >&2
+              for path in /eos/dev/d /eos/dev/d/f; do
+                inode=$(./eos fileinfo $path -m | tr ' ' '\n' | sed -n 's/^ino=//p')
+                ./eos fileinfo inode:$inode | grep -F $path >&2
+                echo $inode
+              done
+            done
+            """
+        );
+
+        Assert.True(run.Code == 0, run.Error);
+        Assert.Equal(4, run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct().Count());
+    }
+}
