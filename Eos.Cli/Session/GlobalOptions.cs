@@ -104,9 +104,11 @@ internal sealed record GlobalOptions
             ? TimeSpan.FromSeconds(seconds)
             : throw new EosException(Errno.Invalid, $"'{text}' is not a number of seconds above 0");
 
-    /// <summary>The caller: this process's user, and the role that was asked for.</summary>
+    /// <summary>
+    /// The caller, and the role that was asked for. The holder of the key is root; a socket asks the kernel.
+    /// </summary>
     public static Claim ClaimOf(string? user, string? group, string app, Names names) =>
-        new(Posix.Uid, Posix.Gid, names.User(Posix.Uid), Environment.MachineName, app)
+        new(0, 0, names.User(0), Environment.MachineName, app)
         {
             RoleUid = user is null
                 ? null

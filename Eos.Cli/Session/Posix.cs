@@ -10,7 +10,6 @@ internal static partial class Posix
     private const uint Nobody = 99;
     private const string CommandLineFile = "/proc/self/cmdline";
 
-    public static uint Uid => OperatingSystem.IsWindows() ? Nobody : GetEuid();
     public static uint Gid => OperatingSystem.IsWindows() ? Nobody : GetEgid();
 
     /// <summary>
@@ -23,9 +22,6 @@ internal static partial class Posix
         && !Utf8.IsValid(File.ReadAllBytes(CommandLineFile))
             ? new EosException(Errno.Invalid, "a word of the command is not valid UTF-8")
             : null;
-
-    [LibraryImport("libc", EntryPoint = "geteuid")]
-    private static partial uint GetEuid();
 
     [LibraryImport("libc", EntryPoint = "getegid")]
     private static partial uint GetEgid();

@@ -128,10 +128,10 @@ internal sealed class GlobalArguments
             names
         );
         claim = claim with { Token = Variable("EOSAUTHZ") ?? "" };
-        return claim.RoleGid is null && claim.Gid != 0 && Variable("EOS_NEWGRP") is not null
+        return claim.RoleGid is null && Posix.Gid != 0 && Variable("EOS_NEWGRP") is not null
             ? claim with
             {
-                RoleGid = claim.Gid,
+                RoleGid = Posix.Gid,
             }
             : claim;
     }

@@ -125,7 +125,7 @@ public sealed class SocketDoor : IAsyncDisposable
         {
             using (socket)
             {
-                var peer = PeerUser.Read(socket);
+                var peer = NodeUser.Identify(socket);
                 using var lease = _settings.Connections.Admit(ConnectionBudget.NameOf(ProofOf(peer).Identity)!);
                 if (lease is null)
                     return;

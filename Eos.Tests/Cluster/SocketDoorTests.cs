@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using Eos.Api;
-using Eos.Cli;
 using Eos.Client;
 using Eos.Host.Callers;
 using Eos.Host.Local;
@@ -54,12 +53,12 @@ public sealed class SocketDoorTests : IAsyncLifetime
     private EosClient Connect(Claim claim) => new(SocketLink.To(_door.Path), claim, TimeSpan.FromSeconds(60));
 
     [Fact]
-    public async Task Who_comes_by_the_socket_is_the_user_of_its_process_whatever_it_claims()
+    public async Task The_user_who_runs_the_node_is_root_at_its_socket_whatever_he_claims()
     {
         await using var client = Connect(new Claim(4711, 4711, "somebody", "far", "test"));
         var line = Assert.Single((await client.AdministerAsync("whoami", "", [])).Lines);
-        Assert.Contains($"uid={Posix.Uid} (", line);
-        Assert.Contains($"gid={Posix.Gid} (", line);
+        Assert.Contains("uid=0 (", line);
+        Assert.Contains("gid=0 (", line);
         Assert.Contains("[authz:unix]", line);
         Assert.Contains("host=localhost", line);
     }
@@ -84,7 +83,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
             return ValueTask.CompletedTask;
         });
         Assert.Equal(21, found);
-        Assert.Equal(Posix.Uid, (await client.StatAsync("/eos/dev/all/d7")).Attributes.Owner.Uid);
+        Assert.Equal(0u, (await client.StatAsync("/eos/dev/all/d7")).Attributes.Owner.Uid);
     }
 
     /// <summary>
@@ -154,30 +153,21 @@ public sealed class SocketDoorTests : IAsyncLifetime
         var root = new Claim(0, 0, "root", "localhost", "test");
         await _eos.Client.VersionAsync(); // from here on the gateway answers
         var soon = SystemClock.Instance.Now + TimeSpan.FromMinutes(1);
-        Ticket Seen(Proof proof, uint uid) => new(proof, uid, Posix.Gid, "", "localhost", soon);
+        Ticket Seen(Proof proof, uint uid) => new(proof, uid, 0, "", "localhost", soon);
 
         Assert.Equal(Errno.NotPermitted, (await RefusalAsync(root)).Why); // as a holder of the client key would say it
         Assert.Equal(Errno.NotPermitted, (await RefusalAsync(root with { Door = "http" })).Why);
         Assert.Equal(
             Errno.NotPermitted,
-            (
-                await RefusalAsync(
-                    root with
-                    {
-                        Ticket = SignedTicket.Sign(Seen(Proof.UnixSocket, Posix.Uid), new byte[32]),
-                    }
-                )
-            ).Why
+            (await RefusalAsync(root with { Ticket = SignedTicket.Sign(Seen(Proof.UnixSocket, 0), new byte[32]) })).Why
         );
         Assert.Equal(
             Errno.NotPermitted,
-            (
-                await RefusalAsync(root with { Ticket = SignedTicket.Sign(Seen(Proof.UnixSocket, Posix.Uid + 1), Key) })
-            ).Why
+            (await RefusalAsync(root with { Ticket = SignedTicket.Sign(Seen(Proof.UnixSocket, 1), Key) })).Why
         );
         Assert.Equal(
             Errno.NotPermitted,
-            (await RefusalAsync(root with { Ticket = SignedTicket.Sign(Seen(Proof.Certificate, Posix.Uid), Key) })).Why
+            (await RefusalAsync(root with { Ticket = SignedTicket.Sign(Seen(Proof.Certificate, 0), Key) })).Why
         );
         Assert.IsType<InstanceVersion>(await AskAsync(root with { Ticket = own }));
 
@@ -261,12 +251,12 @@ public sealed class SocketDoorTests : IAsyncLifetime
     public async Task A_user_with_too_many_connections_is_told_so()
     {
         var budget = new ConnectionBudget(2);
-        using var other = budget.Admit($"uid {Posix.Uid}");
+        using var other = budget.Admit("uid 0");
         await using var door = Open(Reference with { Connections = budget }, "full")!;
         await using var client = new EosClient(SocketLink.To(door.Path), Claim.Nobody, TimeSpan.FromSeconds(60));
 
         var refused = await Assert.ThrowsAsync<EosException>(() => client.StatAsync("/eos"));
 
-        Assert.StartsWith($"too many connections: uid {Posix.Uid} has 1", refused.Message);
+        Assert.StartsWith("too many connections: uid 0 has 1", refused.Message);
     }
 }
