@@ -20,11 +20,15 @@ public static class NodeConfig
         "eos { http.bind = \"0.0.0.0\", resp.bind = \"0.0.0.0\" }"
     );
 
+    private static readonly Config Reachable = ConfigurationFactory.ParseString("eos.gateway.reachable = on");
+
     public static Config Build(HostOptions options, DataFolder folder)
     {
         var given = Given(options);
         var settings = HostSettings.From(new Settings(given.SafeWithFallback(Settings.Reference), "eos.node"));
+        var bind = new Settings(given.SafeWithFallback(Settings.Reference), "eos.http").Text("bind");
         var all = given
+            .SafeWithFallback(given.HasPath(HostKey) || !HostSettings.IsLoopback(bind) ? Reachable : Config.Empty)
             .SafeWithFallback(Derived(options, settings, folder))
             .SafeWithFallback(given.HasPath(HostKey) ? Open : Config.Empty)
             .SafeWithFallback(Keytab.OpenOrCreate(folder.Keytab))

@@ -95,6 +95,11 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             foreach (var (counter, (stock, _)) in _numbers)
                 stock.Reserved = ReservedIds.FindHighest(p.State, counter);
         });
+        Receive<IFinal>(made =>
+        {
+            if (made is Done { Warning: { Length: > 0 } warning })
+                Context.GetLogger().Warning("{0}", warning);
+        });
         LearnUsers();
         Receive<MasterProtocol.Standing>(s => _standing = s);
         Receive<EndpointStandings>(s => Volatile.Write(ref _endpoints, s));
@@ -205,7 +210,11 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             PublicAccessLevel = _vid.PublicAccessLevel,
             Elsewhere = request is ILook ? why => AccessJudge.After(access, who, why) : _ => null,
         };
-        if (Routes.FindOperation(request, who, facts) is { } operation)
+        var operation =
+            _toMake.Count == 1
+                ? new TopDirectoryOperation(request.Head, who, facts)
+                : Routes.FindOperation(request, who, facts);
+        if (operation is not null)
         {
             var op = request.Head.Op;
             var name = Routes.NameOf(request);
@@ -336,11 +345,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private void MakeNext()
     {
         var root = new Claim(0, 0, "root", "localhost", "gateway");
-        uint? mode = _toMake.Count == 1 ? 0x5ff : null;
-        StartRequest(
-            new MakeDirectory(new Head(_ops.Next(), 0, root), _toMake.Peek(), Parents: true, mode),
-            ActorRefs.Nobody
-        );
+        StartRequest(new MakeDirectory(new Head(_ops.Next(), 0, root), _toMake.Peek(), Parents: true, null), Self);
     }
 
     private void Booted(bool isDone)

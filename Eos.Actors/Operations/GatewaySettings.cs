@@ -7,6 +7,9 @@ namespace Eos.Operations;
 /// <summary>Knobs of the gateway: `eos.gateway` in eos.reference.conf.</summary>
 public sealed record GatewaySettings
 {
+    /// <summary>Key of the default space: `on` if `replicas = auto` means two.</summary>
+    internal const string RedundantKey = "redundant";
+
     private const int MostByProcessors = 4;
 
     public GatewaySettings(Settings s, string instance, TimeSpan offlineAfter, string geotag)
@@ -45,7 +48,9 @@ public sealed record GatewaySettings
         LossPatience = AtLeast(s, "loss-patience", TimeSpan.Zero);
         PortPatience = AtLeast(s, "port-patience", TimeSpan.FromMilliseconds(10));
         CapabilityLife = AtLeast(s, "capability-life", TimeSpan.FromSeconds(1));
-        var replicas = Between(s, "replicas", 1, LayoutPolicy.MaxStripes);
+        HasAutomaticReplicas = s.Text("replicas") == "auto";
+        IsReachable = s.Flag("reachable");
+        var replicas = HasAutomaticReplicas ? 1 : Between(s, "replicas", 1, LayoutPolicy.MaxStripes);
         var checksum = ChecksumNames.TryParse(s.Text("checksum"), out var type)
             ? type
             : throw new ArgumentException($"unknown checksum '{s.Text("checksum")}'");
@@ -141,11 +146,20 @@ public sealed record GatewaySettings
     /// <summary><see cref="Usual"/> with as many replicas as there are to be now.</summary>
     public LayoutChoice UsualIn(ViewState view)
     {
-        if (!StoresOnceAlone)
+        var isRedundant = HasAutomaticReplicas && view.Configuration.IsOn(Usual.Space, RedundantKey);
+        if (!StoresOnceAlone && !isRedundant)
             return Usual;
         var isAlone = view.Filesystems.Values.Select(h => h.Report.Identity.Node).Distinct().Take(2).Count() < 2;
-        return isAlone ? Usual with { Type = LayoutType.Plain, Stripes = 1 } : Usual;
+        if (isAlone)
+            return Usual with { Type = LayoutType.Plain, Stripes = 1 };
+        return isRedundant ? Usual with { Type = LayoutType.Replica, Stripes = 2 } : Usual;
     }
+
+    /// <summary>The number of replicas is left to what the instance got when it was created.</summary>
+    internal bool HasAutomaticReplicas { get; }
+
+    /// <summary>Other machines can reach this node.</summary>
+    internal bool IsReachable { get; }
 
     public ulong MaxFileSize { get; }
 

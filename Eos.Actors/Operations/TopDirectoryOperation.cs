@@ -1,0 +1,64 @@
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Makes `/eos/INSTANCE` when a gateway starts. A new instance that others can reach is closed and redundant. A stored
+/// one stays as it is, and the answer warns if it is not.
+/// </summary>
+internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, OperationFacts facts)
+    : Operation(head, who, facts)
+{
+    private const uint Open = 0x5ff, // 02777
+        Closed = 0x1ed, // 0755
+        OthersWrite = 0x2;
+
+    private readonly Head _head = head;
+
+    private string Top => $"/eos/{Facts.Settings.Instance}";
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var settings = Facts.Settings;
+        if (!settings.IsReachable)
+            return await MakeAsync(Open);
+
+        var found = await new StatOperation(new Stat(_head, Top), Who, Facts).RunAsync(Context);
+        if (found is Status stored)
+        {
+            // an empty change reads the configuration, which this gateway may not have yet
+            var read = await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, _ => Revision.None));
+            var instance = (read as InstanceProtocol.Changed)?.State ?? Facts.Instance();
+            return new Done(Op) { Warning = string.Join("; ", RisksOf(stored.Entry, instance)) };
+        }
+        if (found is not Refused { Why: Errno.NoEntry })
+            return found;
+
+        // first, because an instance that has its top directory counts as stored
+        var key = ViewConfiguration.KeyOf(
+            settings.Instance,
+            ViewConfiguration.Space,
+            settings.Usual.Space,
+            GatewaySettings.RedundantKey
+        );
+        return await ChangeInstanceAsync(_ => Revision.Set(ViewConfiguration.Section, key, "on"))
+            ?? await MakeAsync(Closed);
+    }
+
+    private Task<IFinal> MakeAsync(uint mode) =>
+        new MakeDirectoryOperation(new MakeDirectory(_head, Top, Parents: true, mode), Who, Facts).RunAsync(Context);
+
+    private IEnumerable<string> RisksOf(Entry top, InstanceState instance)
+    {
+        if ((top.Attributes.Mode & OthersWrite) != 0)
+            yield return $"callers without authentication can change {Top}: close it with 'eos chmod 755 {Top}'";
+        var space = ViewConfiguration.Parse(instance).SpaceKeys(Facts.Settings.Usual.Space);
+        var isChosen = space.ContainsKey(GatewaySettings.RedundantKey) || space.ContainsKey("policy.layout");
+        if (Facts.Settings.HasAutomaticReplicas && !isChosen)
+            yield return "new files have one replica by default: with several nodes, set eos.gateway.replicas = 2";
+    }
+}
