@@ -117,6 +117,9 @@ public sealed record RaftState(
     bool ByTransfer
 )
 {
+    /// <summary>Up to where the log may be trimmed for its size, as of the last snapshot.</summary>
+    internal LogIndex Free { get; init; }
+
     public Membership Membership => Memberships[^1].Membership;
 
     public bool IsVoter => Membership.Voters.Contains(Self);

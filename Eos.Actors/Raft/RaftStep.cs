@@ -12,7 +12,8 @@ public static class RaftStep
     public static Step Next(RaftState s, IInput input) =>
         input switch
         {
-            Tick m => s.Role == RoleKind.Leader ? Replication.OnTick(s, m.Now) : Election.OnTick(s, m.Now),
+            Tick m when s.Role == RoleKind.Leader => Replication.OnTick(s, m.Now).Then(x => Snapshots.OnTick(x, m.Now)),
+            Tick m => Election.OnTick(s, m.Now),
             Received m => OnMessage(s, m),
             Propose m => Replication.OnPropose(s, m),
             AskRead m => Lease.OnAskRead(s, m),

@@ -10,8 +10,11 @@ public static class Snapshots
     {
         if (s.Snapshot is { } known && known.Position.Index >= made.Snapshot.Position.Index)
             return Step.Create(s);
-        return Trim(s with { Snapshot = made.Snapshot }, made.Free, made.Now);
+        return Trim(s with { Snapshot = made.Snapshot, Free = made.Free }, made.Now);
     }
+
+    /// <summary>Trims what a follower held back at the last snapshot. An idle group makes no further one.</summary>
+    internal static Step OnTick(RaftState s, Instant now) => s.Snapshot is null ? Step.Create(s) : Trim(s, now);
 
     /// <summary>Goes on with the newer snapshot from its beginning, at once.</summary>
     public static Step OnReplaced(RaftState s, SnapshotReplaced m) =>
@@ -48,11 +51,11 @@ public static class Snapshots
     /// <summary>Drops what is in the snapshot, except for some entries behind it and, on a leader, what followers still
     /// need that come further. Who answers and stays where it is, since its disk refuses for example, would make the
     /// leader's log grow without end: it gets the snapshot later.</summary>
-    private static Step Trim(RaftState s, LogIndex free, Instant now)
+    private static Step Trim(RaftState s, Instant now)
     {
         var made = s.Snapshot!.Position.Index;
         var upTo = LogIndex.Max(
-            LogIndex.Min(free, made),
+            LogIndex.Min(s.Free, made),
             made.Value > s.Settings.KeepEntries ? new LogIndex(made.Value - s.Settings.KeepEntries) : LogIndex.None
         );
         if (s.Lead is { } lead)

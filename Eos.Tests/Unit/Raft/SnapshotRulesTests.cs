@@ -30,6 +30,21 @@ public sealed class SnapshotRulesTests
         Assert.Equal(has, _member.State.Log.Base.Index);
     }
 
+    [Fact]
+    public void An_idle_leader_trims_its_log_when_the_follower_that_lagged_has_caught_up()
+    {
+        _member.Leads();
+        _member.Has(Third, _member.Last);
+        Write(50);
+        _member.Snapshots();
+        Assert.True(_member.Last - _member.State.Log.Base.Index >= 50);
+
+        _member.Has(Third, _member.Last);
+        _member.Do(now => new Tick(now));
+
+        Assert.Equal(10ul, _member.Last - _member.State.Log.Base.Index);
+    }
+
     /// <summary>As one whose disk refuses: it takes no entries and answers every heartbeat.</summary>
     [Fact]
     public void The_log_stays_bounded_with_a_follower_that_answers_and_takes_nothing()
