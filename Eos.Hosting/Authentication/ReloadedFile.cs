@@ -11,7 +11,7 @@ internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger
     where T : class
 {
     private readonly Lock _reading = new();
-    private (DateTime Written, long Length, UnixFileMode Mode)? _seen;
+    private (string Target, DateTime Written, long Length, UnixFileMode Mode)? _seen;
     private T? _content;
 
     /// <summary>Null: there is no such file, or it has never been right.</summary>
@@ -21,13 +21,29 @@ internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger
         {
             lock (_reading)
             {
-                var file = new FileInfo(path);
-                var now = file.Exists ? (file.LastWriteTimeUtc, file.Length, file.UnixFileMode) : default;
+                var file = FindTarget();
+                var now = file.Exists
+                    ? (file.FullName, file.LastWriteTimeUtc, file.Length, file.UnixFileMode)
+                    : default;
                 if (now != _seen)
                     Read(file.Exists);
                 _seen = now;
                 return _content;
             }
+        }
+    }
+
+    /// <summary>Mounted secrets are symbolic links, which stay as they are when the file behind them changes.</summary>
+    private FileInfo FindTarget()
+    {
+        var file = new FileInfo(path);
+        try
+        {
+            return file.LinkTarget is null ? file : (FileInfo)file.ResolveLinkTarget(returnFinalTarget: true)!;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return file; // reading it fails too, and logs the reason
         }
     }
 
