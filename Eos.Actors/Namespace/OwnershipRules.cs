@@ -87,8 +87,8 @@ public static class OwnershipRules
     }
 
     /// <summary>
-    /// Those with `c` in `sys.acl`. With `c` in `user.acl` an owner may give away, and others may take: to themselves
-    /// and a group of theirs.
+    /// Those with `c` in `sys.acl`. With `c` in `user.acl` an owner may give a file away, but no directory, and others
+    /// may take: to themselves and a group of theirs.
     /// </summary>
     public static Refusal? MayChangeOwner(Caller caller, DirectoryRecord directory, FileRecord? file, Owner wanted)
     {
@@ -97,7 +97,8 @@ public static class OwnershipRules
         var rights = AccessRules.RightsOf(caller, directory, file);
         var now = file?.Owner ?? directory.Owner;
         var isSelf = wanted.Uid == caller.Uid && (wanted.Gid == now.Gid || caller.IsIn(wanted.Gid));
-        return rights.Grants(AclFlags.ChangeOwner) || (rights.TakesOwnership && (caller.Uid == now.Uid || isSelf))
+        var ownsFile = file is not null && caller.Uid == now.Uid;
+        return rights.Grants(AclFlags.ChangeOwner) || (rights.TakesOwnership && (ownsFile || isSelf))
             ? null
             : No("no permission to change the owner");
     }

@@ -125,6 +125,14 @@ public class OwnershipRulesTests
     }
 
     [Fact]
+    public void With_c_in_user_acl_an_owner_gives_no_directory_away()
+    {
+        Set("sys.eval.useracl", "1");
+        Set("user.acl", "u:5:rwxc");
+        Assert.Equal(Errno.NotPermitted, Chown(Owner, 8));
+    }
+
+    [Fact]
     public void With_c_of_the_owners_rules_one_takes_and_an_owner_gives()
     {
         Set("sys.eval.useracl", "1");
