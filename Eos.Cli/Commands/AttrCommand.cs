@@ -53,13 +53,11 @@ internal static class AttrCommand
             {
                 if (parsed.GetValue(recursive))
                     return await EachAsync(session, session.Path(parsed.GetValue(path)!), cancel);
-                foreach (
-                    var (key, value) in await session.Client.AttributesAsync(
-                        session.Path(parsed.GetValue(path)!),
-                        cancel
-                    )
-                )
-                    session.Out.WriteLine(Line(key, value));
+                Print(
+                    session,
+                    "ls",
+                    await session.Client.AttributesAsync(session.Path(parsed.GetValue(path)!), cancel)
+                );
                 return 0;
             }
         );
@@ -76,14 +74,9 @@ internal static class AttrCommand
             {
                 var wanted = parsed.GetValue(key)!;
                 var attributes = await session.Client.AttributesAsync(session.Path(parsed.GetValue(path)!), cancel);
-                session.Out.WriteLine(
-                    attributes.TryGetValue(wanted, out var value)
-                        ? Line(wanted, value)
-                        : throw new EosException(
-                            Errno.NoData,
-                            $"attribute '{wanted}' of {parsed.GetValue(path)} is not set"
-                        )
-                );
+                if (!attributes.TryGetValue(wanted, out var value))
+                    throw new EosException(Errno.NoData, $"attribute '{wanted}' of {parsed.GetValue(path)} is not set");
+                Print(session, "get", [new(wanted, value)]);
                 return 0;
             }
         );
@@ -216,11 +209,7 @@ internal static class AttrCommand
                         some.Select(row => session.Client.AttributesAsync(row.Path, cancel))
                     );
                     foreach (var (row, found) in some.Zip(attributes))
-                    {
-                        session.Out.WriteLine(row.Path + ":");
-                        foreach (var (key, value) in found)
-                            session.Out.WriteLine(Line(key, value));
-                    }
+                        Print(session, "ls", found, row.Path);
                 }
             },
             cancel
@@ -259,6 +248,25 @@ internal static class AttrCommand
             new("sys.forced.nstripes", layout.Stripes.ToString(CultureInfo.InvariantCulture)),
             new("sys.forced.space", "default"),
         ];
+
+    /// <param name="path">Named in the output, where it is about several directories.</param>
+    private static void Print(
+        Session session,
+        string verb,
+        IEnumerable<KeyValuePair<string, string>> attributes,
+        string? path = null
+    )
+    {
+        if (session.Options.Form == Form.Json)
+        {
+            session.Out.WriteLine(AttributesJson.Write(verb, attributes, path));
+            return;
+        }
+        if (path is not null)
+            session.Out.WriteLine(path + ":");
+        foreach (var (key, value) in attributes)
+            session.Out.WriteLine(Line(key, value));
+    }
 
     private static string Line(string key, string value) => $"{key}=\"{PlainText.OneLine(value)}\"";
 

@@ -21,6 +21,18 @@ public sealed class AttrCommandTests
         Assert.Equal("user.tag=\"a b\"\n", run.Output);
     }
 
+    [Theory]
+    [InlineData("get user.tag")]
+    [InlineData("ls")]
+    public async Task With_j_attributes_are_JSON_nested_at_the_dots_of_their_keys(string verb)
+    {
+        var run = new Run(_gateway);
+        var words = verb.Split(' ');
+        Assert.Equal(0, await run.Line(["-j", "attr", .. words, "/eos/dev/f"]));
+        var attributes = System.Text.Json.Nodes.JsonNode.Parse(run.Output)!["attr"]![words[0]]!;
+        Assert.Equal("a b", (string?)attributes[0]!["user"]!["tag"]);
+    }
+
     [Fact]
     public async Task Get_of_one_that_is_not_set_is_ENODATA_and_of_no_file_ENOENT()
     {
