@@ -20,6 +20,9 @@ internal sealed record GlobalOptions
     /// <summary>No prompts, no progress.</summary>
     public bool Batch { get; init; }
 
+    /// <summary>A script ends at the first command that fails.</summary>
+    public bool StopsOnError { get; init; }
+
     public bool Silent { get; init; }
     public Form Form { get; init; }
 

@@ -10,6 +10,10 @@ internal sealed class GlobalArguments
     {
         Description = "Ask no questions and show no progress.",
     };
+    private readonly Option<bool> _stopOnError = new("--stop-on-error")
+    {
+        Description = "End a script at the first command that fails, with its exit code.",
+    };
     private readonly Option<bool> _silent = new("--silent", "-s") { Description = "Show no progress and no summary." };
     private readonly Option<bool> _json = new("--json", "-j") { Description = "Print JSON." };
     private readonly Option<bool> _monitoring = new("--monitoring", "-m") { Description = "Print key=value pairs." };
@@ -60,7 +64,20 @@ internal sealed class GlobalArguments
     {
         foreach (
             var option in (Option[])
-                [_batch, _silent, _json, _monitoring, _role, _app, _comment, _mgm, _timeout, _key, _socket]
+                [
+                    _batch,
+                    _silent,
+                    _json,
+                    _monitoring,
+                    _role,
+                    _app,
+                    _comment,
+                    _mgm,
+                    _timeout,
+                    _key,
+                    _socket,
+                    _stopOnError,
+                ]
         )
             root.Options.Add(option);
     }
@@ -74,6 +91,7 @@ internal sealed class GlobalArguments
         var common = standing with
         {
             Batch = standing.Batch || parsed.GetValue(_batch),
+            StopsOnError = standing.StopsOnError || parsed.GetValue(_stopOnError),
             Silent = standing.Silent || parsed.GetValue(_silent),
             Form = FormOf(parsed, standing),
             Claim = ClaimOf(parsed, inShell ? standing.Claim : null, names) with

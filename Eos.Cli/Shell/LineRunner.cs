@@ -8,15 +8,18 @@ internal sealed class LineRunner(Session session, CommandLine commands)
     /// <summary>Told of each line before it is run.</summary>
     public Action<string> Heard { get; init; } = _ => { };
 
-    /// <summary>Until `quit` or the end; the exit code of the last command.</summary>
+    /// <summary>Until `quit`, the end, or with `--stop-on-error` a failure; the last exit code.</summary>
     public async Task<int> RunAsync(ILineSource lines, Func<string> prompt, CancellationToken cancel)
     {
         var code = 0;
+        var stopsOnError = session.Options.StopsOnError;
         while (!session.HasEnded && await lines.ReadAsync(prompt(), cancel) is { } line)
         {
             Heard(line);
             code = await RunLineAsync(line, code, cancel);
             await session.Out.FlushAsync(cancel);
+            if (code != 0 && stopsOnError)
+                break;
         }
         return code;
     }

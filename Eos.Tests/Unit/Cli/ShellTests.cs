@@ -23,6 +23,14 @@ public class ShellTests
     }
 
     [Fact]
+    public async Task With_stop_on_error_a_script_ends_at_its_first_failure()
+    {
+        var run = new Run(_gateway, "ls /eos/none\nmkdir /eos/dev/never\n");
+        Assert.Equal(2, await run.Line("--stop-on-error"));
+        Assert.False(_gateway.Has("/eos/dev/never"));
+    }
+
+    [Fact]
     public async Task Cd_goes_only_where_a_directory_is()
     {
         var run = new Run(_gateway, "cd /eos/dev/none\ncd '/eos/dev/file one'\npwd\ncd /eos/dev\ncd ..\npwd\n");
