@@ -39,6 +39,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private ViewState _view = ViewState.Empty;
     private bool _hasView;
     private InstanceState? _instance;
+    private readonly HostNames<(IRequest Request, IActorRef Client)> _hostNames;
     private readonly RateWatch _rates = new();
     private readonly StallBook _stalls = new(MaxSessions);
     private VidBook _vid = VidBook.Usual;
@@ -64,6 +65,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         );
         _numbers = Enum.GetValues<IdProtocol.Counter>()
             .ToDictionary(c => c, _ => (new NumberStock((uint)settings.IdBlock), new Queue<IActorRef>()));
+        _hostNames = new(MaxSessions, host => HostNames.ResolveAsync(host).PipeTo(Self));
         _toMake = new Queue<string>(["/eos", $"/eos/{settings.Instance}"]);
 
         Receive<IRequest>(_ => IsServing, request => HandleRequest(request, Sender));
@@ -100,6 +102,9 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             if (made is Done { Warning: { Length: > 0 } warning })
                 Context.GetLogger().Warning("{0}", warning);
         });
+        Receive<HostNames.Resolved>(found =>
+            _hostNames.Learn(found, parts.SteadyClock.Now).ForEach(w => StartRequest(w.Request, w.Client))
+        );
         LearnUsers();
         Receive<MasterProtocol.Standing>(s => _standing = s);
         Receive<EndpointStandings>(s => Volatile.Write(ref _endpoints, s));
@@ -182,6 +187,8 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), TimeSpan.Zero, false));
             return;
         }
+        if (_access.NamesHosts && _hostNames.Waits(who.Host, (request, client), _parts.SteadyClock.Now))
+            return;
         if (_toMake.Count == 0)
             _sessions.Heard(who, begun);
         if (Judge(request, who, begun) is { } verdict)
@@ -247,7 +254,10 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             rates,
             _users ?? UserBook.Empty,
             (double)(_turn++ * 7 % 64) / 64
-        );
+        )
+        {
+            HostName = _hostNames.NameOf(who.Host),
+        };
         return AccessJudge.Judge(_access, question) switch
         {
             AccessVerdict.Stall stall => new Stalled(op, stall.Pause, stall.Text) { Why = stall.Why },

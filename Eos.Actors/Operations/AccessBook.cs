@@ -45,6 +45,15 @@ public sealed record AccessBook
     /// <summary>Whether requests have to be counted.</summary>
     public bool HasLimits => !Limits.IsEmpty;
 
+    /// <summary>Whether the name of a caller's machine can matter.</summary>
+    internal bool NamesHosts =>
+        !IsEmpty
+        && (
+            !StallHosts.IsEmpty
+            || !NoStallHosts.IsEmpty
+            || Banned.Concat(Allowed).Any(row => row.Kind is "host" or "domain")
+        );
+
     /// <summary>How many requests of a user may run at once; null: no rule says.</summary>
     public ulong? ThreadsOf(string name, uint uid)
     {

@@ -31,7 +31,11 @@ public readonly record struct AccessQuestion(
     (double User, double Group) Rates,
     UserBook Users,
     double Chance
-);
+)
+{
+    /// <summary>The confirmed name of the caller's address; null: it has none.</summary>
+    internal string? HostName { get; init; }
+}
 
 /// <summary>
 /// Whether a request is let in, in EOS's order: whether the caller is among those who are allowed, if anybody is; too
@@ -77,11 +81,7 @@ public static class AccessJudge
 
     private static AccessVerdict? Held(AccessBook book, AccessQuestion q)
     {
-        var host = q.Who.Host;
-        if (
-            book.NoStallHosts.Any(h => Fits(h, host))
-            || (!book.StallHosts.IsEmpty && !book.StallHosts.Any(h => Fits(h, host)))
-        )
+        if (book.NoStallHosts.Any(IsCaller) || (!book.StallHosts.IsEmpty && !book.StallHosts.Any(IsCaller)))
             return null;
         var user = q.Users.User(q.Who.Uid);
         if (Limit("threads:max") is { } most && (ulong)q.RunningAll > most)
@@ -99,6 +99,8 @@ public static class AccessJudge
         var group = q.Users.Group(q.Who.Gid);
         return TooFast(Limit($"rate:user:{user}:{q.Command}") ?? Limit($"rate:user:*:{q.Command}"), q.Rates.User)
             ?? TooFast(Limit($"rate:group:{group}:{q.Command}") ?? Limit($"rate:group:*:{q.Command}"), q.Rates.Group);
+
+        bool IsCaller(string pattern) => Fits(pattern, q.Who.Host) || (q.HostName is { } name && Fits(pattern, name));
 
         ulong? Limit(string key) => book.Limits.TryGetValue(key, out var limit) ? limit : null;
 
@@ -155,10 +157,12 @@ public static class AccessJudge
     }
 
     /// <summary>Whether a row of those who are banned or allowed means the caller.</summary>
-    private static bool Fits((string Kind, string Name) row, AccessQuestion q)
+    private static bool Fits((string Kind, string Name) row, AccessQuestion q) =>
+        Fits(row, q, q.Who.Host) || (q.HostName is { } name && Fits(row, q, name));
+
+    private static bool Fits((string Kind, string Name) row, AccessQuestion q, string host)
     {
         var who = q.Who;
-        var host = q.Who.Host;
         var number = who.Uid.ToString(CultureInfo.InvariantCulture);
         var name = q.Users.User(who.Uid);
         var domain = host.IndexOf('.', StringComparison.Ordinal) is var dot and > 0 ? host[(dot + 1)..] : "localdomain";
@@ -166,7 +170,7 @@ public static class AccessJudge
         {
             "user" => row.Name == number,
             "group" => who.Gids.Any(g => row.Name == g.ToString(CultureInfo.InvariantCulture)),
-            "host" => row.Name == host,
+            "host" => row.Name.Equals(host, StringComparison.OrdinalIgnoreCase),
             "domain" => row.Name == domain || row.Name == $"{number}@{domain}" || row.Name == $"{name}@{domain}",
             "token" => who.Token?.Voucher == row.Name,
             _ => false,

@@ -1,0 +1,42 @@
+using Eos.Gateway;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+
+namespace Eos.Tests.Unit.Gateway;
+
+/// <summary>Rules of access that name machines, for callers that are known by their address.</summary>
+public sealed class HostNameTests
+{
+    private const string Address = "192.0.2.7";
+
+    [Theory]
+    [InlineData("ban:host:h.example.org")]
+    [InlineData("ban:domain:example.org")]
+    [InlineData("ban:host:" + Address)]
+    public void A_ban_applies_to_the_address_and_to_its_name(string key)
+    {
+        var book = AccessBook.Parse(InstanceState.Empty.With(AccessBook.Section, key, "1"));
+        var who = VirtualIdentity.Nobody(Address, "");
+        var question = new AccessQuestion(who, "Stat", false, 0, 0, default, UserBook.Empty, 0);
+
+        Assert.IsType<AccessVerdict.Stall>(AccessJudge.Judge(book, question with { HostName = "h.example.org" }));
+    }
+
+    [Fact]
+    public void An_address_is_looked_up_once_and_again_without_waiting_when_its_name_has_expired()
+    {
+        var asked = new List<string>();
+        var names = new HostNames<int>(10, asked.Add);
+        var now = Instant.Epoch;
+        Assert.True(names.Waits(Address, 1, now));
+        Assert.True(names.Waits(Address, 2, now));
+        Assert.Equal([1, 2], names.Learn(new HostNames.Resolved(Address, "h.example.org"), now));
+        Assert.False(names.Waits(Address, 3, now));
+        Assert.Single(asked);
+
+        Assert.False(names.Waits(Address, 4, now + TimeSpan.FromHours(1)));
+        Assert.Equal((2, "h.example.org"), (asked.Count, names.NameOf(Address)));
+    }
+}
