@@ -16,6 +16,9 @@ internal static class ProxyChain
     private const string CommonName = "2.5.4.3";
     private const int Longest = 10;
 
+    /// <summary>A proxy is used seconds after it was made, on a machine whose clock may be ahead.</summary>
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(10);
+
     /// <summary>Both speak for the user; limited ones may not start programs, which nobody does here.</summary>
     private static readonly string[] FullRights = ["1.3.6.1.5.5.7.21.1", "1.3.6.1.4.1.3536.1.1.1.9"];
 
@@ -52,7 +55,7 @@ internal static class ProxyChain
     private static void CheckProxy(X509Certificate2 proxy, X509Certificate2 issuer, Instant now)
     {
         var time = now.ToDateTimeOffset();
-        if (time < proxy.NotBefore || time >= proxy.NotAfter)
+        if (time + ClockSkew < proxy.NotBefore || time >= proxy.NotAfter)
             throw new ProofException("the proxy has expired, or is not valid yet");
         if (!IsNamedAfter(proxy.SubjectName, issuer.SubjectName))
             throw new ProofException("the name of the proxy is not its user's, with one number more");

@@ -134,4 +134,16 @@ public sealed class GsiTests : IDisposable
         var ticket = SignedTicket.Open(claim.Ticket, NamespacePort.TicketKey, SystemClock.Instance.Now).Ticket!;
         return (ticket.Proof, ticket.Name);
     }
+
+    [Fact]
+    public void A_proxy_counts_from_ten_minutes_before_its_start()
+    {
+        var proxy = GridAuthority.MakeProxy(_ann).Certificate;
+        var start = Instant.Epoch + (proxy.NotBefore.ToUniversalTime() - DateTime.UnixEpoch);
+
+        ProxyChain.FindUser(proxy, [_ann.Certificate], start + TimeSpan.FromMinutes(-9));
+        Assert.Throws<ProofException>(() =>
+            ProxyChain.FindUser(proxy, [_ann.Certificate], start + TimeSpan.FromMinutes(-11))
+        );
+    }
 }
