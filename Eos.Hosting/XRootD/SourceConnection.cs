@@ -164,13 +164,13 @@ internal sealed class SourceConnection(TimeSpan patience, CancellationToken canc
     {
         const byte ableTls = 2,
             wantsTls = 4,
-            loginFollows = 3;
+            copyFollows = 4;
         const int beforeLogin = 0x44000000,
             afterLogin = 0x08000000;
         var parameters = new byte[16];
         BinaryPrimitives.WriteInt32BigEndian(parameters, RootConnection.Version);
         parameters[4] = (byte)(url.IsSecure ? ableTls | wantsTls : ableTls);
-        parameters[5] = loginFollows;
+        parameters[5] = copyFollows; // a server may want TLS for third-party copies only
         var answer = (await AskAsync(RequestCode.Protocol, parameters, [])).Body;
         var flags = answer.Length >= 8 ? BinaryPrimitives.ReadInt32BigEndian(answer.Span[4..]) : 0;
         if ((flags & beforeLogin) != 0)

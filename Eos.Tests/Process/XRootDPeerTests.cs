@@ -22,9 +22,11 @@ public sealed class NodeWithCertificate : IAsyncLifetime
 
     internal string Authorities => Node.Scratch("authorities");
 
+    internal GridCertificate Certificate { get; private set; } = null!;
+
     public async Task InitializeAsync()
     {
-        var server = new GridAuthority(Authorities).Sign("localhost");
+        var server = Certificate = new GridAuthority(Authorities).Sign("localhost");
         using var whole = server.Certificate.CopyWithPrivateKey(server.Key);
         await File.WriteAllBytesAsync(Node.Scratch("server.p12"), whole.Export(X509ContentType.Pkcs12, "word"));
         string[] settings =
@@ -92,6 +94,38 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     }
 
     [XRootDPeerFact]
+    public async Task A_third_party_copy_uses_TLS_where_XRootDs_server_demands_it()
+    {
+        await File.WriteAllTextAsync(_folder.Of("cert.pem"), one.Certificate.Certificate.ExportCertificatePem());
+        await File.WriteAllTextAsync(_folder.Of("key.pem"), one.Certificate.Key.ExportPkcs8PrivateKeyPem());
+        foreach (var demand in new[] { "login", "session", "tpc" })
+        {
+            var port = FreePort.Take(1)[0];
+            using var server = await StartServerAsync(
+                port,
+                $"xrd.tls {_folder.Of("cert.pem")} {_folder.Of("key.pem")}\nxrd.tlsca noverify\nxrootd.tls {demand}"
+            );
+            try
+            {
+                var theirs = new XRootDTools(
+                    $"localhost:{port}",
+                    ("XRD_CONNECTIONWINDOW", "1"),
+                    ("X509_CERT_DIR", one.Authorities)
+                );
+                await Eventually.Is(() => theirs.AskAsync("stat", "/f"), said => said.Contains("IsDir"), "it serves");
+                await File.WriteAllTextAsync(_folder.Of("f/source"), demand);
+                await _tools.CopyAsync("--tpc", "only", theirs.Url("/f/source"), _tools.Url($"/eos/dev/{demand}"));
+                Assert.Equal(demand, await _tools.AskAsync("cat", $"/eos/dev/{demand}"));
+            }
+            finally
+            {
+                server.Kill(entireProcessTree: true);
+                await server.WaitForExitAsync();
+            }
+        }
+    }
+
+    [XRootDPeerFact]
     public async Task The_library_creates_updates_and_reads_files_as_ROOT_does()
     {
         const string program = """
@@ -127,7 +161,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     }
 
     /// <summary>It does not run as root.</summary>
-    private async Task<System.Diagnostics.Process> StartServerAsync(int port)
+    private async Task<System.Diagnostics.Process> StartServerAsync(int port, string more = "")
     {
         Directory.CreateDirectory(_folder.Of("f"));
         await File.WriteAllTextAsync(
@@ -140,10 +174,17 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
             all.pidpath {_folder.Of("admin")}
             xrootd.chksum max 2 adler32
             ofs.tpc pgm /usr/bin/xrdcp --server
+            {more}
 
             """
         );
         await Child.RunAsync("chmod", ["-R", "777", _folder.Path]);
+        foreach (var pem in Directory.GetFiles(_folder.Path, "*.pem"))
+        {
+            await Child.RunAsync("chmod", ["600", pem]);
+            if (Environment.IsPrivilegedProcess)
+                await Child.RunAsync("chown", ["nobody", pem]);
+        }
         string[] words = ["-I", "v4", "-c", _folder.Of("settings"), "-l", _folder.Of("log")];
         return Environment.IsPrivilegedProcess
             ? Child.Start("setpriv", ["--reuid=nobody", "--clear-groups", "xrootd", .. words], [])
