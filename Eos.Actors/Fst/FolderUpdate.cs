@@ -160,12 +160,19 @@ internal sealed class FolderUpdate : IUpdate
     /// <param name="copies">Not all of it is written: it begins with the older bytes.</param>
     private void TakeBlock(long block, bool copies)
     {
-        var isFromBasis = !IsChanged(block);
-        if (!_changed.Add(block))
+        if (_changed.Contains(block))
             return;
-        _disk.Reserve(() => (ulong)BlockSize, () => { });
-        if (!copies || !isFromBasis)
-            return;
+        Guarded(() =>
+        {
+            _disk.Reserve(() => (ulong)BlockSize, () => { });
+            if (copies && !IsChanged(block))
+                CopyFromBasis(block);
+            return _changed.Add(block); // not before: a block that is taken counts with whatever it has
+        });
+    }
+
+    private void CopyFromBasis(long block)
+    {
         var buffer = ArrayPool<byte>.Shared.Rent(BlockSize);
         try
         {

@@ -93,6 +93,21 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
+    public void A_refused_write_changes_no_byte_whatever_is_tried_afterwards()
+    {
+        Upload(Bytes(new Random(5), 2 * Block), ChecksumType.Adler32);
+        var record = Next(ChecksumType.Adler32);
+        using var update = _disk.BeginUpdate(record, OpenOf(0));
+        _disk.Headroom = ulong.MaxValue;
+        Assert.Equal(Errno.NoSpace, Assert.Throws<DiskFault>(() => update.Write("x"u8, Block + 5)).Why);
+
+        _disk.Headroom = 0;
+        Assert.Equal(_bytes, ReadAll(update.Length, update.Read));
+        Assert.Throws<DiskFault>(() => update.Write("x"u8, Block + 5));
+        Assert.Throws<DiskFault>(() => update.Complete(record));
+    }
+
+    [Fact]
     public void Who_reads_old_bytes_that_are_changed_is_told_so()
     {
         Upload(Bytes(new Random(3), 2 * Block), ChecksumType.Adler32);
