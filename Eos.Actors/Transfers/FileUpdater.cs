@@ -29,6 +29,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private IFileChanges? _changes;
     private bool _isChanged;
     private bool _isOver;
+    private TransferRefusal? _failure;
 
     private FileUpdater(
         DataServerParts parts,
@@ -84,40 +85,46 @@ public sealed class FileUpdater : IAsyncDisposable
 
     /// <summary>Writes at the offset. Null: it has the bytes, and takes more.</summary>
     public Task<TransferRefusal?> WriteAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel) =>
-        TransferStep.Run(StoreAsync(at, bytes, cancel));
+        StepAsync(() => StoreAsync(at, bytes, cancel));
 
     /// <summary>Writes at the offset all that the source has.</summary>
     public Task<TransferRefusal?> ReceiveAsync(long at, PipeReader source, CancellationToken cancel) =>
-        TransferStep.Run(ReceiveAllAsync(at, source, cancel));
+        StepAsync(() => ReceiveAllAsync(at, source, cancel));
 
     /// <summary>Makes the changes that the source has; see <see cref="UpdateFrames"/>.</summary>
     public async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
         using var bytes = new PatientReader(source, Patience, cancel);
-        return await TransferStep.Run(UpdateFrames.ApplyAsync(bytes, this, cancel));
+        return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, this, cancel));
     }
 
     /// <summary>Reads what the file will be; 0 only at its end.</summary>
     public Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        TransferStep.Run(_changes!.ReadAsync(into, at, cancel).AsTask());
+        _failure is null
+            ? TransferStep.Run(_changes!.ReadAsync(into, at, cancel).AsTask())
+            : Task.FromResult(new TransferOutcome<int>(0, _failure));
 
     /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
     public Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
-        TransferStep.Run(CutAsync(length, cancel));
+        StepAsync(() => CutAsync(length, cancel));
 
     /// <summary>
     /// Commits the changes so far, as <see cref="CloseAsync"/> does, and goes on. Null: it is done. After a refusal
     /// nothing more is taken.
     /// </summary>
     public Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
-        _isChanged ? TransferStep.Run(GoOnAsync(cancel)) : Task.FromResult<TransferRefusal?>(null);
+        StepAsync(() => _isChanged ? GoOnAsync(cancel) : Task.CompletedTask);
 
     /// <summary>
     /// There are no more changes: they are committed. Returns when the directory has accepted them and they are on
     /// stable storage everywhere.
     /// </summary>
-    public Task<TransferOutcome<ReplicaRecord>> CloseAsync(CancellationToken cancel) =>
-        TransferStep.Run(FinishAsync(null, cancel));
+    public async Task<TransferOutcome<ReplicaRecord>> CloseAsync(CancellationToken cancel)
+    {
+        var record = default(ReplicaRecord);
+        var refusal = await StepAsync(async () => record = await FinishAsync(null, cancel));
+        return new TransferOutcome<ReplicaRecord>(record, refusal);
+    }
 
     /// <summary>An update that was not closed, or whose end failed, leaves the file as it was.</summary>
     public async ValueTask DisposeAsync()
@@ -155,6 +162,11 @@ public sealed class FileUpdater : IAsyncDisposable
         _isChanged = true;
         await _changes!.SetLengthAsync(length, cancel);
     }
+
+    /// <summary>
+    /// A failure is final. The step may have left a part of its bytes, or a commit whose outcome nobody knows yet.
+    /// </summary>
+    private async Task<TransferRefusal?> StepAsync(Func<Task> step) => _failure ??= await TransferStep.Run(step());
 
     private async Task BeginAsync(CancellationToken cancel)
     {

@@ -130,6 +130,36 @@ public sealed class DataServerTests : IDisposable
         Assert.Equal(["", ".pages", ".rec", "", ".pages", ".rec"], _folder.Files().Select(Path.GetExtension));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_a_failed_or_unknown_sync_close_repeats_the_error_and_every_replica_is_whole(bool isStored)
+    {
+        await WriteAsync(ToWrite);
+        await using (var file = (await _head.OpenUpdateAsync(Admit(ToUpdate), null, default)).Value!)
+        {
+            Assert.Null(await file.WriteAsync(0, new ReadOnlySequence<byte>("changed"u8.ToArray()), default));
+            if (isStored)
+                _gates[0].AfterCommit = _ => new EosException(Errno.TryAgain, "the outcome is not known");
+            else
+                _gates[1].Admission = _ => new EosException(Errno.ReadOnly, "no");
+            var refusal = await file.SyncAsync(default);
+            Assert.NotNull(refusal);
+
+            _gates[1].Admission = _ => null;
+            Assert.Equal(refusal, (await file.CloseAsync(default)).Refusal);
+        }
+
+        byte[] expected = isStored ? [.. "changed"u8, .. Bytes[7..]] : Bytes;
+        foreach (var gate in _gates)
+        {
+            using var stored = gate.Disk.Open(ToWrite.File, isStored ? ToUpdate.Open : ToWrite.Open);
+            var block = new byte[BlockTable.UsualBlockSize];
+            stored.Read(block, 0);
+            Assert.Equal(expected[..block.Length], block);
+        }
+    }
+
     [Fact]
     public async Task A_capability_for_another_node_is_no_way_in()
     {
