@@ -49,6 +49,9 @@ public sealed record Capability(
     /// <summary>A write: the bytes are those that the file has, for another layout.</summary>
     public bool IsConversion { get; init; }
 
+    /// <summary>A write: its bearer may not read the file.</summary>
+    internal bool IsWriteOnly { get; init; }
+
     /// <summary>A write of a file that is there already, and stays what it was unless this is accepted.</summary>
     public bool ChangesFile => Updates is not null || IsConversion;
 
@@ -75,6 +78,7 @@ public sealed record Capability(
         && Modified == other.Modified
         && Updates == other.Updates
         && IsConversion == other.IsConversion
+        && IsWriteOnly == other.IsWriteOnly
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);

@@ -79,6 +79,7 @@ internal static class CapabilityWire
             if (c.Updates is { } updated)
                 w.Value(12, KernelShapes.Open, updated);
             w.UInt(13, c.Generation);
+            w.Flag(15, c.IsWriteOnly);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -96,6 +97,7 @@ internal static class CapabilityWire
             Updates = r.OptionalValue(12, KernelShapes.Open),
             IsConversion = r.Flag(14),
             Generation = r.UInt32(13),
+            IsWriteOnly = r.Flag(15),
         }
     );
 }

@@ -60,8 +60,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         ));
         if (gone is not null)
             return gone;
+        var pace = Pace(space, attributes, RequestOptions.None, writes: true);
+        var mayRead = AccessRules.Check(Caller, found.Self, Intent.Read, file) is null;
         return reply is DirectoryProtocol.FileOpened opened
-            ? RedirectTo(path, opened, file, places, Pace(space, attributes, RequestOptions.None, writes: true))
+            ? RedirectTo(path, opened, file, places, pace, mayRead)
             : Refuse(reply, path);
     }
 
@@ -86,7 +88,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         DirectoryProtocol.FileOpened opened,
         FileRecord file,
         ImmutableArray<ReplicaPlace> places,
-        CapabilityPace pace
+        CapabilityPace pace,
+        bool mayRead
     )
     {
         var content = file.Content;
@@ -102,6 +105,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         )
         {
             Pace = pace,
+            IsWriteOnly = !mayRead,
             Updates = file.Open,
             Generation = content.Generation + 1,
         };

@@ -100,9 +100,9 @@ public sealed class FileUpdater : IAsyncDisposable
 
     /// <summary>Reads what the file will be; 0 only at its end.</summary>
     public Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        _failure is null
-            ? TransferStep.Run(_changes!.ReadAsync(into, at, cancel).AsTask())
-            : Task.FromResult(new TransferOutcome<int>(0, _failure));
+        (_here.Capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal
+            ? Task.FromResult(new TransferOutcome<int>(0, refusal))
+            : TransferStep.Run(_changes!.ReadAsync(into, at, cancel).AsTask());
 
     /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
     public Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>

@@ -7,6 +7,8 @@ namespace Eos.Transfers;
 /// <param name="Failed">The filesystem of another node that could not do its part.</param>
 public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null)
 {
+    internal static readonly TransferRefusal WriteOnly = new(Errno.AccessDenied, "no permission to read");
+
     /// <summary>Null for a fault of ours, and for what the client's own connection threw.</summary>
     public static TransferRefusal? FromFailure(Exception failure) =>
         failure switch

@@ -104,6 +104,18 @@ public class UpdateOperationTests
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new OpenUpdate(h, "/eos/dev/mine/f"), 8));
     }
 
+    [Theory]
+    [InlineData(0x1db, true)] // 0733
+    [InlineData(0x1ff, false)]
+    public void Who_may_only_write_gets_no_right_to_read_by_opening_for_update(uint mode, bool isWriteOnly)
+    {
+        _eos.Must(h => new MakeDirectory(h, "/eos/dev/box", false, mode));
+        _eos.Put("/eos/dev/box/f");
+
+        var opened = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, "/eos/dev/box/f"), 8));
+        Assert.Equal(isWriteOnly, SignedCapability.Peek(opened.Capability)!.IsWriteOnly);
+    }
+
     private FileRecord Info() => Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, Path))).File;
 
     private Redirect Open(uint uid = 0) => Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, Path), uid));

@@ -161,6 +161,16 @@ public sealed class DataServerTests : IDisposable
     }
 
     [Fact]
+    public async Task Who_may_only_write_reads_nothing_of_a_file_that_he_changes()
+    {
+        await WriteAsync(ToWrite);
+        var writeOnly = Admit(ToUpdate with { IsWriteOnly = true });
+        await using var file = (await _head.OpenUpdateAsync(writeOnly, null, default)).Value!;
+
+        Assert.Equal(Errno.AccessDenied, (await file.ReadAsync(new byte[1], 0, default)).Refusal!.Why);
+    }
+
+    [Fact]
     public async Task A_capability_for_another_node_is_no_way_in()
     {
         var elsewhere = ToWrite with { Places = [new ReplicaPlace(new FsId(9), "other", 1)] };
