@@ -12,6 +12,9 @@ internal readonly record struct UpdateRange(long? First, long? Last)
 {
     private const string Header = "X-Update-Range";
 
+    /// <summary>The length of the file when all its parts have come; null: the client does not say.</summary>
+    public long? Total { get; private init; }
+
     /// <summary>
     /// Reads <c>Content-Range</c> of a PUT or PATCH, or <c>X-Update-Range</c>, which SabreDAV has made known:
     /// <c>bytes=3-6</c>, <c>bytes=4-</c>, <c>bytes=-2</c> or <c>append</c>. Null: there is none, or it is the whole
@@ -27,7 +30,7 @@ internal readonly record struct UpdateRange(long? First, long? Last)
         if (!ContentRangeHeaderValue.TryParse(content, out var part) || part.From is null || part.Unit != "bytes")
             throw Malformed("Content-Range", content);
         var isAll = part.From == 0 && part.To + 1 == part.Length && part.Length == request.ContentLength;
-        return isAll ? null : new UpdateRange(part.From, part.To);
+        return isAll ? null : new UpdateRange(part.From, part.To) { Total = part.Length };
     }
 
     /// <summary>The offset in a file of that length.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -37,12 +38,15 @@ internal sealed class UploadDoor(DataServer server)
     private async Task<TransferRefusal?> UpdateAsync(HttpContext http, Admission to)
     {
         var request = http.Request;
+        using var checks = new UpdateChecks(request, to.Grant.Capability);
         var opened = await server.OpenUpdateAsync(to, ModifiedOf(request), http.RequestAborted);
         if (opened.Refusal is not null)
             return opened.Refusal;
         await using var file = opened.Value!;
-        if (await ReceiveAsync(http, file) is { } broken)
+        if (await ReceiveAsync(http, checks.Body, file) is { } broken)
             return broken;
+        if (await checks.CompareAsync(file, http.RequestAborted) is { } unread)
+            return unread;
         var closed = await file.CloseAsync(http.RequestAborted);
         if (closed.Refusal is not null)
             return closed.Refusal;
@@ -50,18 +54,18 @@ internal sealed class UploadDoor(DataServer server)
         return null;
     }
 
-    private static async Task<TransferRefusal?> ReceiveAsync(HttpContext http, FileUpdater file)
+    private static async Task<TransferRefusal?> ReceiveAsync(HttpContext http, PipeReader body, FileUpdater file)
     {
         var request = http.Request;
         if (request.ContentType == UpdateFrames.MediaType)
-            return await file.ReceiveChangesAsync(request.BodyReader, http.RequestAborted);
+            return await file.ReceiveChangesAsync(body, http.RequestAborted);
         if (UpdateRange.Find(request) is not { } range)
             return new TransferRefusal(
                 Errno.Invalid,
                 "neither Content-Range nor X-Update-Range says where the bytes go"
             );
         var at = range.OffsetIn(file.Length);
-        if (await file.ReceiveAsync(at, request.BodyReader, http.RequestAborted) is { } broken)
+        if (await file.ReceiveAsync(at, body, http.RequestAborted) is { } broken)
             return broken;
         return range.Last is { } last && last + 1 - at != file.Received
             ? new TransferRefusal(Errno.Invalid, $"{last + 1 - at} bytes were announced, {file.Received} came")

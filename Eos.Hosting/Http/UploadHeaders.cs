@@ -8,8 +8,6 @@ namespace Eos.Host.Http;
 /// <summary>What the headers of an upload say of its bytes.</summary>
 internal static class UploadHeaders
 {
-    private static readonly string[] DigestHeaders = ["Digest", "Repr-Digest", "Content-Digest"];
-
     /// <summary>
     /// Refused with EINVAL: a request that brings a part of a file which is not there, or names it in the way of
     /// ownCloud, EOS or the drafts of resumable uploads. The file would be replaced by that part.
@@ -27,27 +25,51 @@ internal static class UploadHeaders
             throw Invalid("a file begins with its first byte, and goes on by Content-Range or X-Update-Range");
     }
 
-    /// <summary>Reads <c>Content-Length</c>, the digests of the header, and the options in the query.</summary>
+    /// <summary>
+    /// Reads the length, the digests of the header, and the options in the query. Of the first part of a file, only
+    /// what is said of that part counts.
+    /// </summary>
     /// <exception cref="EosException">EINVAL: something is malformed, or does not fit the rest.</exception>
     public static UploadChecks Read(HttpRequest request, Capability capability)
     {
-        var sums = new List<Checksum>();
-        foreach (var header in DigestHeaders)
+        var length = request.ContentLength;
+        var range = UpdateRange.Find(request);
+        if (range?.Last + 1 is { } announced)
         {
-            foreach (var value in request.Headers[header])
-                sums.AddRange(DigestHeader.Read(value ?? "") ?? throw Invalid($"malformed {header} header '{value}'"));
+            if (length is not null && length != announced)
+                throw Invalid($"the range has {announced} bytes, the body {length}");
+            length = announced;
         }
-
-        foreach (var md5 in request.Headers.ContentMD5)
-            sums.Add(
-                new Checksum(
-                    ChecksumType.Md5,
-                    DigestHeader.Value(ChecksumType.Md5, md5 ?? "")
-                        ?? throw Invalid($"malformed Content-MD5 header '{md5}'")
-                )
+        return length < range?.Total
+            ? UploadChecks.Read(capability, _ => "", BodySums(request), (ulong?)length)
+            : UploadChecks.Read(
+                capability,
+                key => request.Query[key].ToString(),
+                [.. FileSums(request), .. BodySums(request)],
+                (ulong?)length
             );
-        return UploadChecks.Read(capability, key => request.Query[key].ToString(), sums, (ulong?)request.ContentLength);
     }
+
+    /// <summary>The digests that are of the body, whatever part of the file that is.</summary>
+    public static List<Checksum> BodySums(HttpRequest request) =>
+        [.. Digests(request, "Content-Digest"), .. request.Headers.ContentMD5.Select(ReadMd5)];
+
+    /// <summary>The digests that may be of more than the body.</summary>
+    public static List<Checksum> FileSums(HttpRequest request) =>
+        [.. Digests(request, "Digest"), .. Digests(request, "Repr-Digest")];
+
+    private static IEnumerable<Checksum> Digests(HttpRequest request, string header) =>
+        request
+            .Headers[header]
+            .SelectMany(value =>
+                DigestHeader.Read(value ?? "") ?? throw Invalid($"malformed {header} header '{value}'")
+            );
+
+    private static Checksum ReadMd5(string? text) =>
+        new(
+            ChecksumType.Md5,
+            DigestHeader.Value(ChecksumType.Md5, text ?? "") ?? throw Invalid($"malformed Content-MD5 header '{text}'")
+        );
 
     private static EosException Invalid(string text) => new(Errno.Invalid, text);
 }

@@ -1,0 +1,24 @@
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>Computes, of the same bytes, a checksum of each type that a client has announced.</summary>
+internal sealed class ChecksumSet(IEnumerable<Checksum> announced) : IDisposable
+{
+    private readonly List<ChecksumStream> _streams =
+    [
+        .. announced.Select(sum => sum.Type).Distinct().Select(ChecksumStream.Create),
+    ];
+
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        foreach (var stream in _streams)
+            stream.Append(bytes);
+    }
+
+    /// <summary>The bytes end here.</summary>
+    public Dictionary<ChecksumType, Checksum> Finish() =>
+        _streams.ToDictionary(stream => stream.Type, stream => stream.FinishValue());
+
+    public void Dispose() => _streams.ForEach(stream => stream.Dispose());
+}

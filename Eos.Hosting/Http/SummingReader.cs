@@ -1,0 +1,43 @@
+using System.IO.Pipelines;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>Passes on the bytes of a body, and shows each of them to checksums once.</summary>
+internal sealed class SummingReader(PipeReader source, ChecksumSet sums) : PipeReader
+{
+    private ReadResult _last;
+
+    /// <summary>Bytes that were summed and not consumed: they come again with the next read.</summary>
+    private long _repeated;
+
+    public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
+        Sum(await source.ReadAsync(cancellationToken));
+
+    public override bool TryRead(out ReadResult result)
+    {
+        if (!source.TryRead(out result))
+            return false;
+        Sum(result);
+        return true;
+    }
+
+    public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
+
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        _repeated = _last.Buffer.Slice(consumed).Length;
+        source.AdvanceTo(consumed, examined);
+    }
+
+    public override void CancelPendingRead() => source.CancelPendingRead();
+
+    public override void Complete(Exception? exception = null) => source.Complete(exception);
+
+    private ReadResult Sum(ReadResult read)
+    {
+        foreach (var piece in read.Buffer.Slice(_repeated))
+            sums.Append(piece.Span);
+        return _last = read;
+    }
+}

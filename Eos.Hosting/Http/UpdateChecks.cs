@@ -1,0 +1,78 @@
+using System.IO.Pipelines;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>What a request that changes a file says of its body, and of the file afterwards.</summary>
+internal sealed class UpdateChecks : IDisposable
+{
+    private readonly Capability _capability;
+    private readonly long? _total;
+    private readonly UploadChecks _ofBody;
+    private readonly UploadChecks _ofFile;
+    private readonly List<Checksum> _ofEither;
+    private readonly ChecksumSet _bodySums;
+
+    /// <exception cref="EosException">EINVAL: something is malformed.</exception>
+    public UpdateChecks(HttpRequest request, Capability capability)
+    {
+        // size and checksum of the capability are those of before
+        var content = capability.Content;
+        _capability = capability with
+        {
+            Content = content with { Size = null, MinSize = 0, Checksum = new Checksum(content.Checksum.Type, "") },
+        };
+        _total = UpdateRange.Find(request)?.Total;
+        _ofBody = new UploadChecks(null, UploadHeaders.BodySums(request));
+        _ofFile = UploadChecks.Read(_capability, key => request.Query[key].ToString(), [], null);
+        _ofEither = UploadHeaders.FileSums(request);
+        _bodySums = new ChecksumSet([.. _ofBody.Sums, .. _ofEither]);
+        Body = new SummingReader(request.BodyReader, _bodySums);
+    }
+
+    /// <summary>All of the body must be read from here.</summary>
+    public PipeReader Body { get; }
+
+    /// <summary>Compares, after the last byte. What is said of the file counts only when no part is missing.</summary>
+    /// <returns>Why the file could not be read; null: all is as announced.</returns>
+    /// <exception cref="EosException">EINVAL: it is not.</exception>
+    public async Task<TransferRefusal?> CompareAsync(FileUpdater file, CancellationToken cancel)
+    {
+        var body = _bodySums.Finish();
+        _ofBody.Compare(0, type => body[type], _capability);
+        if (file.Length < _total)
+            return null;
+
+        var ofFile = _ofFile with { Sums = [.. _ofFile.Sums, .. _ofEither.Where(sum => body[sum.Type] != sum)] };
+        using var sums = new ChecksumSet(ofFile.Sums);
+        if (ofFile.Sums.Count > 0 && await ReadAllAsync(file, sums, cancel) is { } refusal)
+            return refusal;
+        var whole = sums.Finish();
+        ofFile.Compare((ulong)file.Length, type => whole[type], _capability);
+        return null;
+    }
+
+    public void Dispose() => _bodySums.Dispose();
+
+    private static async Task<TransferRefusal?> ReadAllAsync(
+        FileUpdater file,
+        ChecksumSet sums,
+        CancellationToken cancel
+    )
+    {
+        var buffer = new byte[Math.Min(file.Length, BlockTable.UsualBlockSize)];
+        for (var at = 0L; at < file.Length; )
+        {
+            cancel.ThrowIfCancellationRequested();
+            var read = await file.ReadAsync(buffer, at, cancel);
+            if (read.Refusal is not null)
+                return read.Refusal;
+            sums.Append(buffer.AsSpan(0, read.Value));
+            at += read.Value;
+        }
+        return null;
+    }
+}
