@@ -109,7 +109,7 @@ public static class FilesystemRules
             FstProtocol.Committed x => TransferRules.OnCommitted(s, x),
             FstProtocol.CommitRefused x => TransferRules.OnRefused(s, x, facts),
             FstProtocol.CommitUnknown => FilesystemStep.To(s),
-            Kept x => TransferRules.OnKept(s, x, facts.Identity.Id),
+            Kept x => FoldRules.OnKept(s, x, facts),
             Discarded x => x.Refusal is { } refusal ? Trouble(s, refusal) : FilesystemStep.To(s),
             FstProtocol.DropReplicas x => DropRules.Order(s, x, facts),
             FstProtocol.OrderSweep x => OnSweepOrdered(s, x),
@@ -341,7 +341,11 @@ public static class FilesystemRules
         (s, var questions) = HoldRules.Repeat(s, facts);
         (s, var notices) = DropRules.Repeat(s, facts);
         (s, var deletions) = s.Booted ? DropRules.Resume(s, facts) : (s, []);
+        (s, var folds) = s.Booted ? FoldRules.Repeat(s, facts) : (s, []);
         var doubts = ReturnRules.Repeat(s, facts);
-        return FilesystemStep.To(doubts.State, [.. commits, .. questions, .. notices, .. deletions, .. doubts.Effects]);
+        return FilesystemStep.To(
+            doubts.State,
+            [.. commits, .. questions, .. notices, .. deletions, .. folds, .. doubts.Effects]
+        );
     }
 }

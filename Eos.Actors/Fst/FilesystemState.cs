@@ -113,6 +113,9 @@ public sealed record FilesystemState(
 
     public Returns Returns { get; init; } = Returns.None;
 
+    internal ImmutableDictionary<TransferId, FailedFold> FailedFolds { get; init; } =
+        ImmutableDictionary<TransferId, FailedFold>.Empty;
+
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;
 
     public FilesystemState Apply(IEvent e) => this with { Memory = Memory.Apply(e) };

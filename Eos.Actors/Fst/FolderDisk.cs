@@ -18,6 +18,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         Orphans = ".eosorphans";
     private const string PartSuffix = ".part",
         PagesSuffix = ".pages",
+        RoomSuffix = ".room",
         RecordSuffix = ".rec";
     private const string NewSuffix = StableStorage.NewSuffix;
     private const ulong FilesPerFolder = 10_000;
@@ -124,9 +125,11 @@ public sealed partial class FolderDisk(string root) : IDisk
         {
             if (!File.Exists(PathOf(file)))
                 Remove(PagesPath(file));
+            Remove(RoomPath(file, open));
             Remove(PartPath(file, open));
             Remove(RecordPath(file, open) + NewSuffix);
             Remove(RecordPath(file, open));
+            _updates.TryRemove((file, open), out _);
             return 0;
         });
 
@@ -134,6 +137,8 @@ public sealed partial class FolderDisk(string root) : IDisk
     public int Delete(IReadOnlyCollection<FileId> files) =>
         Guarded(() =>
         {
+            foreach (var (file, open) in _updates.Keys.Where(update => files.Contains(update.File)))
+                Discard(file, open);
             var kept = 0;
             foreach (var ofFolder in files.GroupBy(FolderOf))
             {
@@ -226,8 +231,7 @@ public sealed partial class FolderDisk(string root) : IDisk
     internal void Reserve(Func<ulong> take, Action giveBack) =>
         Guarded(() =>
         {
-            var disk = OperatingSystem.IsLinux() ? Posix.StatFilesystem(Root).Id : 0;
-            lock (Reserving.GetOrAdd(disk, _ => new Lock()))
+            lock (LockOfSpace())
             {
                 try
                 {
@@ -245,6 +249,9 @@ public sealed partial class FolderDisk(string root) : IDisk
 
             return 0;
         });
+
+    private Lock LockOfSpace() =>
+        Reserving.GetOrAdd(OperatingSystem.IsLinux() ? Posix.StatFilesystem(Root).Id : 0, _ => new Lock());
 
     private ulong Free()
     {
@@ -355,6 +362,8 @@ public sealed partial class FolderDisk(string root) : IDisk
     internal string RecordPath(FileId file, OpenId open) => OpenPath(file, open) + RecordSuffix;
 
     private string PartPath(FileId file, OpenId open) => OpenPath(file, open) + PartSuffix;
+
+    private string RoomPath(FileId file, OpenId open) => OpenPath(file, open) + RoomSuffix;
 
     private string OpenPath(FileId file, OpenId open) =>
         string.Create(CultureInfo.InvariantCulture, $"{PathOf(file)}.{open.Op.Client:n}-{open.Op.Number}");

@@ -30,6 +30,7 @@ public sealed partial class FolderDisk
             .GetFiles(folder)
             .Select(path => Path.GetFileName(path)!)
             .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // they go with their bytes
+            .Where(name => !name.EndsWith(RoomSuffix, StringComparison.Ordinal))
             .ToHashSet(StringComparer.Ordinal);
         foreach (var name in names)
         {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Eos.Kernel;
 using Microsoft.Win32.SafeHandles;
 
@@ -8,12 +9,16 @@ namespace Eos.Fst;
 /// <remarks>
 /// An update that is complete has its changed blocks in <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c> and says in
 /// its record which they are. Keeping it copies them into the file's bytes, replaces the file's record, and removes
-/// both. A crash at any point leaves enough to do it again, and to read the new bytes meanwhile.
+/// both. A crash at any point leaves enough to do it again, and to read the new bytes meanwhile. Until
+/// then <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.room</c> holds the space that the file's bytes will grow by.
 /// </remarks>
 public sealed partial class FolderDisk
 {
     /// <summary>Held while blocks are copied into a file's bytes.</summary>
     private readonly Lock[] _copying = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
+
+    /// <summary>Updates that have files here. Those of earlier runs are found by the sweep.</summary>
+    private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _updates = new();
 
     /// <inheritdoc />
     public IUpdate BeginUpdate(ReplicaRecord next, OpenId basis) =>
@@ -24,7 +29,9 @@ public sealed partial class FolderDisk
             {
                 var blocks = stored.Record.Blocks
                     ?? throw new InvalidOperationException("its blocks have no checksums");
-                return new FolderUpdate(this, stored, blocks, next, PartPath(next.File, next.Open));
+                var update = new FolderUpdate(this, stored, blocks, next, PartPath(next.File, next.Open));
+                _updates.TryAdd((next.File, next.Open), true);
+                return update;
             }
             catch
             {
@@ -39,11 +46,24 @@ public sealed partial class FolderDisk
         {
             var record = new ReplicaRecord(file, default, open, 0, Checksum.None, default, Instant.Epoch, 0);
             var blocks = new BlockTable(BlockTable.UsualBlockSize, [], []);
-            return new FolderUpdate(this, new NoBytes(record), blocks, record, PartPath(file, open));
+            return new FolderUpdate(this, new NoBytes(record), blocks, record, PartPath(file, open))
+            {
+                IsScratch = true,
+            };
         });
+
+    /// <summary>Adds to the space that is held for copying an update into the file's bytes.</summary>
+    /// <param name="held">Bytes that are held already.</param>
+    /// <returns>Bytes that the file system can't hold, so that they have to be free.</returns>
+    internal ulong HoldRoom(ReplicaRecord update, long held, int more)
+    {
+        using var room = File.OpenHandle(RoomPath(update.File, update.Open), FileMode.OpenOrCreate, FileAccess.Write);
+        return OperatingSystem.IsLinux() && Posix.Reserve(room, held, more) ? 0 : (ulong)(held + more);
+    }
 
     private void KeepUpdate(ReplicaRecord record)
     {
+        _updates.TryAdd((record.File, record.Open), true);
         lock (_copying[record.File.Value % (ulong)_copying.Length])
         {
             var kept = ReadRecord(RecordPath(record.File));
@@ -64,8 +84,26 @@ public sealed partial class FolderDisk
                 }
             }
             // the other one alone is what an upload leaves that was cut off
+            Remove(RoomPath(record.File, record.Open));
             Remove(RecordPath(record.File, record.Open));
             Remove(PartPath(record.File, record.Open));
+            _updates.TryRemove((record.File, record.Open), out _);
+        }
+    }
+
+    /// <summary>The space that was held passes to the file's bytes, before an upload can take it.</summary>
+    private void HandOverRoom(ReplicaRecord record, SafeFileHandle to)
+    {
+        var runs = record.Update!.Runs;
+        var size = record.Blocks!.BlockSize;
+        lock (LockOfSpace())
+        {
+            Remove(RoomPath(record.File, record.Open));
+            for (var run = 0; run < runs.Length && OperatingSystem.IsLinux(); run += 2)
+            {
+                var start = (long)runs[run] * size;
+                Posix.Reserve(to, start, Math.Min((long)runs[run + 1] * size, (long)record.Size - start));
+            }
         }
     }
 
@@ -82,6 +120,7 @@ public sealed partial class FolderDisk
         {
             if (RandomAccess.GetLength(to) > update.BasisEnd)
                 RandomAccess.SetLength(to, update.BasisEnd);
+            HandOverRoom(record, to);
             foreach (var block in update.Written) // where nobody wrote, the file grows by zeros that take no room
                 if (Copy(from, to, block * size, buffer.AsSpan(0, size)) == BlockTable.UsualBlockSize)
                     pages.Add(block, buffer);

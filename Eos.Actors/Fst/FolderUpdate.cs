@@ -11,6 +11,8 @@ namespace Eos.Fst;
 /// </summary>
 internal sealed class FolderUpdate : IUpdate
 {
+    private static readonly uint CrcOfHole = Castagnoli.Compute(new byte[BlockTable.UsualBlockSize]);
+
     private readonly FolderDisk _disk;
     private readonly IStoredBytes _basis;
     private readonly BlockTable _blocks;
@@ -19,6 +21,7 @@ internal sealed class FolderUpdate : IUpdate
     private readonly SafeFileHandle _handle;
     private readonly SortedSet<long> _changed = [];
     private long _basisEnd;
+    private long _room;
     private DiskFault? _failure;
     private bool _isComplete;
     private (Checksum Whole, BlockTable Blocks)? _sums;
@@ -50,6 +53,9 @@ internal sealed class FolderUpdate : IUpdate
     }
 
     public long Length { get; private set; }
+
+    /// <summary>The bytes never become a replica.</summary>
+    public bool IsScratch { get; init; }
 
     private int BlockSize => _blocks.BlockSize;
 
@@ -164,11 +170,25 @@ internal sealed class FolderUpdate : IUpdate
             return;
         Guarded(() =>
         {
-            _disk.Reserve(() => (ulong)BlockSize, () => { });
+            _disk.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { });
             if (copies && !IsChanged(block))
                 CopyFromBasis(block);
             return _changed.Add(block); // not before: a block that is taken counts with whatever it has
         });
+    }
+
+    /// <summary>
+    /// A block needs its space a second time when it is copied into the replica, unless it replaces stored bytes there.
+    /// </summary>
+    /// <returns>Bytes that could not be held.</returns>
+    private ulong HoldRoomFor(long block)
+    {
+        var isStored = (block + 1) * BlockSize <= _basisEnd && _blocks.Crcs[(int)block] != CrcOfHole;
+        if (IsScratch || isStored)
+            return 0;
+        var missing = _disk.HoldRoom(_record, _room, BlockSize);
+        _room += BlockSize;
+        return missing;
     }
 
     private void CopyFromBasis(long block)

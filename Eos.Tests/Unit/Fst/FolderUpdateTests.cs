@@ -108,6 +108,29 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
+    public void Room_for_folding_is_held_only_for_blocks_that_the_replica_does_not_store_yet()
+    {
+        Upload(Bytes(new Random(6), 2 * Block), ChecksumType.Adler32);
+        using var update = _disk.BeginUpdate(Next(ChecksumType.Adler32), OpenOf(0));
+        update.Write("x"u8, 5);
+        Assert.DoesNotContain(".room", _folder.Files().Select(Path.GetExtension));
+
+        update.Write("x"u8, 2 * Block);
+        Assert.Contains(".room", _folder.Files().Select(Path.GetExtension));
+        Assert.Empty(Assert.Single(_disk.Survey()).Strange);
+    }
+
+    [Fact]
+    public void A_delete_takes_along_an_update_that_is_not_folded_in()
+    {
+        Upload(Bytes(new Random(7), 1000), ChecksumType.Adler32);
+        Update(update => update.Write(new byte[Block], 1000));
+
+        Assert.Equal(1, _disk.Delete([File]));
+        Assert.Empty(_folder.Files());
+    }
+
+    [Fact]
     public void Who_reads_old_bytes_that_are_changed_is_told_so()
     {
         Upload(Bytes(new Random(3), 2 * Block), ChecksumType.Adler32);
