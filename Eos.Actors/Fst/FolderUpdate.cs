@@ -57,6 +57,9 @@ internal sealed class FolderUpdate : IUpdate
     /// <summary>The bytes never become a replica.</summary>
     public bool IsScratch { get; init; }
 
+    private bool SumsAllBytes =>
+        _record.Checksum.Type != ChecksumType.None && !ChecksumJoiner.Joins(_record.Checksum.Type);
+
     private int BlockSize => _blocks.BlockSize;
 
     private int CountOfBlocks => (int)((Length + BlockSize - 1) / BlockSize);
@@ -78,9 +81,10 @@ internal sealed class FolderUpdate : IUpdate
     {
         if (bytes.IsEmpty)
             return;
+        CheckHolesUpTo(offset);
         _sums = null;
         if (offset + bytes.Length > Length)
-            SetLength(offset + bytes.Length);
+            Resize(offset + bytes.Length);
         while (!bytes.IsEmpty)
         {
             var block = offset / BlockSize;
@@ -95,6 +99,22 @@ internal sealed class FolderUpdate : IUpdate
     }
 
     public void SetLength(long length)
+    {
+        CheckHolesUpTo(length);
+        Resize(length);
+    }
+
+    /// <summary>Holes of earlier updates count too, or small steps would lead anywhere.</summary>
+    private void CheckHolesUpTo(long end)
+    {
+        if (IsScratch || end - Length < BlockSize)
+            return;
+        var older = (int)(_basisEnd / BlockSize);
+        var holes = _blocks.Crcs.AsSpan(0, older).Count(CrcOfHole) + (end / BlockSize) - older - _changed.Count;
+        HoleLimit.Check(holes * BlockSize, SumsAllBytes ? HoleLimit.Computed : HoleLimit.Listed);
+    }
+
+    private void Resize(long length)
     {
         if (length == Length)
             return;
@@ -231,7 +251,7 @@ internal sealed class FolderUpdate : IUpdate
                 var start = (long)block * BlockSize;
                 var bytes = buffer.AsSpan(0, (int)Math.Min(BlockSize, Length - start));
                 var isHole = start >= _basisEnd && bytes.Length == BlockSize && !_changed.Contains(block);
-                if (!joins)
+                if (SumsAllBytes)
                 {
                     Fill(bytes, start);
                     whole.Append(bytes);

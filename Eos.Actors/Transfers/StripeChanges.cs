@@ -82,8 +82,9 @@ internal sealed class StripeChanges : IFileChanges
 
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long at, CancellationToken cancel)
     {
+        CheckHolesUpTo(at);
         if (at + bytes.Length > Length)
-            await SetLengthAsync(at + bytes.Length, cancel);
+            await ResizeAsync(at + bytes.Length, cancel);
         while (!bytes.IsEmpty)
         {
             var group = at / GroupSize;
@@ -100,6 +101,19 @@ internal sealed class StripeChanges : IFileChanges
     }
 
     public async ValueTask SetLengthAsync(long length, CancellationToken cancel)
+    {
+        CheckHolesUpTo(length);
+        await ResizeAsync(length, cancel);
+    }
+
+    /// <summary>Groups of zeros are encoded and stored as any others.</summary>
+    private void CheckHolesUpTo(long end)
+    {
+        if (end > Length)
+            HoleLimit.Check(end - _oldEnd - (_taken.Count * GroupSize), HoleLimit.Computed);
+    }
+
+    private async ValueTask ResizeAsync(long length, CancellationToken cancel)
     {
         if (length == Length)
             return;

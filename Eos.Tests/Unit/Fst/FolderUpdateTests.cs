@@ -120,6 +120,23 @@ public sealed class FolderUpdateTests : IDisposable
         Assert.Empty(Assert.Single(_disk.Survey()).Strange);
     }
 
+    [Theory]
+    [InlineData(ChecksumType.Adler32, HoleLimit.Listed)]
+    [InlineData(ChecksumType.None, HoleLimit.Listed)]
+    [InlineData(ChecksumType.Md5, HoleLimit.Computed)]
+    public void Holes_beyond_the_limit_are_refused_at_once_and_older_ones_count(ChecksumType type, long limit)
+    {
+        Upload([], type);
+        Update(update => update.SetLength(4 * Block));
+        _disk.Keep(File, OpenOf(1));
+        using var update = _disk.BeginUpdate(Next(type), OpenOf(1));
+
+        Assert.Equal(Errno.FileTooLarge, Assert.Throws<DiskFault>(() => update.SetLength(limit + Block)).Why);
+        Assert.Equal(Errno.FileTooLarge, Assert.Throws<DiskFault>(() => update.Write("x"u8, 1L << 40)).Why);
+        Assert.Equal(4 * Block, update.Length);
+        update.SetLength(limit);
+    }
+
     [Fact]
     public void A_delete_takes_along_an_update_that_is_not_folded_in()
     {

@@ -8,6 +8,15 @@ namespace Eos.Tests.Unit.Transfers;
 /// <summary>Erasure-coded files that are changed in place, against the same changes of an array.</summary>
 public sealed class StripeChangeTests
 {
+    [Fact]
+    public async Task A_hole_that_would_take_hours_to_encode_is_refused_at_once()
+    {
+        using var files = new StripedFiles("raid5");
+        await using var file = await files.OpenUpdateAsync(await files.StoreAsync([1, 2, 3]));
+
+        Assert.Equal(Errno.FileTooLarge, (await file.SetLengthAsync(1L << 40, default))!.Why);
+    }
+
     [Theory]
     [InlineData("rs:3+2", ChecksumType.Adler32)]
     [InlineData("raid5", ChecksumType.Adler32)]

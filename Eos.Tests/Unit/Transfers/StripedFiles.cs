@@ -102,8 +102,7 @@ internal sealed class StripedFiles : IDisposable
         };
     }
 
-    /// <summary>Changes a file in place; what lets it be read then.</summary>
-    public async Task<Capability> ChangeAsync(Capability read, Func<FileUpdater, Task> change)
+    public async Task<FileUpdater> OpenUpdateAsync(Capability read)
     {
         var write = read with
         {
@@ -113,7 +112,13 @@ internal sealed class StripedFiles : IDisposable
             Generation = read.Generation + 1,
         };
         var head = ServerOf(Gates.Single(gate => gate.Id == write.Places[0].Fs));
-        await using var file = (await head.OpenUpdateAsync(Admit(head, write), null, default)).Value!;
+        return (await head.OpenUpdateAsync(Admit(head, write), null, default)).Value!;
+    }
+
+    /// <summary>Changes a file in place; what lets it be read then.</summary>
+    public async Task<Capability> ChangeAsync(Capability read, Func<FileUpdater, Task> change)
+    {
+        await using var file = await OpenUpdateAsync(read);
         await change(file);
         var stored = await file.CloseAsync(default);
         Assert.Null(stored.Refusal);
