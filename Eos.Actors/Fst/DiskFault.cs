@@ -5,6 +5,10 @@ namespace Eos.Fst;
 /// <summary>A disk said no: the errno and a text for people.</summary>
 public sealed class DiskFault(Errno why, string text, Exception? inner = null) : IOException(text, inner)
 {
+    /// <summary>ENFILE and EMFILE: they say nothing of the disk, and pass when others close their files.</summary>
+    private const int SystemHasNoHandles = 23,
+        ProcessHasNoHandles = 24;
+
     public Errno Why { get; } = why;
 
     /// <summary>
@@ -21,6 +25,11 @@ public sealed class DiskFault(Errno why, string text, Exception? inner = null) :
             ),
             UnauthorizedAccessException => new DiskFault(Errno.AccessDenied, failure.Message, failure),
             PathTooLongException => new DiskFault(Errno.NameTooLong, failure.Message, failure),
+            IOException { HResult: SystemHasNoHandles or ProcessHasNoHandles } => new DiskFault(
+                Errno.TryAgain,
+                "the server has too many open files",
+                failure
+            ),
             IOException { HResult: > 0 and < 4096 } => new DiskFault((Errno)failure.HResult, failure.Message, failure),
             _ => new DiskFault(Errno.InputOutput, failure.Message, failure),
         };

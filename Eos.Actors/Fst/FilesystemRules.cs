@@ -210,19 +210,21 @@ public static class FilesystemRules
             )
             : FilesystemStep.To(s);
 
-    /// <summary>A disk that fails takes no new transfers until it can be attached again.</summary>
+    /// <summary>
+    /// A disk that fails takes no new transfers until it can be attached again. EAGAIN is a shortage of the process.
+    /// </summary>
     internal static FilesystemStep Trouble(
         FilesystemState s,
         Refusal refusal,
         params ImmutableArray<FilesystemEffect> effects
-    ) =>
-        FilesystemStep.To(
-            s with
-            {
-                Health = new FstProtocol.FsHealth(FstProtocol.BootStatus.OperationError, refusal.Why, refusal.Text),
-            },
+    )
+    {
+        var failed = new FstProtocol.FsHealth(FstProtocol.BootStatus.OperationError, refusal.Why, refusal.Text);
+        return FilesystemStep.To(
+            refusal.Why == Errno.TryAgain ? s : s with { Health = failed },
             [.. effects, new FilesystemEffect.Report()]
         );
+    }
 
     private static FilesystemStep OnAttached(FilesystemState s, Attached x, FilesystemFacts facts)
     {

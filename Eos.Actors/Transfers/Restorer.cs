@@ -68,6 +68,10 @@ internal sealed class Restorer(ActorGate gate, IPeers peers)
             var isRight = StoredBytesRules.WhyBroken(stored, capability.Content) is null;
             return isRight && (!whole || await BytesAreRightAsync(stored, rate)) ? null : ReplicaFault.Broken;
         }
+        catch (DiskFault fault) when (fault.Why == Errno.TryAgain)
+        {
+            throw new EosException(fault.Why, fault.Message);
+        }
         catch (DiskFault fault)
         {
             return fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;

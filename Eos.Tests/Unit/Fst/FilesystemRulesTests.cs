@@ -81,6 +81,19 @@ public class FilesystemRulesTests
         Assert.True(c.State.Booted);
     }
 
+    [Theory]
+    [InlineData(23)]
+    [InlineData(24)]
+    public void Too_many_open_files_are_no_failure_of_the_disk(int errno)
+    {
+        var fault = DiskFault.From(new IOException("Too many open files", errno));
+        Assert.Equal(Errno.TryAgain, fault.Why);
+
+        var c = FilesystemCase.Booted();
+        c.Take(new Measured(default, new Refusal(fault.Why, fault.Message)));
+        Assert.True(c.State.Booted);
+    }
+
     /// <summary>Clients that were sent to it are served; the views send nobody else.</summary>
     [Fact]
     public void A_filesystem_whose_node_is_being_stopped_reports_that_it_is_down_and_serves_on()
