@@ -63,6 +63,23 @@ public sealed class ActorGate(
 
     public void FoundBad(ChainGrant replica, ReplicaFault fault) => actor.Tell(new FoundBad(replica, fault));
 
+    async Task IFilesystemGate.RepairAsync(
+        ChainGrant replica,
+        ReplicaFault fault,
+        TimeSpan patience,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            await actor.Ask<RepairEnded>(new Repair(new FoundBad(replica, fault)), patience, cancel);
+        }
+        catch (AskTimeoutException)
+        {
+            throw new EosException(Errno.TryAgain, $"filesystem {id} is repairing file {replica.Capability.File}");
+        }
+    }
+
     public void End(TransferId transfer) => actor.Tell(new End(transfer));
 
     private async Task<object> AskAsync(object question, TimeSpan timeout, CancellationToken cancel)

@@ -11,6 +11,9 @@ public sealed class DiskFault(Errno why, string text, Exception? inner = null) :
 
     public Errno Why { get; } = why;
 
+    /// <summary>What is wrong with the replica that an update changes; null: the failure is the update's own.</summary>
+    internal ReplicaFault? OfBasis { get; init; }
+
     /// <summary>
     /// Any failure of file input or output as a disk fault; the operating system's number where there is one, else EIO.
     /// </summary>

@@ -90,6 +90,14 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             _waiting[x.Transfer] = Sender;
             Handle(x);
         });
+        Command<Repair>(x =>
+        {
+            Handle(x.Found);
+            if (_restorer.IsNobody())
+                Sender.Tell(new RepairEnded());
+            else
+                _restorer.Forward(x);
+        });
         Command<Leave>(x =>
         {
             Handle(x);

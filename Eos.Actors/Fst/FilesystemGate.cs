@@ -41,6 +41,13 @@ public interface IFilesystemGate
     /// <summary>A replica that should be here is not, or is not what the directory recorded.</summary>
     void FoundBad(ChainGrant replica, ReplicaFault fault);
 
+    /// <summary>The same, and returns when the repair has ended, well or not. EAGAIN: it takes longer.</summary>
+    internal Task RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan patience, CancellationToken cancel)
+    {
+        FoundBad(replica, fault);
+        return Task.CompletedTask;
+    }
+
     /// <summary>The transfer is over: a read, or a write that left nothing.</summary>
     void End(TransferId transfer);
 }

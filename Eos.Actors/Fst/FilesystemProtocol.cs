@@ -51,6 +51,11 @@ public static class FilesystemProtocol
     /// <summary>A replica of this filesystem was wanted, and is not there or not what the directory recorded.</summary>
     public sealed record FoundBad(ChainGrant Replica, ReplicaFault Fault);
 
+    /// <summary>The same of a door that waits. Answered <see cref="RepairEnded"/>, whatever came of it.</summary>
+    internal sealed record Repair(FoundBad Found);
+
+    internal sealed record RepairEnded;
+
     /// <summary>The bytes of a replica were read and the directory is to take what they are.</summary>
     public sealed record Correct(FstProtocol.CorrectFile Correction);
 

@@ -14,15 +14,16 @@ internal sealed class FolderUpdate : IUpdate
     private static readonly uint CrcOfHole = Castagnoli.Compute(new byte[BlockTable.UsualBlockSize]);
 
     private readonly FolderDisk _disk;
-    private readonly IStoredBytes _basis;
     private readonly BlockTable _blocks;
     private readonly ReplicaRecord _record;
     private readonly string _path;
     private readonly SafeFileHandle _handle;
     private readonly SortedSet<long> _changed = [];
+    private IStoredBytes _basis;
     private long _basisEnd;
     private long _room;
     private DiskFault? _failure;
+    private bool _isBasisBad;
     private bool _isComplete;
     private (Checksum Whole, BlockTable Blocks)? _sums;
 
@@ -71,7 +72,7 @@ internal sealed class FolderUpdate : IUpdate
         var block = offset / BlockSize;
         var most = (int)Math.Min(into.Length, Math.Min((block + 1) * BlockSize, Length) - offset);
         if (!IsChanged(block))
-            return _basis.Read(into[..most], offset);
+            return ReadBasis(into[..most], offset);
         var read = Guarded(() => RandomAccess.GetLength(_handle)) > offset ? ReadOwn(into[..most], offset) : 0;
         into[read..most].Clear(); // what nobody has written
         return most;
@@ -191,10 +192,11 @@ internal sealed class FolderUpdate : IUpdate
         Guarded(() =>
         {
             _disk.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { });
-            if (copies && !IsChanged(block))
-                CopyFromBasis(block);
-            return _changed.Add(block); // not before: a block that is taken counts with whatever it has
+            return 0;
         });
+        if (copies && !IsChanged(block))
+            CopyFromBasis(block);
+        _changed.Add(block); // not before: a block that is taken counts with whatever it has
     }
 
     /// <summary>
@@ -219,9 +221,7 @@ internal sealed class FolderUpdate : IUpdate
             var start = block * BlockSize;
             var length = (int)(Math.Min(start + BlockSize, _basisEnd) - start);
             for (var at = 0; at < length; )
-                at += _basis.Read(buffer.AsSpan(at, length - at), start + at) is var read and > 0
-                    ? read
-                    : throw new DiskFault(Errno.InputOutput, $"file {_record.File} ends early");
+                at += ReadBasis(buffer.AsSpan(at, length - at), start + at);
             WriteOwn(buffer.AsSpan(0, length), start);
         }
         finally
@@ -288,6 +288,28 @@ internal sealed class FolderUpdate : IUpdate
     {
         for (var at = 0; at < bytes.Length; )
             at += Read(bytes[at..], start + at);
+    }
+
+    /// <summary>A failure here is not final: the next read opens the replica again, repaired perhaps.</summary>
+    private int ReadBasis(Span<byte> into, long offset)
+    {
+        if (_isBasisBad)
+        {
+            var repaired = _disk.Open(_record.File, _basis.Record.Open);
+            _basis.Dispose();
+            (_basis, _isBasisBad) = (repaired, false);
+        }
+        try
+        {
+            return _basis.Read(into, offset) is var read and > 0
+                ? read
+                : throw new DiskFault(Errno.InputOutput, $"file {_record.File} ends early");
+        }
+        catch (DiskFault bad) when (bad.Why == Errno.InputOutput)
+        {
+            _isBasisBad = true;
+            throw new DiskFault(bad.Why, bad.Message, bad) { OfBasis = ReplicaFault.Broken };
+        }
     }
 
     private int ReadOwn(Span<byte> into, long offset)

@@ -55,11 +55,11 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
 
     /// <summary>Opens a file to change it in place, which the capability must allow.</summary>
     /// <param name="modified">As of <see cref="OpenWriteAsync"/>.</param>
-    public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(
-        Admission to,
-        Instant? modified,
-        CancellationToken cancel
-    ) => TransferStep.Run(FileUpdater.OpenAsync(parts, settings, to, modified, cancel));
+    public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(Admission to, Instant? modified, CancellationToken cancel)
+    {
+        var admission = to with { Gate = new UpdateGate(to.Gate, parts) };
+        return TransferStep.Run(FileUpdater.OpenAsync(parts, settings, admission, modified, cancel));
+    }
 
     /// <summary>Opens the replica that is here, or another one where this one fails.</summary>
     /// <param name="alone">The asker named this place: no other replica is asked when it fails.</param>

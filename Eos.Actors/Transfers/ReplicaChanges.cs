@@ -16,6 +16,7 @@ internal sealed class ReplicaChanges : IFileChanges
     private readonly IFilesystemGate _gate;
     private readonly ReplicaRecord _next;
     private readonly IUpdate _update;
+    private readonly UpdateBasis _basis;
 
     private ReplicaChanges(IPeers peers, TransferSettings settings, Admission to, ReplicaRecord next, IUpdate update)
     {
@@ -25,6 +26,7 @@ internal sealed class ReplicaChanges : IFileChanges
         _gate = to.Gate;
         _next = next;
         _update = update;
+        _basis = new UpdateBasis(to, settings);
     }
 
     public long Length => _update.Length;
@@ -38,71 +40,28 @@ internal sealed class ReplicaChanges : IFileChanges
         CancellationToken cancel
     )
     {
-        var disk = to.Gate.Disk;
-        try
-        {
-            var next = await PrepareAsync(to, modified, cancel);
-            var update = disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value);
-            return new ReplicaChanges(peers, settings, to, next, update);
-        }
-        catch (DiskFault fault) when (fault.Why is Errno.NoEntry or Errno.InputOutput)
-        {
-            var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
-            to.Gate.FoundBad(to.Grant, kind);
-            throw;
-        }
+        var next = await new UpdateBasis(to, settings).PrepareAsync(modified, cancel);
+        var update = to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value);
+        return new ReplicaChanges(peers, settings, to, next, update);
     }
 
-    /// <summary>
-    /// Sees to it that the older bytes are kept and that their blocks have checksums, which are taken over where
-    /// nothing changes.
-    /// </summary>
-    /// <returns>What becomes their record, but for size and checksums.</returns>
-    internal static async Task<ReplicaRecord> PrepareAsync(Admission to, Instant modified, CancellationToken cancel)
+    public async ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
-        var capability = to.Grant.Capability;
-        var disk = to.Gate.Disk;
-        var basis = capability.Updates!.Value;
-        disk.Keep(capability.File, basis); // the directory has it, or could not have allowed to change it
-        using var stored = disk.Open(capability.File, basis);
-        var record = stored.Record;
-        if (record.Blocks is null)
-        {
-            var (sum, blocks) = await BlockSums.ReadAsync(stored, to.Gate.Meter, new Pacer(0, default), cancel);
-            if (sum != record.Checksum)
-                throw new DiskFault(Errno.InputOutput, $"file {record.File} has other bytes than were stored");
-            disk.Rewrite(record with { Blocks = blocks });
-        }
-        return record with
-        {
-            Directory = capability.Directory,
-            Open = capability.Open,
-            Modified = modified,
-            Uid = capability.Grant.Uid,
-            Generation = capability.Generation,
-            Blocks = null,
-            Update = null,
-        };
+        var read = 0;
+        await _basis.RunAsync(() => read = _update.Read(into.Span, at), cancel);
+        return read;
     }
 
-    public ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        new(_update.Read(into.Span, at));
+    public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long at, CancellationToken cancel) =>
+        _basis.RunAsync(() => _update.Write(bytes.Span, at), cancel);
 
-    public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long at, CancellationToken cancel)
-    {
-        _update.Write(bytes.Span, at);
-        return ValueTask.CompletedTask;
-    }
-
-    public ValueTask SetLengthAsync(long length, CancellationToken cancel)
-    {
-        _update.SetLength(length);
-        return ValueTask.CompletedTask;
-    }
+    public ValueTask SetLengthAsync(long length, CancellationToken cancel) =>
+        _basis.RunAsync(() => _update.SetLength(length), cancel);
 
     public async Task<ReplicaRecord> CompleteAsync(CancellationToken cancel)
     {
-        var record = _next with { Size = (ulong)_update.Length, Checksum = _update.Sum() };
+        var record = _next with { Size = (ulong)_update.Length };
+        await _basis.RunAsync(() => record = record with { Checksum = _update.Sum() }, cancel);
         // what is changed is only read from now on, by all of them at once
         var others = _here.Position == 0 && record.Stripe is null ? _here.Others.ToArray() : [];
         var answers = others.Select(other => SendAsync(other, cancel)).ToArray();

@@ -15,6 +15,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 {
     private readonly Queue<RestoreJob> _waiting = new();
     private readonly HashSet<(FileId, RestoreTask)> _known = [];
+    private readonly List<(FileId File, IActorRef Door)> _askers = [];
     private readonly RestoreSettings _settings;
     private readonly IPeers _peers;
     private readonly Restorer _restorer;
@@ -31,6 +32,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         _restorer = new Restorer(gate, peers);
         _converter = new FileConverter(gate, peers, transfers);
         Receive<FilesystemProtocol.FoundBad>(x => Take(new RestoreJob(RestoreTask.Heal, x.Replica, null)));
+        Receive<FilesystemProtocol.Repair>(x => AnswerWhenHealed(x.Found.Replica.Capability.File));
         Receive<FstProtocol.RestoreReplica>(x =>
             Take(RestoreTask.Attach, x.Capability, x.Replaces, ordinal: (int)x.Ordinal)
         );
@@ -85,6 +87,22 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
                 Ordinal = ordinal,
             }
         );
+    }
+
+    /// <summary>The job has come just before: if it is not known, it has ended or was not taken.</summary>
+    private void AnswerWhenHealed(FileId file)
+    {
+        if (_known.Contains((file, RestoreTask.Heal)))
+            _askers.Add((file, Sender));
+        else
+            Sender.Tell(new FilesystemProtocol.RepairEnded());
+    }
+
+    private void AnswerAskers(FileId file)
+    {
+        foreach (var (_, door) in _askers.Where(asker => asker.File == file))
+            door.Tell(new FilesystemProtocol.RepairEnded());
+        _askers.RemoveAll(asker => asker.File == file);
     }
 
     private void TakeConversion(FstProtocol.ConvertFile order)
@@ -213,6 +231,8 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 
         if (x.Job.Task == RestoreTask.Heal && x.Outcome is RestoreOutcome.Made or RestoreOutcome.Good)
             Context.Parent.Tell(new FilesystemProtocol.MadeGood(x.Job.File));
+        if (x.Job.Task == RestoreTask.Heal && x.Outcome != RestoreOutcome.NotNow)
+            AnswerAskers(x.Job.File);
         Next();
     }
 

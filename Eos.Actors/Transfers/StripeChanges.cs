@@ -58,7 +58,7 @@ internal sealed class StripeChanges : IFileChanges
         CancellationToken cancel
     )
     {
-        var next = await ReplicaChanges.PrepareAsync(to, modified, cancel);
+        var next = await new UpdateBasis(to, settings).PrepareAsync(modified, cancel);
         var old = await StripeReader.OpenAsync(peers, settings, to with { Grant = before }, null, cancel);
         try
         {

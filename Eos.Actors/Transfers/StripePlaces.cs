@@ -11,13 +11,15 @@ internal sealed class StripePlaces : IAsyncDisposable
 {
     private readonly Admission _to;
     private readonly IUpdate _own;
+    private readonly UpdateBasis _basis;
     private readonly int _ownIndex;
     private readonly ReplicaRecord _next;
     private readonly Dictionary<int, (ChainLink Link, FsId Fs)> _others = [];
     private bool _isComplete;
 
-    private StripePlaces(Admission to, ReplicaRecord next)
+    private StripePlaces(Admission to, TransferSettings settings, ReplicaRecord next)
     {
+        _basis = new UpdateBasis(to, settings);
         _to = to;
         _next = next;
         _ownIndex = next.Stripe!.Value.Index;
@@ -35,17 +37,27 @@ internal sealed class StripePlaces : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var places = new StripePlaces(to, next);
+        var places = new StripePlaces(to, settings, next);
         try
         {
             foreach (var place in to.Grant.Others)
             {
-                var index = await peers.FindStripeAsync(before with { Position = place.Position }, cancel);
+                // a place that takes changes has repaired its stripe, so only then can it say which one that is
                 var link = await ChainLink.OpenToAsync(peers, place, null, next.Modified, settings);
-                if (index != places._ownIndex && places._others.TryAdd(index, (link, place.Place.Fs)))
-                    continue;
-                await link.DisposeAsync();
-                throw new EosException(Errno.TryAgain, $"stripe {index} is there twice, so another one is missing");
+                try
+                {
+                    var index = await peers.FindStripeAsync(before with { Position = place.Position }, cancel);
+                    if (index == places._ownIndex || !places._others.TryAdd(index, (link, place.Place.Fs)))
+                        throw new EosException(
+                            Errno.TryAgain,
+                            $"stripe {index} is there twice, so another one is missing"
+                        );
+                }
+                catch
+                {
+                    await link.DisposeAsync();
+                    throw;
+                }
             }
             return places;
         }
@@ -59,7 +71,7 @@ internal sealed class StripePlaces : IAsyncDisposable
     /// <summary>One cell for each stripe, all at the same offset.</summary>
     public async ValueTask WriteAsync(IReadOnlyList<Memory<byte>> cells, long at, CancellationToken cancel)
     {
-        _own.Write(cells[_ownIndex].Span, at);
+        await _basis.RunAsync(() => _own.Write(cells[_ownIndex].Span, at), cancel);
         _to.Gate.Meter.Wrote(cells[_ownIndex].Length);
         foreach (var (index, (link, _)) in _others)
         {
@@ -75,7 +87,7 @@ internal sealed class StripePlaces : IAsyncDisposable
     {
         foreach (var (link, _) in _others.Values)
             link.Write(UpdateFrames.LengthHeader(length));
-        _own.SetLength(length);
+        await _basis.RunAsync(() => _own.SetLength(length), cancel);
         var answers = _others.Values.Select(other => other.Link.FinishAsync()).ToArray();
         var record = _next with { Size = (ulong)length, Checksum = _own.Sum() };
         _own.Complete(record);

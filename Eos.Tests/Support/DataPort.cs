@@ -216,6 +216,21 @@ public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
 
     public void FoundBad(ChainGrant replica, ReplicaFault fault) => Bad.Enqueue((replica.Capability.File, fault));
 
+    /// <summary>Plays the repair that an update waits for.</summary>
+    public Action<ChainGrant> Repair { get; set; } = _ => { };
+
+    Task IFilesystemGate.RepairAsync(
+        ChainGrant replica,
+        ReplicaFault fault,
+        TimeSpan patience,
+        CancellationToken cancel
+    )
+    {
+        FoundBad(replica, fault);
+        Repair(replica);
+        return Task.CompletedTask;
+    }
+
     public void End(TransferId transfer)
     {
         Running.TryRemove(transfer, out _);

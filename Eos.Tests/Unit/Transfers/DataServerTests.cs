@@ -160,6 +160,36 @@ public sealed class DataServerTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(0, "missing")]
+    [InlineData(1, "missing")]
+    [InlineData(0, "short")]
+    [InlineData(0, "damaged")]
+    public async Task An_update_that_meets_a_bad_replica_has_it_repaired_and_goes_on(int place, string how)
+    {
+        await WriteAsync(ToWrite);
+        var path = ((FolderDisk)_gates[place].Disk).PathOf(ToWrite.File);
+        File.Move(path, _folder.Of("good"));
+        if (how != "missing")
+            await File.WriteAllBytesAsync(path, how == "short" ? Bytes[..100] : [(byte)~Bytes[0], .. Bytes[1..]]);
+        _gates[place].Repair = grant =>
+        {
+            var admitted = _head.Admit(grant.Text, CapabilityOperation.Read, 0);
+            Assert.Equal(ToWrite.Open, admitted.Value!.Grant.Capability.Open);
+            File.Move(_folder.Of("good"), path, overwrite: true);
+        };
+
+        await using (var file = (await _head.OpenUpdateAsync(Admit(ToUpdate), null, default)).Value!)
+        {
+            Assert.Null(await file.WriteAsync(1, new ReadOnlySequence<byte>("x"u8.ToArray()), default));
+            Assert.Null((await file.CloseAsync(default)).Refusal);
+        }
+
+        byte[] changed = [Bytes[0], (byte)'x', .. Bytes[2..]];
+        foreach (var gate in _gates)
+            Assert.Equal(changed, await File.ReadAllBytesAsync(((FolderDisk)gate.Disk).PathOf(ToWrite.File)));
+    }
+
     [Fact]
     public async Task Who_may_only_write_reads_nothing_of_a_file_that_he_changes()
     {

@@ -9,6 +9,23 @@ namespace Eos.Tests.Unit.Transfers;
 public sealed class StripeChangeTests
 {
     [Fact]
+    public async Task An_update_goes_on_when_missing_stripes_are_repaired()
+    {
+        using var files = new StripedFiles("rs:3+2");
+        var stored = await files.StoreAsync([1, 2, 3]);
+        foreach (var gate in new[] { files.Gates[1], files.Gates[^1] }) // the last one is the head
+        {
+            var path = ((Eos.Fst.FolderDisk)gate.Disk).PathOf(stored.File);
+            File.Move(path, path + ".good");
+            gate.Repair = _ => File.Move(path + ".good", path);
+        }
+
+        var changed = await files.ChangeAsync(stored, file => file.SetLengthAsync(2, default));
+
+        Assert.Equal([1, 2], (await files.ReadAsync(changed, 0, 0, 3)).Value!);
+    }
+
+    [Fact]
     public async Task A_hole_that_would_take_hours_to_encode_is_refused_at_once()
     {
         using var files = new StripedFiles("raid5");

@@ -1,0 +1,83 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// The replica or stripe that an update changes at this place. Where it is missing, out of date or damaged, it is
+/// repaired from the other places, and the step that met it is done again.
+/// </summary>
+internal sealed class UpdateBasis(Admission to, TransferSettings settings)
+{
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+
+    /// <summary>Ends before the head takes this place for dead.</summary>
+    private TimeSpan Patience => settings.PeerTimeout / 2 < LongestWait ? settings.PeerTimeout / 2 : LongestWait;
+
+    /// <summary>
+    /// Sees to it that the older bytes are kept and that their blocks have checksums, which are taken over where
+    /// nothing changes.
+    /// </summary>
+    /// <returns>What becomes their record, but for size and checksums.</returns>
+    public async Task<ReplicaRecord> PrepareAsync(Instant modified, CancellationToken cancel)
+    {
+        var capability = to.Grant.Capability;
+        ReplicaRecord record;
+        try
+        {
+            record = await ExamineAsync(cancel);
+        }
+        catch (DiskFault fault) when (fault.Why is Errno.NoEntry or Errno.InputOutput)
+        {
+            using (var newer = to.Gate.Disk.OpenNewer(capability.File, capability.Generation - 1))
+                if (newer is not null)
+                    throw new EosException(Errno.Busy, $"file {capability.File} was changed since it was opened");
+            var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
+            await to.Gate.RepairAsync(to.Grant, kind, Patience, cancel);
+            record = await ExamineAsync(cancel);
+        }
+        return record with
+        {
+            Directory = capability.Directory,
+            Open = capability.Open,
+            Modified = modified,
+            Uid = capability.Grant.Uid,
+            Generation = capability.Generation,
+            Blocks = null,
+            Update = null,
+        };
+    }
+
+    /// <summary>Does a step that may read older bytes. Doing it twice must be harmless.</summary>
+    public async ValueTask RunAsync(Action step, CancellationToken cancel)
+    {
+        try
+        {
+            step();
+        }
+        catch (DiskFault fault) when (fault.OfBasis is { } kind)
+        {
+            await to.Gate.RepairAsync(to.Grant, kind, Patience, cancel);
+            step();
+        }
+    }
+
+    private async Task<ReplicaRecord> ExamineAsync(CancellationToken cancel)
+    {
+        var capability = to.Grant.Capability;
+        var disk = to.Gate.Disk;
+        var basis = capability.Updates!.Value;
+        disk.Keep(capability.File, basis); // the directory has it, or could not have allowed to change it
+        using var stored = disk.Open(capability.File, basis);
+        var record = stored.Record;
+        if ((ulong)stored.Length != record.Size)
+            throw new DiskFault(Errno.InputOutput, $"file {record.File} has another length than was stored");
+        if (record.Blocks is not null)
+            return record;
+        var (sum, blocks) = await BlockSums.ReadAsync(stored, to.Gate.Meter, new Pacer(0, default), cancel);
+        if (sum != record.Checksum)
+            throw new DiskFault(Errno.InputOutput, $"file {record.File} has other bytes than were stored");
+        disk.Rewrite(record with { Blocks = blocks });
+        return record;
+    }
+}

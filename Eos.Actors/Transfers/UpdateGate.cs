@@ -1,0 +1,47 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// A filesystem as an update sees it. A repair fetches the bytes that the update changes from other places, and the
+/// capability to write does not open those: it gets one to read them.
+/// </summary>
+internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts parts) : IFilesystemGate
+{
+    public FsId Id => gate.Id;
+
+    public IDisk Disk => gate.Disk;
+
+    public FilesystemMeter Meter => gate.Meter;
+
+    public Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel) =>
+        gate.BeginAsync(capability, cancel);
+
+    public Task CommitAsync(FilesystemProtocol.Finish upload) => gate.CommitAsync(upload);
+
+    public Task HoldAsync(TransferId transfer, ReplicaRecord record) => gate.HoldAsync(transfer, record);
+
+    public void Settle(FileId file, OpenId open, Settlement settlement) => gate.Settle(file, open, settlement);
+
+    public void FoundBad(ChainGrant replica, ReplicaFault fault) => gate.FoundBad(replica, fault);
+
+    public void End(TransferId transfer) => gate.End(transfer);
+
+    Task IFilesystemGate.RepairAsync(ChainGrant update, ReplicaFault fault, TimeSpan patience, CancellationToken cancel)
+    {
+        var capability = update.Capability;
+        var basis = capability with
+        {
+            Operation = CapabilityOperation.Read,
+            Open = capability.Updates!.Value,
+            Updates = null,
+            Generation = capability.Generation - 1,
+            IsWriteOnly = false,
+            Pace = CapabilityPace.None,
+            Grant = capability.Grant with { Expires = parts.Clock.Now + CapabilityGrant.UsualLife },
+        };
+        var text = SignedCapability.Sign(basis, parts.Keys().Current);
+        return gate.RepairAsync(new ChainGrant(basis, text, update.Position), fault, patience, cancel);
+    }
+}
