@@ -13,6 +13,11 @@ namespace Eos.Transfers;
 /// </remarks>
 public sealed class DataServer(DataServerParts parts, TransferSettings settings)
 {
+    private readonly DataServerParts _parts = parts with
+    {
+        Peers = new RenewingPeers(parts.Peers, parts.Keys, parts.Clock),
+    };
+
     /// <summary>Opens a capability, and finds the filesystem of this node that it is for.</summary>
     /// <param name="text">As it travels.</param>
     /// <param name="place">
@@ -20,7 +25,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
     /// </param>
     public TransferOutcome<Admission> Admit(string text, CapabilityOperation operation, int? place)
     {
-        var opened = SignedCapability.Open(text, parts.Keys(), parts.Clock.Now);
+        var opened = SignedCapability.Open(text, _parts.Keys(), _parts.Clock.Now);
         if ((opened.Refusal ?? SignedCapability.Compare(opened.Capability!, operation)) is { } refusal)
             return Refused(refusal);
         var capability = opened.Capability!;
@@ -28,7 +33,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         if (position < 0 || position >= capability.Places.Length)
             return Elsewhere;
         var grant = new ChainGrant(capability, text, position);
-        return parts.Find(grant.Place.Fs) is { } gate
+        return _parts.Find(grant.Place.Fs) is { } gate
             ? new TransferOutcome<Admission>(new(grant, gate), null)
             : Elsewhere;
     }
@@ -41,7 +46,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         UploadChecks checks,
         Instant? modified,
         CancellationToken cancel
-    ) => TransferStep.Run(FileWriter.OpenAsync(parts, settings, to, checks, modified, cancel));
+    ) => TransferStep.Run(FileWriter.OpenAsync(_parts, settings, to, checks, modified, cancel));
 
     /// <summary>
     /// The same at the head, for a client that comes back after this server has stopped. The writer has the bytes that
@@ -51,20 +56,20 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         Admission to,
         UploadChecks checks,
         CancellationToken cancel
-    ) => TransferStep.Run(FileWriter.ResumeAsync(parts, settings, to, checks, cancel));
+    ) => TransferStep.Run(FileWriter.ResumeAsync(_parts, settings, to, checks, cancel));
 
     /// <summary>Opens a file to change it in place, which the capability must allow.</summary>
     /// <param name="modified">As of <see cref="OpenWriteAsync"/>.</param>
     public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(Admission to, Instant? modified, CancellationToken cancel)
     {
-        var admission = to with { Gate = new UpdateGate(to.Gate, parts) };
-        return TransferStep.Run(FileUpdater.OpenAsync(parts, settings, admission, modified, cancel));
+        var admission = to with { Gate = new UpdateGate(to.Gate, _parts) };
+        return TransferStep.Run(FileUpdater.OpenAsync(_parts, settings, admission, modified, cancel));
     }
 
     /// <summary>Opens the replica that is here, or another one where this one fails.</summary>
     /// <param name="alone">The asker named this place: no other replica is asked when it fails.</param>
     public Task<TransferOutcome<FileReader>> OpenReadAsync(Admission from, bool alone, CancellationToken cancel) =>
-        TransferStep.Run(FileReader.OpenAsync(parts.Peers, settings, from, alone, cancel));
+        TransferStep.Run(FileReader.OpenAsync(_parts.Peers, settings, from, alone, cancel));
 
     /// <summary>The head's word about the bytes that this place holds.</summary>
     public static void Settle(Admission at, Settlement settlement) =>
@@ -79,7 +84,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
     private int UsualPlace(Capability capability, CapabilityOperation operation) =>
         operation == CapabilityOperation.Write
             ? 0
-            : Math.Max(0, capability.Places.ToList().FindIndex(place => parts.Find(place.Fs) is not null));
+            : Math.Max(0, capability.Places.ToList().FindIndex(place => _parts.Find(place.Fs) is not null));
 }
 
 /// <summary>What a data server needs of its node.</summary>

@@ -59,11 +59,8 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// <summary>The checksum of what this server gets: all of the file, or a stripe.</summary>
     private ChecksumType SumType => _here.TakesStripe ? StripeMark.Checksum : _here.Capability.Content.Checksum.Type;
 
-    /// <summary>
-    /// How long the client may be silent. The others wait longer than the head, which knows who is silent and ends the
-    /// upload for all.
-    /// </summary>
-    private TimeSpan Patience => IsHead ? _settings.ClientTimeout : _settings.ClientTimeout + _settings.PeerTimeout;
+    /// <summary>How long the sender may be silent. Only the head judges the client's pace.</summary>
+    private TimeSpan Patience => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
 
     /// <summary>Bytes that it has.</summary>
     public long Length => _size;

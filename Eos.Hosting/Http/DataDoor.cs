@@ -4,6 +4,7 @@ using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
@@ -56,6 +57,9 @@ internal sealed class DataDoor(DataServer server, IClock clock, HttpMeter meter,
             return admitted.Refusal;
         if (operation == CapabilityOperation.Read)
             return await _downloads.RunAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
+        // a place behind the head gets its bytes at the client's pace, which the head judges
+        if (admission.Grant.Position > 0)
+            http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
         if (!request.Query.ContainsKey(FstProtocol.SettleQuery))
             return await _uploads.RunAsync(http, admission);
         UploadDoor.Settle(http, admission);

@@ -8,7 +8,8 @@ namespace Eos.Host.Http;
 /// <summary>
 /// Ends connections whose clients no longer take what is sent to them: their downloads hold a file, a transfer and
 /// memory. A write of the server completes only when half of its buffer is gone, which says little of a slow client;
-/// the kernel knows how many bytes the other side has acknowledged.
+/// the kernel knows how many bytes the other side has acknowledged. A silent connection is probed by TCP keepalive, so
+/// that it ends when the machine at its other end is gone.
 /// </summary>
 /// <remarks>On other systems than Linux only the average rate (`eos.http.min-rate`) counts.</remarks>
 internal sealed class StalledReaders : IAsyncDisposable
@@ -40,6 +41,7 @@ internal sealed class StalledReaders : IAsyncDisposable
     /// <summary>The same for a plain socket.</summary>
     public async Task WatchAsync(Socket socket, Action abort, Func<Task> serve)
     {
+        KeepAlive(socket);
         if (OperatingSystem.IsLinux())
             _connections[socket] = new Watched(abort, default);
         try
@@ -56,6 +58,25 @@ internal sealed class StalledReaders : IAsyncDisposable
     {
         _timer.Dispose();
         await _looking;
+    }
+
+    /// <summary>A machine that is gone is noticed after twice the patience.</summary>
+    private void KeepAlive(Socket socket)
+    {
+        const int probes = 4;
+        const int mostSeconds = short.MaxValue; // Linux takes no more
+        var seconds = (int)Math.Clamp(_patience.TotalSeconds, probes, mostSeconds);
+        try
+        {
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, seconds / probes);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, probes);
+        }
+        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        {
+            // the connection has ended already
+        }
     }
 
     private async Task LookAsync()

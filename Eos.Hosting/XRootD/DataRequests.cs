@@ -29,6 +29,8 @@ internal sealed partial class DataRequests(
     /// <summary>For bytes that come before their turn: `xrdcp` has 32 MiB of a file on their way.</summary>
     private readonly ByteBudget _early = new(64 << 20);
 
+    public bool HasOpenFiles => !_files.IsEmpty;
+
     public async Task<Reply?> AnswerAsync(Request request, CancellationToken cancel) =>
         request.Code switch
         {

@@ -6,10 +6,8 @@ namespace Eos.Host.XRootD;
 /// Reads requests from a connection. Whatever does not follow the protocol, is too long, or comes too slowly ends the
 /// connection. Not thread-safe.
 /// </summary>
-/// <param name="idle">How long there may be no request.</param>
 /// <param name="patience">How long a request that has begun may bring no byte.</param>
-internal sealed class FrameReader(Stream source, TimeSpan idle, TimeSpan patience, CancellationToken cancel)
-    : IDisposable
+internal sealed class FrameReader(Stream source, TimeSpan patience, CancellationToken cancel) : IDisposable
 {
     /// <summary>The largest payload is a list of attributes: 16 values of 64 KiB, and their names.</summary>
     private const int MostPayload = (16 * (64 << 10)) + (16 << 10);
@@ -32,7 +30,7 @@ internal sealed class FrameReader(Stream source, TimeSpan idle, TimeSpan patienc
     public async ValueTask<Request?> ReadAsync()
     {
         var head = new byte[Request.HeadLength];
-        if (!await FillAsync(head, idle))
+        if (!await FillAsync(head, Timeout.InfiniteTimeSpan))
             return null;
         var request = new Request(head, default);
         if (request.PayloadLength < 0)

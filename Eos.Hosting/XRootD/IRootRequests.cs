@@ -3,6 +3,9 @@ namespace Eos.Host.XRootD;
 /// <summary>What a port does for one session: names, or contents of files.</summary>
 internal interface IRootRequests : IAsyncDisposable
 {
+    /// <summary>The connection is in use, however long it is silent.</summary>
+    bool HasOpenFiles => false;
+
     /// <summary>Answers a request; null: it has been answered in parts.</summary>
     Task<Reply?> AnswerAsync(Request request, CancellationToken cancel);
 

@@ -46,14 +46,15 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     public async Task RunAsync(CancellationToken stopping)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token, stopping);
-        using var reader = new FrameReader(_plain, port.Settings.IdleTimeout, port.Patience, end.Token);
+        using var reader = new FrameReader(_plain, port.Patience, end.Token);
+        await using var idle = new Timer(_ => AbortUnlessInUse());
         var writer = new ResponseWriter(_plain, _closed.Token);
         if (lease.Refusal is not null)
             _closed.CancelAfter(ConnectionBudget.RefusalTime);
         try
         {
             await ShakeHandsAsync(reader, writer);
-            while (_bound is null && await reader.ReadAsync() is { } request)
+            while (_bound is null && await NextAsync(reader, idle) is { } request)
             {
                 if (_requests?.Blocks(request) == false)
                     await WorkQueue.Shared.LendThread();
@@ -73,6 +74,22 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
                 Abort();
             await CloseAsync(end);
         }
+    }
+
+    /// <param name="idle">Runs while no request comes.</param>
+    private async ValueTask<Request?> NextAsync(FrameReader reader, Timer idle)
+    {
+        idle.Change(port.Settings.IdleTimeout, port.Settings.IdleTimeout);
+        var request = await reader.ReadAsync();
+        idle.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        return request;
+    }
+
+    /// <summary>An open file lives as long as its client does.</summary>
+    private void AbortUnlessInUse()
+    {
+        if (_requests?.HasOpenFiles != true)
+            Abort();
     }
 
     private async Task ShakeHandsAsync(FrameReader reader, ResponseWriter writer)

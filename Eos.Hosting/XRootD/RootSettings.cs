@@ -10,7 +10,7 @@ namespace Eos.Host.XRootD;
 /// <param name="FstPort">Port for contents of files; 0: any free.</param>
 /// <param name="MaxConnections">Connections at one port at once.</param>
 /// <param name="MaxFiles">Files that one client may have open at once.</param>
-/// <param name="IdleTimeout">How long a connection may be without any request.</param>
+/// <param name="IdleTimeout">How long a connection may be without any request and open file.</param>
 /// <param name="AnnounceAfter">An answer that takes longer is announced as late.</param>
 /// <param name="ResumeTimeout">How long an upload waits for a client whose connection has broken.</param>
 public sealed record RootSettings(

@@ -46,12 +46,7 @@ public class PageProperties
             var requests = Enumerable.Range(0, random.Next(1, 10)).Select(_ => Request(random)).ToList();
             var pipe = new Pipe();
             var writing = WriteAsync(pipe.Writer, [.. requests.SelectMany(bytes => bytes)], random);
-            using var reader = new FrameReader(
-                pipe.Reader.AsStream(),
-                TimeSpan.FromMinutes(1),
-                TimeSpan.FromMinutes(1),
-                default
-            );
+            using var reader = new FrameReader(pipe.Reader.AsStream(), TimeSpan.FromMinutes(1), default);
             foreach (var bytes in requests)
             {
                 var request = (await reader.ReadAsync())!;
@@ -71,12 +66,7 @@ public class PageProperties
             new Random(seed).NextBytes(bytes);
             if (bytes.Length > 23 && seed % 2 == 0)
                 bytes.AsSpan(20, 3).Clear(); // a length that may be
-            using var reader = new FrameReader(
-                new MemoryStream(bytes),
-                TimeSpan.FromMinutes(1),
-                TimeSpan.FromMinutes(1),
-                default
-            );
+            using var reader = new FrameReader(new MemoryStream(bytes), TimeSpan.FromMinutes(1), default);
             try
             {
                 while (await reader.ReadAsync() is { } request)

@@ -157,7 +157,7 @@ internal sealed class StripedFiles : IDisposable
     private static Admission Admit(DataServer server, Capability capability) =>
         server.Admit(SignedCapability.Sign(capability, Keys.Current), capability.Operation, null).Value!;
 
-    private DataServer ServerOf(PlayedGate gate) =>
+    public DataServer ServerOf(PlayedGate gate) =>
         new(
             new DataServerParts(id => id == gate.Id ? gate : null, () => Keys, Peers, SystemClock.Instance, _ => { }),
             DataPort.Settings.Transfers with

@@ -185,7 +185,7 @@ public class FrameTests
     private static async Task<Request> ReceivedAsync(string hex)
     {
         var source = new MemoryStream(Convert.FromHexString(hex));
-        using var reader = new FrameReader(source, TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(60), default);
+        using var reader = new FrameReader(source, TimeSpan.FromSeconds(60), default);
         return await reader.ReadAsync() ?? throw new InvalidOperationException("there is no request");
     }
 }

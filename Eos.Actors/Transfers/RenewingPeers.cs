@@ -1,0 +1,40 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// Signs the capability of each request to another server again, with a fresh expiry. The life of a capability limits
+/// the time to begin a transfer; one that has begun may need other servers days later.
+/// </summary>
+/// <remarks>Only for capabilities that this server has admitted.</remarks>
+internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, IClock clock) : IPeers
+{
+    public TimeSpan Patience => peers.Patience;
+
+    public Task<PeerReplica> StoreAsync(
+        ChainGrant to,
+        ulong? size,
+        Func<Stream, CancellationToken, Task> write,
+        Instant modified,
+        CancellationToken cancel
+    ) => peers.StoreAsync(Renew(to), size, write, modified, cancel);
+
+    public Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel) =>
+        peers.SettleAsync(Renew(to), settlement, cancel);
+
+    public Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel) =>
+        peers.ReadAsync(Renew(from), offset, cancel);
+
+    public Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel) =>
+        peers.FindStripeAsync(Renew(at), cancel);
+
+    public void Dispose() => peers.Dispose();
+
+    private ChainGrant Renew(ChainGrant place)
+    {
+        var grant = place.Capability.Grant with { Expires = clock.Now + CapabilityGrant.UsualLife };
+        var capability = place.Capability with { Grant = grant };
+        return new ChainGrant(capability, SignedCapability.Sign(capability, keys().Current), place.Position);
+    }
+}

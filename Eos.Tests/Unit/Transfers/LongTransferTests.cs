@@ -1,0 +1,56 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Eos.Transfers;
+
+namespace Eos.Tests.Unit.Transfers;
+
+/// <summary>Transfers that take longer than the limits for silent clients and the life of their capability.</summary>
+public sealed class LongTransferTests : IDisposable
+{
+    private const int Open = 3010,
+        Write = 3019,
+        Close = 3003;
+    private const string ForNew = "01a4 0468";
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_writer_may_pause_for_longer_than_all_limits()
+    {
+        var second = TimeSpan.FromSeconds(1);
+        var impatient = DataPort.Settings with { ClientTimeout = second, PeerTimeout = second, MinRate = 240 };
+        var root = DataPort.Root with { IdleTimeout = 7 * second }; // the rate counts after 5 s
+        await using var head = await DataPort.StartAsync(_folder.Of("head"), root: root);
+        await using var behind = await DataPort.StartAsync(_folder.Of("behind"), impatient, id: 2);
+        using var writer = await RootClient.OpenedAsync(head.RootPort);
+        Assert.Equal(
+            RootAnswer.Ok,
+            (await writer.AskAsync(Open, ForNew, DataPort.Url(head.ToWrite(5, behind)))).Status
+        );
+        await writer.AskAsync(Write, "00000000", "first");
+
+        using var idle = await RootClient.OpenedAsync(head.RootPort);
+        Assert.True(await idle.IsClosedAsync());
+
+        await writer.AskAsync(Write, "00000000 0000000000000005", "later");
+        Assert.Equal(RootAnswer.Ok, (await writer.AskAsync(Close, "00000000")).Status);
+        Assert.Equal(10ul, head.Gate.Committed.Single().Size);
+    }
+
+    [Fact]
+    public async Task Other_servers_serve_a_reader_whose_capability_has_expired_since_it_began()
+    {
+        using var files = new StripedFiles("raid6");
+        var bytes = HttpFiles.Bytes(1, 1_000_000);
+        var stored = await files.StoreAsync(bytes);
+        var expired = stored with { Grant = stored.Grant with { Expires = Instant.Epoch } };
+        var admitted = new Admission(new ChainGrant(expired, DataPort.Signed(expired), 5), files.Gates[0]);
+
+        await using var file = (await files.ServerOf(files.Gates[0]).OpenReadAsync(admitted, false, default)).Value!;
+        var part = new byte[100];
+        Assert.Equal(100, (await file.ReadAsync(part, 900_000, default)).Value);
+        Assert.Equal(bytes[900_000..900_100], part);
+    }
+}
