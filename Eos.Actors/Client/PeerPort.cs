@@ -10,6 +10,9 @@ namespace Eos.Client;
 /// <summary>The data ports of other nodes: <see cref="IPeers"/> by HTTP.</summary>
 public sealed class PeerPort(TimeSpan patience) : IPeers
 {
+    /// <summary>Query key of a read: only the blocks of its range need to be good.</summary>
+    internal const string PartQuery = "part";
+
     private readonly HttpClient _http = DirectHttp.Client(patience);
 
     public TimeSpan Patience => patience;
@@ -54,6 +57,13 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         using var request = new HttpRequestMessage(HttpMethod.Get, UrlOf(from, ""));
         if (offset > 0)
             request.Headers.Range = new RangeHeaderValue(offset, null);
+        return await BytesOfAsync(from, await SendInTimeAsync(from, request, cancel), cancel);
+    }
+
+    async Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, UrlOf(from, $"&{PartQuery}=1"));
+        request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
         return await BytesOfAsync(from, await SendInTimeAsync(from, request, cancel), cancel);
     }
 

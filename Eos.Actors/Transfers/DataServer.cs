@@ -100,4 +100,19 @@ public sealed record DataServerParts(
 );
 
 /// <summary>A capability that counts, and the filesystem of this node that it is for.</summary>
-public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate);
+public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
+{
+    /// <summary>The filesystem has nothing of the version that the capability names.</summary>
+    internal bool IsGone()
+    {
+        try
+        {
+            Gate.Disk.Open(Grant.Capability.File, Grant.Capability.Open).Dispose();
+            return false;
+        }
+        catch (DiskFault fault)
+        {
+            return fault.Why == Errno.NoEntry;
+        }
+    }
+}

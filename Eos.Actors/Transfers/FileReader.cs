@@ -8,7 +8,7 @@ namespace Eos.Transfers;
 /// <summary>One file that is read at a data server, whole or in parts. Not thread-safe.</summary>
 /// <remarks>
 /// Bytes that do not have their checksum are never served as good. Each block is checked before any of it is sent; a
-/// bad one, and all after it, come from another replica, or it is EIO. Small files are read whole before the first byte
+/// bad one comes from any replica that has it right, or it is EIO. Small files are read whole before the first byte
 /// leaves, so that a broken one is an error and not a broken connection. Files of earlier versions whose blocks have no
 /// checksums yet are checked while they are sent whole, the last bytes being held back until the checksum is known;
 /// parts of large ones are not checked. A disk that fails in the middle is replaced likewise.
@@ -35,6 +35,9 @@ public sealed class FileReader : IAsyncDisposable
     public ReplicaRecord Record => _replica.Record;
 
     public long Length => _replica.Length;
+
+    /// <summary>Each part is checked by itself when it is read.</summary>
+    internal bool ChecksBlocks => _replica.ChecksBlocks;
 
     internal static async Task<FileReader> OpenAsync(
         IPeers peers,

@@ -32,6 +32,10 @@ public interface IPeers : IDisposable
     /// <summary>The bytes of that place's replica from an offset to the end.</summary>
     Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel);
 
+    /// <summary>A part of that place's replica. Damage behind the part does not disturb it.</summary>
+    internal Task<IPeerBytes> ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
+        ReadAsync(from, part.First, cancel);
+
     /// <summary>Which stripe that place has, if its disk knows it; no byte of it is read.</summary>
     Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel);
 }

@@ -26,6 +26,9 @@ internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, ICl
     public Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel) =>
         peers.ReadAsync(Renew(from), offset, cancel);
 
+    Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
+        peers.ReadPartAsync(Renew(from), part, cancel);
+
     public Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel) =>
         peers.FindStripeAsync(Renew(at), cancel);
 

@@ -4,27 +4,30 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The bytes of a file as one data server gives them: from its own disk, and from the replicas of other servers from
-/// where its own fails. All replicas have the size and checksum of the capability, so what is read does not depend on
-/// where it comes from. Not thread-safe.
+/// The bytes of a file as one data server gives them: from its own disk, or from the replicas of other servers. Where
+/// one fails, all others are asked, also those that have failed at other bytes. All replicas have the size and checksum
+/// of the capability, so what is read does not depend on where it comes from. Not thread-safe.
 /// </summary>
 internal sealed class ReplicaReader : IFileBytes
 {
     private readonly IPeers _peers;
     private readonly IFilesystemGate _gate;
     private readonly ChainGrant _here;
-    private readonly Queue<ChainGrant> _others;
+    private readonly List<ChainGrant> _others;
     private IStoredBytes? _own;
     private IPeerBytes? _remote;
-    private ChainGrant? _source;
     private long _remoteAt;
+    private bool _hasTold;
+
+    /// <summary>The other place that is read; null: the own replica is.</summary>
+    private ChainGrant? _source;
 
     private ReplicaReader(IPeers peers, IFilesystemGate gate, ChainGrant here, bool alone)
     {
         _peers = peers;
         _gate = gate;
         _here = here;
-        _others = new Queue<ChainGrant>(alone ? [] : here.Others);
+        _others = alone ? [] : [.. here.Others];
     }
 
     /// <summary>What is known of the file.</summary>
@@ -33,9 +36,9 @@ internal sealed class ReplicaReader : IFileBytes
     public long Length => (long)Record.Size;
 
     /// <summary>The bytes come from the disk of this server.</summary>
-    public bool IsOwn => _own is not null;
+    public bool IsOwn => _source is null;
 
-    public bool ChecksBlocks => _own?.Record.Blocks is not null;
+    public bool ChecksBlocks => IsOwn && _own?.Record.Blocks is not null;
 
     /// <summary>Opens the server's own replica, else the first other one that can be read.</summary>
     /// <param name="alone">No other replica is to be asked: the asker knows them all.</param>
@@ -52,7 +55,7 @@ internal sealed class ReplicaReader : IFileBytes
         var reader = new ReplicaReader(peers, gate, here, alone);
         if (refusal is not null)
         {
-            await reader.SwitchAsync(refusal, 0, cancel);
+            await reader.SwitchAsync(refusal, cancel);
             return reader;
         }
 
@@ -64,7 +67,7 @@ internal sealed class ReplicaReader : IFileBytes
         catch (Exception failure) when (failure is DiskFault or EosException { Why: not Errno.Stale })
         {
             reader.Tell(failure);
-            await reader.SwitchAsync(failure, 0, cancel);
+            await reader.SwitchAsync(failure, cancel);
         }
 
         return reader;
@@ -96,69 +99,22 @@ internal sealed class ReplicaReader : IFileBytes
     /// </summary>
     public async ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
-        while (true)
+        try
         {
-            Exception failure;
-            try
-            {
-                var read = _own is not null ? _own.Read(into.Span, at) : await ReadRemoteAsync(into, at, cancel);
-                if (read > 0)
-                    return read;
-                failure = Broken("it ends early");
-            }
-            catch (DiskFault changed) when (changed.Why == Errno.Stale)
-            {
-                throw new EosException(Errno.Stale, changed.Message); // other replicas have changed too
-            }
-            catch (Exception broken) when (broken is DiskFault or PeerFault)
-            {
-                failure = broken;
-            }
-
-            if (_own is not null)
-                Tell(failure);
-            await SwitchAsync(failure, at, cancel);
+            return _source is null ? ReadOwn(into.Span, at) : await ReadRemoteAsync(_source, into, at, cancel);
+        }
+        catch (Exception failure) when (failure is DiskFault or PeerFault)
+        {
+            CloseRemote();
+            return await ReadAnywhereAsync(failure, into, at, cancel);
         }
     }
 
     /// <summary>All bytes were read and they are wrong: goes on with another replica.</summary>
     public Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel)
     {
-        if (_own is not null)
-            Tell(failure);
-        return SwitchAsync(failure, 0, cancel);
-    }
-
-    /// <summary>
-    /// The replica that is open is not what it should be: goes on with the next one, or throws the failure when there
-    /// is none.
-    /// </summary>
-    private async Task SwitchAsync(Exception failure, long at, CancellationToken cancel)
-    {
-        _own?.Dispose();
-        _own = null;
-        CloseRemote();
-        while (_others.TryDequeue(out var other))
-        {
-            try
-            {
-                await OpenRemoteAsync(other, at, cancel);
-                return;
-            }
-            catch (PeerFault)
-            {
-                // the next one
-            }
-        }
-
-        throw failure switch
-        {
-            DiskFault disk => new EosException(TransferRefusal.OfStorage(disk.Why), disk.Message),
-            PeerFault peer => new EosException(TransferRefusal.OfStorage(peer.Why), peer.Message),
-            // the filesystem is off, which says nothing of the caller's rights
-            EosException { Why: Errno.AccessDenied } off => new EosException(Errno.NoDevice, off.Message),
-            _ => failure,
-        };
+        IsWrong(failure);
+        return SwitchAsync(failure, cancel);
     }
 
     /// <summary>
@@ -166,12 +122,94 @@ internal sealed class ReplicaReader : IFileBytes
     /// </summary>
     public void IsWrong(EosException failure)
     {
-        if (_own is not null)
+        if (IsOwn)
             Tell(failure);
     }
 
-    private void Tell(Exception failure) =>
+    /// <summary>
+    /// Takes the rest of one block from the first place that has it, and stays there. The place that has just failed
+    /// comes last: its damage may lie further on, or its connection has rested too long.
+    /// </summary>
+    private async Task<int> ReadAnywhereAsync(Exception failure, Memory<byte> into, long at, CancellationToken cancel)
+    {
+        var left = Math.Min(Length - at, BlockTable.UsualBlockSize - (at % BlockTable.UsualBlockSize));
+        var block = into[..(int)Math.Min(into.Length, left)];
+        List<ChainGrant?> places = [.. _others.OrderBy(other => other == _source)];
+        if (_own is not null)
+            places.Insert(0, null);
+        foreach (var place in places)
+        {
+            try
+            {
+                var read = place is null ? ReadOwn(block.Span, at) : await ReadPartAsync(place, block, at, cancel);
+                _source = place;
+                return read;
+            }
+            catch (Exception next) when (next is DiskFault or PeerFault)
+            {
+                if (next is PeerFault { Why: Errno.Stale })
+                    failure = next;
+            }
+        }
+        throw ForClient(failure);
+    }
+
+    /// <summary>Gives the own replica up for the first other one that opens, or throws the failure.</summary>
+    private async Task SwitchAsync(Exception failure, CancellationToken cancel)
+    {
+        _own?.Dispose();
+        _own = null;
+        foreach (var other in _others)
+        {
+            try
+            {
+                await OpenRemoteAsync(other, 0, cancel);
+                return;
+            }
+            catch (PeerFault)
+            {
+                // the next one
+            }
+        }
+        throw ForClient(failure);
+    }
+
+    private static Exception ForClient(Exception failure) =>
+        failure switch
+        {
+            PeerFault { Why: Errno.Stale } changed => new EosException(Errno.Stale, changed.Message),
+            DiskFault disk => new EosException(TransferRefusal.OfStorage(disk.Why), disk.Message),
+            PeerFault peer => new EosException(TransferRefusal.OfStorage(peer.Why), peer.Message),
+            // the filesystem is off, which says nothing of the caller's rights
+            EosException { Why: Errno.AccessDenied } off => new EosException(Errno.NoDevice, off.Message),
+            _ => failure,
+        };
+
+    private int ReadOwn(Span<byte> into, long at)
+    {
+        try
+        {
+            var read = _own!.Read(into, at);
+            return read > 0 ? read : throw new DiskFault(Errno.InputOutput, Broken("it ends early").Message);
+        }
+        catch (DiskFault changed) when (changed.Why == Errno.Stale)
+        {
+            throw new EosException(Errno.Stale, changed.Message); // other replicas have changed too
+        }
+        catch (DiskFault broken)
+        {
+            Tell(broken);
+            throw;
+        }
+    }
+
+    private void Tell(Exception failure)
+    {
+        if (_hasTold)
+            return;
+        _hasTold = true;
         _gate.FoundBad(_here, failure is DiskFault { Why: Errno.NoEntry } ? ReplicaFault.Missing : ReplicaFault.Broken);
+    }
 
     public EosException Broken(string why) =>
         new(Errno.InputOutput, $"the replica of file {_here.Capability.File} is broken: {why}");
@@ -194,25 +232,35 @@ internal sealed class ReplicaReader : IFileBytes
 
     private async Task OpenRemoteAsync(ChainGrant other, long at, CancellationToken cancel)
     {
+        CloseRemote();
         _remote = await _peers.ReadAsync(other, at, cancel);
         _remoteAt = at;
         _source = other;
         Record ??= RecordOf(_remote);
     }
 
-    private async ValueTask<int> ReadRemoteAsync(Memory<byte> into, long at, CancellationToken cancel)
+    private async ValueTask<int> ReadRemoteAsync(ChainGrant from, Memory<byte> into, long at, CancellationToken cancel)
     {
-        var source = _source!;
-        if (at != _remoteAt)
-        {
-            CloseRemote();
-            await OpenRemoteAsync(source, at, cancel);
-        }
-
+        if (_remote is null || at != _remoteAt)
+            await OpenRemoteAsync(from, at, cancel);
         var read = await _remote!.ReadAsync(into, cancel);
         _remoteAt += read;
-        return read;
+        return read > 0 ? read : throw EndsEarly(from);
     }
+
+    private async Task<int> ReadPartAsync(ChainGrant from, Memory<byte> into, long at, CancellationToken cancel)
+    {
+        using var bytes = await _peers.ReadPartAsync(from, new ByteSpan(at, into.Length), cancel);
+        for (var done = 0; done < into.Length; )
+        {
+            var read = await bytes.ReadAsync(into[done..], cancel);
+            done += read > 0 ? read : throw EndsEarly(from);
+        }
+        return into.Length;
+    }
+
+    private PeerFault EndsEarly(ChainGrant other) =>
+        new(other.Place.Fs, Errno.InputOutput, Broken("it ends early").Message);
 
     /// <summary>What the capability says of the file, with the modification time that the other server says.</summary>
     private ReplicaRecord RecordOf(IPeerBytes bytes)

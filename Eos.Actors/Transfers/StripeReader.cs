@@ -16,13 +16,19 @@ internal sealed class StripeReader : IFileBytes
     private readonly StripeSet _set;
     private readonly Capability _capability;
     private readonly StripeGeometry _geometry;
+    private readonly Admission _from;
     private IReadOnlyList<Memory<byte>> _stripes = [];
     private long _start;
     private long _end;
     private long _stripesStart;
 
-    private StripeReader(StripeSet set, Capability capability)
+    /// <summary>The stripe of this server was there when the file was opened.</summary>
+    private bool _hadOwn;
+
+    private StripeReader(StripeSet set, Admission from)
     {
+        var capability = from.Grant.Capability;
+        _from = from;
         _set = set;
         _capability = capability;
         _geometry = StripeGeometry.Of(capability.Content.Layout, capability.Content.Size ?? 0);
@@ -66,12 +72,13 @@ internal sealed class StripeReader : IFileBytes
             settings.StripePatience,
             (place, failure) => Tell(from.Gate, place, failure)
         );
-        var reader = new StripeReader(set, here.Capability);
+        var reader = new StripeReader(set, from);
         try
         {
             if (reader.Length > 0)
                 await reader.LoadAsync(0, (int)Math.Min(reader.Length, reader._geometry.GroupSize), cancel);
             reader.Record = reader.Record with { Modified = set.Modified };
+            reader._hadOwn = set.ReadsOwn;
             return reader;
         }
         catch
@@ -83,8 +90,15 @@ internal sealed class StripeReader : IFileBytes
 
     public async ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
-        if (at < _start || at >= _end)
-            await LoadAsync(at, into.Length, cancel);
+        try
+        {
+            if (at < _start || at >= _end)
+                await LoadAsync(at, into.Length, cancel);
+        }
+        catch (EosException tooFew) when (tooFew.Why == Errno.InputOutput && _hadOwn && _from.IsGone())
+        {
+            throw new EosException(Errno.Stale, $"file {_capability.File} was replaced or removed since it was opened");
+        }
         var done = 0;
         while (done < into.Length && at + done < _end)
             done += Copy(into.Span[done..], at + done);

@@ -7,7 +7,8 @@ namespace Eos.Transfers;
 /// <summary>
 /// The stripes of one file, read from as many places as it takes: those that are asked for where their places are
 /// known, else any K. A place that fails is replaced by another one, and so is one that is slow; what is missing is
-/// computed. Whoever was slow or failed is asked last from then on. Not thread-safe.
+/// computed. Whoever was slow or failed is asked last from then on. A part that fewer than K places have whole is read
+/// cell by cell, each from any K. Not thread-safe.
 /// </summary>
 internal sealed class StripeSet : IDisposable
 {
@@ -42,9 +43,12 @@ internal sealed class StripeSet : IDisposable
     /// <summary>The modification time that a place has of the file; known after the first read.</summary>
     public Instant Modified { get; private set; }
 
+    /// <summary>The stripe on this server's disk is open.</summary>
+    public bool ReadsOwn => _sources.Any(source => source.IsOpenHere);
+
     /// <summary>The same part of several stripes, by index; valid until the next call.</summary>
     /// <param name="wanted">The stripes that are needed.</param>
-    /// <exception cref="EosException">EIO: fewer than K places could give it.</exception>
+    /// <exception cref="EosException">EIO: fewer than K places could give a cell. ESTALE: it was changed.</exception>
     public async Task<IReadOnlyList<Memory<byte>>> ReadAsync(
         long at,
         int length,
@@ -52,7 +56,51 @@ internal sealed class StripeSet : IDisposable
         CancellationToken cancel
     )
     {
-        var found = await GatherAsync(at, length, wanted, cancel);
+        try
+        {
+            return Complete(await GatherAsync(new ByteSpan(at, length), wanted, readsOn: true, cancel), wanted, length);
+        }
+        catch (EosException tooFew) when (tooFew.Why == Errno.InputOutput)
+        {
+            return await ReadByCellsAsync(at, length, wanted, cancel);
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var source in _sources)
+            source.Dispose();
+    }
+
+    /// <summary>Asks all places again: damage may lie in other cells, or a connection has rested too long.</summary>
+    private async Task<IReadOnlyList<Memory<byte>>> ReadByCellsAsync(
+        long at,
+        int length,
+        IReadOnlyCollection<int> wanted,
+        CancellationToken cancel
+    )
+    {
+        var stripes = new Memory<byte>[_code.Total];
+        foreach (var index in wanted)
+            stripes[index] = new byte[length];
+        for (var done = 0; done < length; done += StripeGeometry.CellSize)
+        {
+            var cell = Math.Min(StripeGeometry.CellSize, length - done);
+            var found = await GatherAsync(new ByteSpan(at + done, cell), wanted, readsOn: false, cancel);
+            var cells = Complete(found, wanted, cell);
+            foreach (var index in wanted)
+                cells[index].CopyTo(stripes[index][done..]);
+        }
+        return stripes;
+    }
+
+    /// <summary>What was found, and what is wanted beside it computed.</summary>
+    private Memory<byte>[] Complete(
+        SortedDictionary<int, StripeSource> found,
+        IReadOnlyCollection<int> wanted,
+        int length
+    )
+    {
         Modified = found.Values.First().Modified;
         foreach (var (index, source) in found)
             _stripes[index] = source.Bytes;
@@ -71,17 +119,11 @@ internal sealed class StripeSet : IDisposable
         return _stripes;
     }
 
-    public void Dispose()
-    {
-        foreach (var source in _sources)
-            source.Dispose();
-    }
-
     /// <summary>Sources that have read the part: of all that is wanted, or K of them.</summary>
     private async Task<SortedDictionary<int, StripeSource>> GatherAsync(
-        long at,
-        int length,
+        ByteSpan part,
         IReadOnlyCollection<int> wanted,
+        bool readsOn,
         CancellationToken cancel
     )
     {
@@ -99,7 +141,7 @@ internal sealed class StripeSet : IDisposable
                 while (found.Count + running.Count - slow < enough && waiting.TryDequeue(out var next))
                 {
                     asked.Add(next);
-                    running.Add(AskAsync(next, at, length, ended.Token));
+                    running.Add(AskAsync(next, part, readsOn, ended.Token));
                 }
                 if (running.Count == 0)
                     throw TooFew(found.Count, last);
@@ -111,7 +153,7 @@ internal sealed class StripeSet : IDisposable
                     running.Remove(ready);
                     var (source, failure) = await ready;
                     asked.Remove(source);
-                    last = failure ?? last;
+                    last = IsStale(last) ? last : failure ?? last;
                     if (failure is not null)
                         AskLast(source, source);
                     else
@@ -133,11 +175,11 @@ internal sealed class StripeSet : IDisposable
         }
     }
 
-    private async Task<Answer> AskAsync(StripeSource source, long at, int length, CancellationToken cancel)
+    private async Task<Answer> AskAsync(StripeSource source, ByteSpan part, bool readsOn, CancellationToken cancel)
     {
         try
         {
-            await source.ReadAsync(at, length, cancel);
+            await source.ReadAsync(part.First, (int)part.Length, readsOn, cancel);
             return new Answer(source, null);
         }
         catch (Exception failure) when (failure is DiskFault or PeerFault or EosException)
@@ -196,9 +238,12 @@ internal sealed class StripeSet : IDisposable
         }
     }
 
+    private static bool IsStale(Exception? failure) =>
+        failure is DiskFault { Why: Errno.Stale } or PeerFault { Why: Errno.Stale };
+
     private EosException TooFew(int found, Exception? last) =>
         new(
-            Errno.InputOutput,
+            IsStale(last) ? Errno.Stale : Errno.InputOutput,
             $"{found} of the {_code.Data} stripes that it takes can be read: {last?.Message ?? "there are no more"}"
         );
 

@@ -16,6 +16,8 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
 
     public ChainGrant Place => place;
 
+    public bool IsOpenHere => _own is not null;
+
     /// <summary>Known after the first read; -1 before.</summary>
     public int Index { get; private set; } = -1;
 
@@ -29,7 +31,8 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
     /// Reads all of a part of the stripe. <see cref="DiskFault"/>, <see cref="PeerFault"/> or
     /// <see cref="EosException"/>: it can't be had here.
     /// </summary>
-    public async Task ReadAsync(long at, int length, CancellationToken cancel)
+    /// <param name="readsOn">Another server is asked for all that follows too.</param>
+    public async Task ReadAsync(long at, int length, bool readsOn, CancellationToken cancel)
     {
         if (_buffer.Length < length)
             _buffer = new byte[length];
@@ -38,7 +41,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         {
             if (place.Place.Fs != gate.Id)
             {
-                await ReadRemoteAsync(at, cancel);
+                await ReadRemoteAsync(at, readsOn, cancel);
                 return;
             }
             await Task.Yield(); // the others begin meanwhile
@@ -80,12 +83,14 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         }
     }
 
-    private async Task ReadRemoteAsync(long at, CancellationToken cancel)
+    private async Task ReadRemoteAsync(long at, bool readsOn, CancellationToken cancel)
     {
-        if (_remote is null || at != _remoteAt)
+        if (_remote is null || at != _remoteAt || !readsOn)
         {
             _remote?.Dispose();
-            _remote = await peers.ReadAsync(place, at, cancel);
+            _remote = readsOn
+                ? await peers.ReadAsync(place, at, cancel)
+                : await peers.ReadPartAsync(place, new ByteSpan(at, Bytes.Length), cancel);
             _remoteAt = at;
             Index = _remote.Stripe ?? throw Failure("gave no stripe");
             Modified = _remote.Modified;
@@ -97,6 +102,8 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
             done += read > 0 ? read : throw Failure("gave less than the stripe has");
             _remoteAt += read;
         }
+        if (!readsOn)
+            Close();
     }
 
     private PeerFault Failure(string what) =>

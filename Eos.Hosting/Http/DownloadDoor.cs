@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -78,6 +79,8 @@ internal sealed class DownloadDoor(DataServer server, IClock clock)
         IReadOnlyList<ByteSpan>? parts
     )
     {
+        if (parts is [var part] && file.ChecksBlocks && http.Request.Query.ContainsKey(PeerPort.PartQuery))
+            return await SendPartAsync(http, file, part);
         var response = http.Response;
         var wanted = FileHeaders.DigestsWanted(http.Request).Concat(FileHeaders.ContentDigestsWanted(http.Request));
         var verified = await file.VerifyAsync(wanted, http.RequestAborted);

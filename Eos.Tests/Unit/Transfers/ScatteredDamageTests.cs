@@ -1,0 +1,74 @@
+using System.Net;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Unit.Transfers;
+
+/// <summary>Files of which every replica or stripe is damaged, each at another offset.</summary>
+public sealed class ScatteredDamageTests : IDisposable
+{
+    private const int Block = BlockTable.UsualBlockSize;
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Each_cell_comes_from_the_stripes_that_are_good_there()
+    {
+        using var files = new StripedFiles("raid6");
+        var bytes = HttpFiles.Bytes(1, 8_000_000);
+        var capability = await files.StoreAsync(bytes);
+        for (var stripe = 0; stripe < 6; stripe++)
+            files.Flip(stripe, capability.File, 10 + (stripe * Block));
+        Assert.Equal(bytes, (await files.ReadAsync(capability, 0, 0, bytes.Length)).Value);
+
+        files.Flip(1, capability.File, 10);
+        files.Flip(2, capability.File, 10);
+        Assert.Equal(Errno.InputOutput, (await files.ReadAsync(capability, 0, 0, bytes.Length)).Refusal!.Why);
+    }
+
+    [Fact]
+    public async Task Stripes_that_were_removed_under_a_reader_are_not_called_damaged()
+    {
+        using var files = new StripedFiles("raid6");
+        var bytes = HttpFiles.Bytes(3, 3_000_000);
+        var capability = await files.StoreAsync(bytes);
+        var server = files.ServerOf(files.Gates[0]);
+        var admitted = server.Admit(DataPort.Signed(capability), CapabilityOperation.Read, null).Value!;
+        await using var file = (await server.OpenReadAsync(admitted, false, default)).Value!;
+        foreach (var gate in files.Gates)
+            gate.Disk.Delete([capability.File]);
+
+        var part = new byte[1_000_000];
+        for (var done = 0; done < part.Length; )
+        {
+            var read = await file.ReadAsync(part.AsMemory(done), done, default);
+            Assert.Null(read.Refusal);
+            done += read.Value;
+        }
+        Assert.Equal(bytes[..part.Length], part);
+        Assert.Equal(Errno.Stale, (await file.ReadAsync(part, 0, default)).Refusal!.Why);
+    }
+
+    [Fact]
+    public async Task Each_block_comes_from_a_replica_that_has_it_right()
+    {
+        await using var first = await DataPort.StartAsync(_folder.Of("first"));
+        await using var second = await DataPort.StartAsync(_folder.Of("second"), id: 2);
+        var bytes = HttpFiles.Bytes(2, 4 * Block);
+        var written = first.ToWrite(5, second);
+        using var stored = await first.Client.PutAsync(DataPort.Url(written), new ByteArrayContent(bytes));
+        Assert.Equal(HttpStatusCode.Created, stored.StatusCode);
+        await Eventually.Is(() => Task.FromResult(second.Gate.Settled.Count), count => count == 1, "it is kept");
+        for (var block = 0; block < 4; block++)
+        {
+            var disk = (FolderDisk)(block % 2 == 0 ? first : second).Gate.Disk;
+            using var file = File.OpenHandle(disk.PathOf(written.File), FileMode.Open, FileAccess.Write);
+            RandomAccess.Write(file, [(byte)~bytes[block * Block]], block * Block);
+        }
+
+        Assert.Equal(bytes, await first.Client.GetByteArrayAsync(DataPort.Url(first.ToRead(written))));
+        Assert.Equal([(written.File, ReplicaFault.Broken)], first.Gate.Bad);
+    }
+}
