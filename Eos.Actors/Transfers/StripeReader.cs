@@ -41,7 +41,10 @@ internal sealed class StripeReader : IFileBytes
             capability.Content.Layout,
             Instant.Epoch,
             capability.Grant.Uid
-        );
+        )
+        {
+            Generation = capability.Generation,
+        };
     }
 
     public ReplicaRecord Record { get; private set; }

@@ -172,12 +172,13 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var users = new OwnerNames();
+        var pins = new PinnedReads(root.Alias, SystemClock.Instance);
         return new RootPort(
             root,
             isManager: true,
             settings.ClientTimeout,
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
-            session => new NameRequests(session, client, callers, users, commands),
+            session => new NameRequests(session, client, callers, users, pins, commands),
             log
         )
         {

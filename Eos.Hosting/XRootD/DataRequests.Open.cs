@@ -43,7 +43,7 @@ internal sealed partial class DataRequests
         var admitted = server.Admit(capability, CapabilityOperation.Read, null);
         if (admitted.Value is not { } from)
             return Refused(admitted.Refusal!);
-        var opened = await server.OpenReadAsync(from, alone: false, cancel);
+        var opened = await PinnedReads.OpenAsync(server, from, path, cancel);
         if (opened.Value is not { } reader)
             return Refused(opened.Refusal!);
 

@@ -22,7 +22,12 @@ internal sealed partial class NameRequests
         if ((options & OpenOptions.Writing) == 0)
         {
             Check(RequestOptions.ParseToRead(path.Options).Refusal);
-            return To(await caller.OpenReadAsync(path.Path, refused, path.Options, cancel), refused);
+            if (pins.Take(path) is { } pinned)
+                return To(pinned, refused).WithKey(RedirectKeys.FirstOpen, "1");
+            var found = await PinnedReads.AskAsync(path, refused, without =>
+                caller.OpenReadAsync(path.Path, without, path.Options, cancel)
+            );
+            return PinnedReads.NeedsPin(session, path) ? pins.Pin(session, path, found) : To(found, refused);
         }
         Check(RequestOptions.Parse(path.Options).Refusal);
         try

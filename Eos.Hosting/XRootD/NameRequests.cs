@@ -18,6 +18,7 @@ internal sealed partial class NameRequests(
     Func<EosClient> client,
     CallerResolver callers,
     OwnerNames names,
+    PinnedReads pins,
     CommandRunner? commands
 ) : IRootRequests
 {

@@ -21,6 +21,15 @@ internal static class RedirectKeys
     /// <summary>The file of an upload that begins anew. It may have been stored: then it is replaced.</summary>
     public const string File = "mgm.file";
 
+    /// <summary>The version that a reader has opened; see <see cref="PinnedReads"/>.</summary>
+    public const string Version = "mgm.version";
+
+    /// <summary>Names the answer that waits for a reader whose version is pinned.</summary>
+    public const string Hop = "mgm.hop";
+
+    /// <summary>The reader has no byte yet: any version will do.</summary>
+    public const string FirstOpen = "mgm.first";
+
     /// <summary>XRootD's own: hosts that the client has tried. They have no ports, and say nothing of disks.</summary>
     public const string Tried = "tried";
 }

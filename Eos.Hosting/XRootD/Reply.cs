@@ -40,6 +40,13 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
     public static Reply WaitForAnswer(int seconds) =>
         new(ResponseStatus.WaitResponse, NumberAndText(seconds, "in progress\0"));
 
+    /// <summary>The same redirect, which has a query, with one more key.</summary>
+    public Reply WithKey(string key, string value) =>
+        this with
+        {
+            Body = (byte[])[.. Body.Span, .. Encoding.UTF8.GetBytes($"&{key}={value}")],
+        };
+
     /// <summary>The same as the delayed answer to a request on that stream.</summary>
     public Reply AsAttention(ushort stream)
     {

@@ -23,7 +23,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private const int MostAtOnce = 16;
     private const int HandshakeLength = 20;
     private const int DataServerFlags = 0x00200001; // a data server, with pgread and pgwrite
-    private const int ManagerFlags = 0x00000002;
+    private const int ManagerFlags = 0x00000102; // a manager of managers: see PinnedReads
     private const int HasTls = unchecked((int)0x80000000);
     private const int TlsFollows = 0x40000000;
 
@@ -250,6 +250,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         _session.Ending.Register(Abort);
         var told = RootPath.ParseQuery(Encoding.UTF8.GetString(request.Payload.Span));
         _session.App = told.GetValueOrDefault("xrd.appname", "");
+        _session.ReopensFiles = told.ContainsKey("xrd.rn"); // the library's release
         _session.ChecksumKeys = OpenedPaths.KeysOfLogin(told);
         var user = Encoding.ASCII.GetString(request.Head.Span.Slice(8, 8)).TrimEnd('\0');
         _session.Process = $"{user}.{request.Int32(4)}";

@@ -40,6 +40,9 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
     /// <summary>The program, as its login says.</summary>
     public string App { get; set; } = "";
 
+    /// <summary>The client is XRootD's library, which opens files again after a broken connection.</summary>
+    public bool ReopensFiles { get; set; }
+
     /// <summary>Where names are asked, as the client was sent from there; null: nobody has said.</summary>
     public (string Host, int Port)? Manager { get; set; }
 

@@ -31,6 +31,9 @@ public sealed record RootSettings(
 
     public required AuthenticationSettings Authentication { get; init; }
 
+    /// <summary>The name that clients use for the ports for names of several nodes; empty: there is none.</summary>
+    internal string Alias { get; init; } = "";
+
     private static readonly Lazy<RootSettings> Usual = new(() => From(new Settings(Settings.Reference, "eos.root")));
 
     /// <summary>Clients give a request up after 60 s without a word.</summary>
@@ -56,6 +59,7 @@ public sealed record RootSettings(
         )
         {
             Authentication = AuthenticationSettings.From(s.Section("authentication")),
+            Alias = s.Text("alias"),
         };
         if (settings.Port is < 0 or > 65535)
             throw new ConfigurationException($"eos.root.port: {settings.Port} is no port");

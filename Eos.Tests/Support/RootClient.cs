@@ -79,7 +79,8 @@ internal sealed class RootClient : IDisposable
 
     /// <summary>Connects, shakes hands and logs in, as clients do.</summary>
     /// <param name="isSecure">As clients of `roots://`.</param>
-    public static async Task<RootClient> OpenedAsync(int port, bool isSecure = false)
+    /// <param name="told">What the login says of the program.</param>
+    public static async Task<RootClient> OpenedAsync(int port, bool isSecure = false, string told = "xrd.appname=test")
     {
         var client = await ConnectAsync(port);
         await client.SendAsync(Convert.FromHexString("00000000000000000000000000000004000007dc"));
@@ -91,7 +92,7 @@ internal sealed class RootClient : IDisposable
         var login = await client.AskAsync(
             Login,
             "00004113 726f6f7400000000 00 d5 85 00",
-            "xrd.appname=test"u8.ToArray()
+            Encoding.ASCII.GetBytes(told)
         );
         Assert.Equal(RootAnswer.Ok, login.Status);
         client.Id = login.Body[..16];

@@ -47,6 +47,19 @@ public sealed class StripeTests
     }
 
     [Fact]
+    public async Task A_reader_knows_the_generation_of_a_changed_file()
+    {
+        using var files = new StripedFiles("raid6");
+        var changed = await files.ChangeAsync(await files.StoreAsync([1, 2, 3]), file =>
+            file.SetLengthAsync(2, default)
+        );
+        var server = files.ServerOf(files.Gates[0]);
+        var admitted = server.Admit(DataPort.Signed(changed), CapabilityOperation.Read, null).Value!;
+        await using var reader = (await server.OpenReadAsync(admitted, false, default)).Value!;
+        Assert.Equal(1u, reader.Record.Generation);
+    }
+
+    [Fact]
     public async Task One_more_loss_is_an_error_and_never_short_data()
     {
         using var files = new StripedFiles("raid6");

@@ -57,6 +57,41 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_reader_that_opens_again_gets_its_version_or_is_told_that_it_is_gone()
+    {
+        const string path = "/eos/dev/pinned";
+        using var reader = await RootClient.OpenedAsync(_port.RootPort, told: "xrd.rn=v5.5.3");
+        await _client.AskAsync(Open, ForNew, path + "?oss.asize=5");
+
+        var hop = await reader.AskAsync(Open, ForReading, path + "?eos.app=mine");
+        Assert.Equal((RootAnswer.Redirect, _port.RootPort), (hop.Status, hop.Number));
+        var query = hop.Message[hop.Message.IndexOf('?', StringComparison.Ordinal)..];
+        Assert.Contains("eos.app=mine", query, StringComparison.Ordinal);
+        Assert.Equal(_port.Data.RootPort, (await reader.AskAsync(Open, ForReading, path + query)).Number);
+        Assert.Equal(_port.Data.RootPort, (await reader.AskAsync(Open, ForReading, path + query)).Number);
+
+        await _client.AskAsync(Open, ForNew, path + "?oss.asize=5");
+        foreach (var name in (string[])[path, "/eos/dev/removed"])
+        {
+            var refused = await reader.AskAsync(Open, ForReading, name + query);
+            Assert.EndsWith("stale file handle", refused.WholeMessage, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_reader_that_opens_again_at_its_data_port_is_told_that_its_version_is_gone()
+    {
+        var stored = await _port.Data.StoreAsync(77, [1, 2, 3]);
+        var url = DataPort.Url(stored, "&mgm.version=any&mgm.first=1");
+        using var data = await RootClient.OpenedAsync(_port.Data.RootPort);
+        Assert.Equal(RootAnswer.Ok, (await data.AskAsync(Open, ForReading, url)).Status);
+
+        _port.Data.Gate.Disk.Delete([stored.File]);
+        var refused = await data.AskAsync(Open, ForReading, url);
+        Assert.EndsWith("stale file handle", refused.WholeMessage, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_upload_that_begins_anew_is_one_of_a_whole_file_and_goes_elsewhere()
     {
         const string recovering = "01a4 0460";
