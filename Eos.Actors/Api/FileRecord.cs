@@ -22,6 +22,14 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
     /// <summary>The file is erasure-coded, and has fewer stripes than it should.</summary>
     public bool LacksStripes => Layout.IsCoded && !Locations.IsEmpty && Locations.Length < Layout.Stripes;
 
+    /// <summary>It was uploaded with fewer replicas than its layout has, and has not had them all since.</summary>
+    internal bool AwaitsReplicas { get; init; } =
+        !Layout.IsCoded && Locations.Length > 1 && Locations.Length < Layout.Stripes;
+
+    /// <summary>Stripes or replicas are missing that are made without anybody asking.</summary>
+    internal bool IsIncomplete =>
+        LacksStripes || (AwaitsReplicas && !Locations.IsEmpty && Locations.Length < Layout.Stripes);
+
     /// <summary>How often they were changed since the file was uploaded.</summary>
     public uint Generation { get; init; }
 }
@@ -59,7 +67,11 @@ public sealed record FileRecord(
     public FileRecord WithLocations(ImmutableArray<FsId> locations) =>
         this with
         {
-            Content = Content with { Locations = locations },
+            Content = Content with
+            {
+                Locations = locations,
+                AwaitsReplicas = Content.AwaitsReplicas && locations.Length < Content.Layout.Stripes,
+            },
         };
 }
 

@@ -36,10 +36,12 @@ public static class RecordShapes
             w.UInt(3, v.Layout.Value);
             w.Filesystems(4, v.Locations);
             w.UInt(5, v.Generation);
+            w.Flag(6, v.AwaitsReplicas);
         },
         r => new Content(r.UInt(1), r.Part(2, KernelShapes.Sum), new LayoutId(r.UInt32(3)), r.Filesystems(4))
         {
             Generation = r.UInt32(5),
+            AwaitsReplicas = r.Flag(6),
         }
     );
 

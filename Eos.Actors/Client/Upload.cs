@@ -29,7 +29,7 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
                 redirect = await client.OpenWriteAsync(path, wanted, avoided, cancel);
             }
             catch (EosException full)
-                when (full.Why is Errno.NoSpace or Errno.NoNetwork && avoided.Length > 0 && left > 0)
+                when (full.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain && avoided.Length > 0 && left > 0)
             {
                 suspects.Forget();
                 await pause.WaitAsync(cancel);

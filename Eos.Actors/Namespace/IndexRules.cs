@@ -101,7 +101,7 @@ public static class IndexRules
                 yield return (Files, Key(file.File.Id), Value(new Spot(directory, file.Name)));
                 foreach (var fs in file.File.Content.Locations)
                     yield return (Replicas, Key(fs, file.File.Id), Key(directory));
-                if (file.File.Content.LacksStripes)
+                if (file.File.Content.IsIncomplete)
                     yield return (Incomplete, Key(file.File.Id), Key(directory));
                 break;
             case ChildEntry child:

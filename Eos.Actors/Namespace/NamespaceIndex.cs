@@ -13,7 +13,7 @@ namespace Eos.Namespace;
 ///   dirs      directory          parent, name       where a sub-directory is
 ///   fs        filesystem, file   directory          a replica of a file
 ///   unlinked  filesystem, file   directory          a replica that waits to be deleted
-///   stripes   file               directory          fewer stripes are stored than the file should have
+///   stripes   file               directory          stripes, or replicas of its upload, are missing
 ///   due       directory          nothing            the parent may not know the last version of its totals
 ///   quota     directory          nothing            a quota node
 /// </code>

@@ -34,7 +34,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (AgainstUpdating(file) is { } against)
             return Refuse(against, path);
         if (file.Content.LacksStripes || await ArrangeAsync(file) is not { } places)
-            return new Unknown(Op, $"{path}: not all its replicas are online; they change together");
+            return NotAllOnline(path, file.Content);
 
         var attributes = AttributeRules.Effective(Caller, found.Self);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
@@ -72,15 +72,25 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             ? new Refusal(Errno.NoDevice, "it has no replica that could be changed: store it whole")
             : null;
 
+    /// <summary>The client waits while the places may only be unknown here, or away for a moment.</summary>
+    private IFinal NotAllOnline(EosPath path, Content content)
+    {
+        var parts = content.Layout.IsCoded ? "stripes" : "replicas";
+        var text = $"{path}: not all its {parts} are online; they change together";
+        return Facts.IsLearning || JustLost.Any(content.Locations.Contains)
+            ? new Unknown(Op, text)
+            : Refuse(Errno.TryAgain, text);
+    }
+
     /// <summary>The replicas, the one that takes the bytes first; null: one of them does not serve.</summary>
     private async Task<ImmutableArray<ReplicaPlace>?> ArrangeAsync(FileRecord file)
     {
         var locations = file.Content.Locations;
-        if (await HasLostAsync(locations))
-            return null;
         var holders = ViewRules.Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter);
         var order = Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
-        return order.Length == locations.Length ? ViewRules.Places(Facts.View(), order) : null;
+        if (order.Length < locations.Length || await HasLostAsync(locations))
+            return null;
+        return ViewRules.Places(Facts.View(), order);
     }
 
     private Redirect RedirectTo(

@@ -88,7 +88,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     /// <summary>Filesystems that could take the file may only be unknown here, or away for a moment.</summary>
     private bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
-        refusal.Why is Errno.NoSpace or Errno.NoNetwork && ((choice.Stripes > 1 && Facts.IsLearning) || JustLost.Any());
+        refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
+        && ((choice.Stripes > 1 && Facts.IsLearning) || JustLost.Any());
 
     /// <summary>With numbers for the file, and for the directory of its versions.</summary>
     private async Task<DirectoryProtocol.OpenPlan> PlanAsync(
@@ -133,11 +134,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var size = Math.Max(request.Size ?? 0, choice.Booking);
         var wanted = PlacementRequest.For(choice.Space, choice.Layout, size, Facts.Turn) with
         {
-            Excluded = [.. request.Excluded, .. options.Excluded, .. Lost],
+            Excluded = [.. options.Excluded],
             Group = choice.Group,
             Policy = choice.Placement,
         };
-        var (chosen, full) = Placement.Choose(wanted, Facts.Candidates);
+        var (chosen, full) = UploadPlacement.Choose(wanted, Facts.Candidates, [.. request.Excluded, .. Lost]);
         return (choice, chosen, full);
     }
 

@@ -20,6 +20,9 @@ public sealed record Candidate(
 {
     /// <summary>What may still be used.</summary>
     public ulong Usable => Free > Headroom ? Free - Headroom : 0;
+
+    /// <summary>It would be writable if its server were running.</summary>
+    internal bool IsDown { get; init; }
 }
 
 /// <summary>What is wanted: so many filesystems of one group, each on another node.</summary>

@@ -222,7 +222,7 @@ internal sealed class StripeSender : IAsyncDisposable
     /// </summary>
     private void CheckIsEnough()
     {
-        var left = _code.Total - Lost.Length;
+        var left = _head.Capability.Places.Length - Lost.Length;
         if (left > _code.Data)
             return;
         var last = _faults[^1];

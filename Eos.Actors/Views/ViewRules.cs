@@ -111,7 +111,10 @@ public static class ViewRules
                 IsWritable(h, now, offlineAfter),
                 h.Report.Usage.Free,
                 h.Report.Usage.Headroom
-            )),
+            )
+            {
+                IsDown = !IsHeard(h, now, offlineAfter) && h.IsOn && TakesWrites(h),
+            }),
         ];
 
     /// <summary>Those of the filesystems that serve their replicas now.</summary>
@@ -187,9 +190,10 @@ public static class ViewRules
         && members.Aggregate(0UL, (sum, h) => sum + h.Report.Usage.Used) > nominal;
 
     private static bool IsWritable(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
-        Active(h, now, offlineAfter) == Activity.Online
-        && !h.IsGroupDraining
-        && h.Report.Status >= FstProtocol.ConfigStatus.WriteOnce;
+        Active(h, now, offlineAfter) == Activity.Online && TakesWrites(h);
+
+    private static bool TakesWrites(ViewState.Heard h) =>
+        !h.IsGroupDraining && h.Report.Status >= FstProtocol.ConfigStatus.WriteOnce;
 
     private static Activity Active(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
         IsHeard(h, now, offlineAfter) && h.Report.Health.Boot == FstProtocol.BootStatus.Booted && h.IsOn

@@ -131,7 +131,7 @@ public class OperationTests
             _eos.Refusal(h => new OpenRead(h, "/eos/dev/f") { Excluded = both.Locations })
         );
         Assert.Equal(
-            Errno.NoSpace,
+            Errno.TryAgain,
             _eos.Refusal(h => new OpenWrite(h, "/eos/dev/g", 1, true, null) { Excluded = [new FsId(1)] })
         );
     }
@@ -173,7 +173,8 @@ public class OperationTests
         Assert.Equal(Errno.NetworkUnreachable, Assert.IsType<Refused>(_eos.Do(other)).Why);
         _eos.Now += _eos.Settings.LossPatience;
         Assert.Equal(Errno.NetworkUnreachable, _eos.Refusal(h => new OpenRead(h, "/eos/dev/f")));
-        Assert.Equal(Errno.NoNetwork, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/g", 1, true, null)));
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/g", 1, true, null)));
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => new OpenUpdate(h, "/eos/dev/f")));
     }
 
     /// <summary>
@@ -218,7 +219,7 @@ public class OperationTests
     {
         Assert.Equal(Errno.NoSpace, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/f", 5000, true, null)));
         _eos.Now += TimeSpan.FromMinutes(2);
-        Assert.Equal(Errno.NoNetwork, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/f", 5, true, null)));
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/f", 5, true, null)));
         _eos.View = Eos.Views.ViewState.Empty;
         Assert.Equal(Errno.NoSpace, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/f", 5, true, null)));
     }

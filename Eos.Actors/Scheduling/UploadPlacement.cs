@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+
+namespace Eos.Scheduling;
+
+/// <summary>
+/// Places for an upload while servers may be down. It goes on with two replicas, or with one stripe more than it takes
+/// to read the file; the others are made later.
+/// </summary>
+internal static class UploadPlacement
+{
+    /// <summary>
+    /// As <see cref="Placement.Choose"/>, but with fewer places if the others only lack because servers are down.
+    /// EAGAIN: too few are left.
+    /// </summary>
+    /// <param name="unreachable">Filesystems that count as online, but have failed this upload.</param>
+    public static (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
+        PlacementRequest request,
+        IReadOnlyCollection<Candidate> candidates,
+        IReadOnlyCollection<FsId> unreachable
+    )
+    {
+        var now = request with { Excluded = [.. request.Excluded, .. unreachable] };
+        var whole = Placement.Choose(now, candidates);
+        if (whole.Refusal is null)
+            return whole;
+        var allBack = candidates.Select(c => c with { Writable = c.Writable || c.IsDown }).ToList();
+        if (Placement.Choose(request, allBack).Refusal is not null)
+            return whole;
+
+        var isCoded = request.Parities > 0;
+        var least = isCoded ? request.Replicas - request.Parities + 1 : Math.Min(2, request.Replicas);
+        for (var count = request.Replicas - 1; count >= least; count--)
+            if (Placement.Choose(now with { Replicas = count }, candidates) is { Refusal: null } fewer)
+                return fewer;
+
+        var down = candidates
+            .Where(c => c.Space == request.Space && (c.IsDown || unreachable.Contains(c.Fs)))
+            .Select(c => c.Fs)
+            .Order();
+        var text =
+            $"too few filesystems of space '{request.Space}' are online for {least} "
+            + $"{(isCoded ? "stripes" : "replica(s)")}; offline: {string.Join(", ", down)}";
+        return ([], new Refusal(Errno.TryAgain, text));
+    }
+}

@@ -1,0 +1,63 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Scheduling;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>Uploads to three nodes with two filesystems each, of which some are down.</summary>
+public sealed class UploadPlacementTests
+{
+    [Theory]
+    [InlineData(3, 0, 0, 3)]
+    [InlineData(3, 0, 1, 2)]
+    [InlineData(1, 0, 2, 1)]
+    [InlineData(6, 3, 1, 4)]
+    public void An_upload_takes_the_places_that_are_left(int places, int parities, int down, int expected) =>
+        Assert.Equal(expected, UploadPlacement.Choose(Wanted(places, parities), Nodes(down), []).Chosen.Length);
+
+    [Theory]
+    [InlineData(2, 0, 2, "2 replica(s); offline: 1, 2, 3, 4")]
+    [InlineData(1, 0, 3, "1 replica(s)")]
+    [InlineData(6, 2, 1, "5 stripes; offline: 1, 2")]
+    public void Too_few_places_are_a_reason_to_try_again(int places, int parities, int down, string reason)
+    {
+        var refusal = UploadPlacement.Choose(Wanted(places, parities), Nodes(down), []).Refusal!;
+        Assert.Equal(Errno.TryAgain, refusal.Why);
+        Assert.Contains(reason, refusal.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_layout_that_all_nodes_together_cannot_take_has_no_space() =>
+        Assert.Equal(Errno.NoSpace, UploadPlacement.Choose(Wanted(4, 0), Nodes(1), []).Refusal!.Why);
+
+    [Fact]
+    public void Replicas_that_an_upload_has_left_out_are_made_but_not_those_that_were_dropped()
+    {
+        var layout = LayoutId.Create(LayoutType.Replica, 3, ChecksumType.Adler32);
+        var whole = new Content(1, new Checksum(ChecksumType.Adler32, ""), layout, [new(1), new(2), new(3)]);
+        Assert.True(new Content(1, whole.Checksum, layout, whole.Locations[..2]).IsIncomplete);
+        Assert.False((whole with { Locations = whole.Locations[..2] }).IsIncomplete);
+    }
+
+    private static PlacementRequest Wanted(int places, int parities) =>
+        new("default", places, 1, 0) { Parities = parities };
+
+    private static Candidate[] Nodes(int down) =>
+        [
+            .. Enumerable
+                .Range(0, 6)
+                .Select(i => new Candidate(
+                    new FsId((uint)i + 1),
+                    $"n{i / 2}",
+                    "",
+                    "default",
+                    "default.0",
+                    i / 2 >= down,
+                    99,
+                    0
+                )
+                {
+                    IsDown = i / 2 < down,
+                }),
+        ];
+}
