@@ -32,14 +32,9 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
     }
 }
 
-/// <summary>
-/// What the server shows, and which clients' certificates it believes: those that are valid now, meant for clients, and
-/// signed by one of its authorities.
-/// </summary>
+/// <summary>What the server shows, and whom it asks about the certificates of clients.</summary>
 internal static class HttpTls
 {
-    private const string ForClients = "1.3.6.1.5.5.7.3.2";
-
     /// <exception cref="ConfigurationException">A file can't be read, or has not what it should.</exception>
     public static HttpsConnectionAdapterOptions CreateOptions(HttpTlsSettings settings)
     {
@@ -60,10 +55,10 @@ internal static class HttpTls
         };
         if (settings.Authorities.Length == 0)
             return options;
-        var authorities = ReadAuthorities(settings.Authorities);
+        var authorities = new ClientAuthorities(settings.Authorities, SystemClock.Instance);
         options.ClientCertificateMode = ClientCertificateMode.AllowCertificate;
         options.ClientCertificateValidation = (certificate, chain, _) =>
-            IsBelieved(certificate, chain?.ChainPolicy.ExtraStore ?? [], authorities);
+            authorities.Believe(certificate, chain?.ChainPolicy.ExtraStore ?? []);
         return options;
     }
 
@@ -72,10 +67,8 @@ internal static class HttpTls
     {
         if (settings is null || settings.Authorities.Length == 0)
             return null;
-        var authorities = ReadAuthorities(settings.Authorities);
-        return new GsiServer(CreateOptions(settings).ServerCertificate!, (certificate, sent) =>
-            IsBelieved(certificate, sent, authorities)
-        );
+        var authorities = new ClientAuthorities(settings.Authorities, SystemClock.Instance);
+        return new GsiServer(CreateOptions(settings).ServerCertificate!, authorities.Believe);
     }
 
     /// <summary>The same certificate for protocols that begin TLS by themselves; clients show none there.</summary>
@@ -91,36 +84,6 @@ internal static class HttpTls
                 offline: true
             ),
         };
-    }
-
-    private static bool IsBelieved(
-        X509Certificate2 certificate,
-        X509Certificate2Collection sent,
-        X509Certificate2Collection authorities
-    )
-    {
-        using var chain = new X509Chain();
-        var policy = chain.ChainPolicy;
-        policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        policy.CustomTrustStore.AddRange(authorities);
-        policy.RevocationMode = X509RevocationMode.NoCheck;
-        policy.DisableCertificateDownloads = true;
-        policy.ApplicationPolicy.Add(new Oid(ForClients));
-        policy.ExtraStore.AddRange(sent);
-        return chain.Build(certificate);
-    }
-
-    /// <param name="path">A PEM file, or a folder of them, as grid sites have it.</param>
-    private static X509Certificate2Collection ReadAuthorities(string path)
-    {
-        var found = Read(path, path =>
-        {
-            var all = new X509Certificate2Collection();
-            foreach (var file in Directory.Exists(path) ? Directory.GetFiles(path) : [path])
-                all.ImportFromPemFile(file);
-            return all;
-        });
-        return found.Count > 0 ? found : throw new ConfigurationException($"{path} holds no certificate");
     }
 
     private static X509Certificate2Collection Read(string path, Func<string, X509Certificate2Collection> read)

@@ -35,6 +35,15 @@ internal sealed class OwnAuthority : IDisposable
         return X509CertificateLoader.LoadPkcs12(whole.Export(X509ContentType.Pkcs12), null);
     }
 
+    /// <summary>A revocation list, as PEM.</summary>
+    public string Revoke(X509Certificate2 certificate)
+    {
+        var list = new CertificateRevocationListBuilder();
+        list.AddEntry(certificate);
+        var bytes = list.Build(_own, 1, DateTimeOffset.UtcNow.AddDays(1), HashAlgorithmName.SHA256);
+        return PemEncoding.WriteString("X509 CRL", bytes);
+    }
+
     public void Dispose()
     {
         _own.Dispose();

@@ -1,0 +1,120 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Eos.Kernel;
+using Org.BouncyCastle.Security;
+using Org.BouncyCastle.X509;
+
+namespace Eos.Host.Authentication;
+
+/// <summary>
+/// Those who vouch for clients, with their revocation lists: a PEM file, or a folder of them as grid sites have it. It
+/// is read again when it has changed; while it is wrong, what it said before counts. Safe for concurrent use.
+/// </summary>
+internal sealed class ClientAuthorities
+{
+    private const string ForClients = "1.3.6.1.5.5.7.3.2";
+    private const string ListLabel = "X509 CRL";
+
+    /// <summary>A folder of the grid has a thousand files: they are not looked at for each client.</summary>
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _looking = new();
+    private readonly string _path;
+    private readonly IClock _clock;
+    private Content _content;
+    private Instant _looked;
+
+    /// <exception cref="ConfigurationException">It can't be read, or holds no certificate.</exception>
+    public ClientAuthorities(string path, IClock clock)
+    {
+        _path = path;
+        _clock = clock;
+        _content = Read(before: null);
+        _looked = clock.Now;
+    }
+
+    /// <summary>Whether it is valid now, meant for clients, signed by an authority, and not revoked.</summary>
+    public bool Believe(X509Certificate2 certificate, X509Certificate2Collection sent)
+    {
+        var content = Newest();
+        using var chain = new X509Chain();
+        var policy = chain.ChainPolicy;
+        policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        policy.CustomTrustStore.AddRange(content.Certificates);
+        policy.RevocationMode = X509RevocationMode.NoCheck; // it would ask the network, and never our lists
+        policy.DisableCertificateDownloads = true;
+        policy.ApplicationPolicy.Add(new Oid(ForClients));
+        policy.ExtraStore.AddRange(sent);
+        return chain.Build(certificate)
+            && !chain.ChainElements.Any(element => IsRevoked(element.Certificate, content.Lists));
+    }
+
+    private static bool IsRevoked(X509Certificate2 certificate, IReadOnlyList<X509Crl> lists)
+    {
+        if (lists.Count == 0)
+            return false;
+        var parsed = new X509CertificateParser().ReadCertificate(certificate.RawData);
+        return lists.Any(list => list.IssuerDN.Equivalent(parsed.IssuerDN) && list.IsRevoked(parsed));
+    }
+
+    private Content Newest()
+    {
+        lock (_looking)
+        {
+            if (_clock.Now - _looked < LookInterval)
+                return _content;
+            _looked = _clock.Now;
+            try
+            {
+                return _content = Read(_content);
+            }
+            catch (ConfigurationException)
+            {
+                return _content; // it may be written just now
+            }
+        }
+    }
+
+    private Content Read(Content? before)
+    {
+        try
+        {
+            var files = (Directory.Exists(_path) ? Directory.GetFiles(_path) : [_path])
+                .Select(path => new FileInfo(path))
+                .Select(file => file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true)!)
+                .OfType<FileInfo>()
+                .Where(file => file.Exists || file.FullName == Path.GetFullPath(_path))
+                .DistinctBy(file => file.FullName)
+                .OrderBy(file => file.FullName, StringComparer.Ordinal)
+                .ToArray();
+            var stamp = string.Join('\n', files.Select(file => $"{file} {file.Length} {file.LastWriteTimeUtc.Ticks}"));
+            return stamp == before?.Stamp
+                ? before
+                : Parse(stamp, files.Select(file => File.ReadAllText(file.FullName)));
+        }
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException or GeneralSecurityException)
+        {
+            throw new ConfigurationException($"certificates of eos.http can't be read from {_path}: {e.Message}", e);
+        }
+    }
+
+    private Content Parse(string stamp, IEnumerable<string> texts)
+    {
+        var content = new Content(stamp, [], []);
+        foreach (var text in texts)
+        {
+            content.Certificates.ImportFromPem(text);
+            for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var pem); rest = rest[pem.Location.End..])
+                if (rest[pem.Label] is ListLabel)
+                    content.Lists.Add(new X509CrlParser().ReadCrl(Convert.FromBase64String(new(rest[pem.Base64Data]))));
+        }
+        return content.Certificates.Count > 0
+            ? content
+            : throw new ConfigurationException($"{_path} holds no certificate");
+    }
+
+    /// <param name="Stamp">Names, lengths and times of the files.</param>
+    private sealed record Content(string Stamp, X509Certificate2Collection Certificates, List<X509Crl> Lists);
+}
