@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Eos.Api;
+using Eos.Gateway;
 using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
@@ -35,6 +36,29 @@ internal static class EntryCommands
         return command;
     }
 
+    /// <summary>A file that is missing is made for its lock.</summary>
+    private static async Task<GatewayProtocol.Report> LockAsync(
+        Session session,
+        bool locks,
+        string[] words,
+        CancellationToken cancel
+    )
+    {
+        var path = session.Path(words[0]);
+        try
+        {
+            return await AskAsync();
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry && locks)
+        {
+            await session.Client.TouchAsync(path, cancel: cancel);
+            return await AskAsync();
+        }
+
+        Task<GatewayProtocol.Report> AskAsync() =>
+            session.Client.AdministerAsync("file", locks ? "lock" : "unlock", [path, .. words[1..]], cancel: cancel);
+    }
+
     public static Command Touch(Session session)
     {
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
@@ -64,12 +88,7 @@ internal static class EntryCommands
                 if (parsed.GetValue(locks) || parsed.GetValue(unlocks))
                 {
                     var words = parsed.GetValue(paths)!;
-                    var report = await session.Client.AdministerAsync(
-                        "file",
-                        parsed.GetValue(locks) ? "lock" : "unlock",
-                        [session.Path(words[0]), .. words[1..]],
-                        cancel: cancel
-                    );
+                    var report = await LockAsync(session, parsed.GetValue(locks), words, cancel);
                     Reports.Print(session, session.Options.Form, report);
                     return 0;
                 }

@@ -109,6 +109,25 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         return await PutAsync(source, copy with { Size = source.Known, Modified = modified }, progress, cancel);
     }
 
+    /// <summary>Missing directories above the target are made, as by `root://`.</summary>
+    private async Task<T> WithParentsAsync<T>(
+        string path,
+        Func<Task<T>> put,
+        Func<bool> isUnread,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return await put();
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry && isUnread())
+        {
+            await client.MakeDirectoryAsync(path[..Math.Max(1, path.LastIndexOf('/'))], parents: true, cancel: cancel);
+            return await put();
+        }
+    }
+
     private async Task<Copied> PutAsync(
         Stream source,
         FileCopy copy,
@@ -121,11 +140,11 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
             rules.PreserveTimes && copy.Modified is { } modified
                 ? copy.To.Query.SetItem(GatewayProtocol.ModifiedOption, modified.ToString())
                 : copy.To.Query;
-        var stored = await client.PutAsync(
+        var options = new PutOptions((ulong?)copy.Size, rules.Overwrite) { Query = query };
+        var stored = await WithParentsAsync(
             copy.To.Path,
-            summing,
-            new PutOptions((ulong?)copy.Size, rules.Overwrite) { Query = query },
-            progress,
+            () => client.PutAsync(copy.To.Path, summing, options, progress, cancel),
+            () => summing.Count == 0,
             cancel
         );
         var sent = summing.Finish();
