@@ -63,6 +63,7 @@ internal sealed class Incarnation(
     private volatile SocketDoor? _socket;
     private volatile FrozenDictionary<FsId, EosFilesystem> _filesystems = FrozenDictionary<FsId, EosFilesystem>.Empty;
     private volatile EosClient? _client;
+    private volatile EosClient? _forFiles;
     private volatile CapabilityKeys? _keys;
     private volatile RaftNodeProtocol.MemberStatus? _member;
     private volatile WrongClocks? _clocks;
@@ -116,6 +117,8 @@ internal sealed class Incarnation(
                 );
             }
             if (_roles.Contains(EosNode.Fst))
+            {
+                _forFiles = DataServerLink.Connect(system, eos, Http.GatewayTimeout);
                 _filesystems = NodeFilesystems.Start(
                     system,
                     eos,
@@ -125,6 +128,7 @@ internal sealed class Incarnation(
                     Ports.Fst,
                     Ports.RootFst
                 );
+            }
             if (eos.Gateway is not null)
                 await NodeFilesystems.ServingAsync(system, eos, _filesystems.Keys, _ended.Token);
             _isServing = true;
@@ -200,6 +204,10 @@ internal sealed class Incarnation(
             _redis = await RespDoor.OpenAsync(system);
         var data = _roles.Contains(EosNode.Fst)
             ? new DataParts(id => _filesystems.GetValueOrDefault(id)?.Gate, () => DataKeys, SystemClock.Instance)
+            {
+                Filesystems = () => _isServing ? _filesystems.Values.Select(filesystem => filesystem.Gate) : [],
+                Gateway = () => _forFiles ?? throw Starting(),
+            }
             : null;
         var root = RootSettings.From(new Settings(system.Settings.Config, "eos.root")) with
         {

@@ -22,7 +22,7 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
     /// <summary>The file is erasure-coded, and has fewer stripes than it should.</summary>
     public bool LacksStripes => Layout.IsCoded && !Locations.IsEmpty && Locations.Length < Layout.Stripes;
 
-    /// <summary>It was uploaded with fewer replicas than its layout has, and has not had them all since.</summary>
+    /// <summary>It was written with fewer replicas than its layout has, and has not had them all since.</summary>
     internal bool AwaitsReplicas { get; init; } =
         !Layout.IsCoded && Locations.Length > 1 && Locations.Length < Layout.Stripes;
 

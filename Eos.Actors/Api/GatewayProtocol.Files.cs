@@ -73,6 +73,11 @@ public static partial class GatewayProtocol
         /// </summary>
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 
+        /// <summary>Permission bits of the file; null: the usual ones.</summary>
+        internal uint? Mode { get; init; }
+
+        internal Opening Opening { get; init; }
+
         string IRequest.Command => "OpenWrite";
     }
 
@@ -81,7 +86,43 @@ public static partial class GatewayProtocol
     /// </summary>
     public sealed record OpenUpdate(Head Head, string Path) : IPathRequest
     {
+        internal Opening Opening { get; init; }
+
         string IRequest.Command => "OpenUpdate";
+    }
+
+    /// <summary>What an open for writing is for. Append only.</summary>
+    internal enum Opening
+    {
+        /// <summary>One transfer and its commit.</summary>
+        Transfer = 0,
+
+        /// <summary>A file that stays open: what was answered is kept also when its client is gone.</summary>
+        Handle = 1,
+
+        /// <summary>The same, but only what the client itself syncs or closes is kept.</summary>
+        HandleAllOrNothing = 2,
+    }
+
+    /// <summary>
+    /// A data server asks in the name of the holder of an open file. Answered <see cref="Redirect"/>; ENOENT: the file
+    /// is gone.
+    /// </summary>
+    /// <param name="Capability">By which the handle was opened. It may have expired.</param>
+    /// <param name="Modified">Of the changes that are to be committed; null: the file is only to be read.</param>
+    /// <param name="NewSize">Of the file that is stored whole if that number has none; null: none is.</param>
+    internal sealed record Reopen(Head Head, string Capability, FileId File, Instant? Modified, ulong? NewSize)
+        : IRequest
+    {
+        /// <summary>
+        /// The client is gone since then, and its changes are not to undo what others have done: EEXIST. Null: it is
+        /// there.
+        /// </summary>
+        public Instant? GoneSince { get; init; }
+
+        string IRequest.Command => "Reopen";
+
+        ImmutableArray<(string Key, string Text)> IRequest.Subject => [("fid", File.ToString())];
     }
 
     // queries

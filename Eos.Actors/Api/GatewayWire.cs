@@ -63,12 +63,16 @@ public static partial class GatewayWire
                     w.Filesystems(6, m.Excluded);
                     w.Map(7, m.Options);
                     w.Optional(8, m.Replaces?.Value);
+                    w.Optional(9, m.Mode);
+                    w.UInt(10, (ulong)m.Opening);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
                     Excluded = r.Filesystems(6),
                     Options = r.Map(7),
                     Replaces = FileOf(r, 8),
+                    Mode = (uint?)r.Optional(9),
+                    Opening = (Opening)r.UInt(10),
                 }
             ),
             Request<AdjustReplicas>(
@@ -146,8 +150,33 @@ public static partial class GatewayWire
             ),
             Request<OpenUpdate>(
                 "gw.open-update",
-                (m, w) => w.Text(2, m.Path),
-                r => new OpenUpdate(HeadOf(r), r.Text(2))
+                (m, w) =>
+                {
+                    w.Text(2, m.Path);
+                    w.UInt(3, (ulong)m.Opening);
+                },
+                r => new OpenUpdate(HeadOf(r), r.Text(2)) { Opening = (Opening)r.UInt(3) }
+            ),
+            Request<Reopen>(
+                "gw.reopen",
+                (m, w) =>
+                {
+                    w.Text(2, m.Capability);
+                    w.UInt(3, m.File.Value);
+                    w.Optional(4, (ulong?)m.Modified?.Nanoseconds);
+                    w.Optional(5, m.NewSize);
+                    w.Optional(6, (ulong?)m.GoneSince?.Nanoseconds);
+                },
+                r => new Reopen(
+                    HeadOf(r),
+                    r.Text(2),
+                    new FileId(r.UInt(3)),
+                    r.Optional(4) is { } at ? new Instant((long)at) : null,
+                    r.Optional(5)
+                )
+                {
+                    GoneSince = r.Optional(6) is { } since ? new Instant((long)since) : null,
+                }
             ),
             Request<OpenRead>(
                 "gw.open-read",

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
@@ -141,16 +142,41 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                 Excluded = excluded ?? [],
                 Options = options.Query,
                 Replaces = options.Replaces,
+                Mode = options.Mode,
+                Opening = options.Opening,
             },
             cancel
         );
 
     /// <summary>Where to change the bytes of a file that is there.</summary>
     public Task<Redirect> OpenUpdateAsync(string path, CancellationToken cancel = default) =>
-        AskAsync<Redirect>(head => new OpenUpdate(head, path), cancel);
+        OpenUpdateAsync(path, Opening.Transfer, cancel);
+
+    internal Task<Redirect> OpenUpdateAsync(string path, Opening opening, CancellationToken cancel) =>
+        AskAsync<Redirect>(head => new OpenUpdate(head, path) { Opening = opening }, cancel);
+
+    /// <inheritdoc cref="ReopenFile"/>
+    internal async Task<string> ReopenAsync(Reopening ask, CancellationToken cancel) =>
+        (
+            await AskAsync<Redirect>(
+                head => new Reopen(head, ask.Capability, ask.File, ask.Modified, ask.NewSize)
+                {
+                    GoneSince = ask.GoneSince,
+                },
+                cancel
+            )
+        ).Capability;
 
     /// <summary>Opens a file that is there, to read and change it at any offset.</summary>
-    public OpenedFile Open(string path) => new(this, _transfer.Value, path);
+    public OpenedFile Open(string path) => new(this, _transfer.Value, path, link.Transfer.Replay);
+
+    /// <summary>Opens a file, or creates one, to read and change it at any offset.</summary>
+    public async Task<OpenedFile> OpenAsync(string path, OpenIntent intent, CancellationToken cancel = default)
+    {
+        var file = Open(path);
+        await file.BeginAsync(intent, cancel);
+        return file;
+    }
 
     /// <summary>
     /// Stores all of <paramref name="source"/> under <paramref name="path"/>: complete and durable when it returns, or
@@ -310,6 +336,11 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
 {
     /// <summary>EOS's query keys, as `eos.space` and `eos.layout.nstripes`.</summary>
     public ImmutableSortedDictionary<string, string> Query { get; init; } = NoOptions;
+
+    /// <summary>Permission bits of the file; null: the usual ones.</summary>
+    internal uint? Mode { get; init; }
+
+    internal Opening Opening { get; init; }
 
     /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
     public FileId? Replaces { get; init; }

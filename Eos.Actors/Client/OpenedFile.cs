@@ -1,33 +1,40 @@
-using System.IO.Pipelines;
 using Eos.Kernel;
 using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
 /// <summary>
-/// A file that is there, open for reading and changing at any offset. Changes travel at once and count together when
-/// <see cref="SyncAsync"/> returns: nobody sees some of them, and after a failure the file is as it was at the last
-/// one. Not thread-safe.
+/// A file that is open for reading and changing at any offset, under whatever name it has by now. Changes count
+/// together when <see cref="SyncAsync"/> returns: nobody sees some of them, and after a failure the file is as it was
+/// at the last one. Not thread-safe.
 /// </summary>
 public sealed class OpenedFile : IAsyncDisposable
 {
-    /// <summary>Well within the time that servers wait for a client.</summary>
-    private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(10);
+    private const int MostTries = 8;
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
 
     private readonly EosClient _client;
     private readonly Transfer _transfer;
-    private readonly string _path;
+    private readonly long _mostReplayed;
+    private string _path;
 
-    /// <summary>Held while a change, or what keeps the connection, is written.</summary>
-    private readonly SemaphoreSlim _writing = new(1);
-    private Pipe? _changes;
-    private Task? _sent;
+    /// <summary>Null: it is not known yet.</summary>
+    private FileId? _file;
 
-    internal OpenedFile(EosClient client, Transfer transfer, string path)
+    /// <summary>A new file before its first sync, and how it is stored.</summary>
+    private (FileStream Bytes, PutOptions Options)? _whole;
+    private ChangeStream? _changes;
+
+    /// <summary>The changes since the last sync, to be sent again; null: they are too many.</summary>
+    private MemoryStream? _replay = new();
+
+    internal OpenedFile(EosClient client, Transfer transfer, string path, long mostReplayed)
     {
         _client = client;
         _transfer = transfer;
         _path = path;
+        _mostReplayed = mostReplayed;
     }
 
     /// <summary>
@@ -38,6 +45,7 @@ public sealed class OpenedFile : IAsyncDisposable
         await SyncAsync(cancel);
         if (into.IsEmpty)
             return 0;
+        await FindAsync(cancel);
         var target = new MemoryStream(into.Length);
         try
         {
@@ -52,89 +60,132 @@ public sealed class OpenedFile : IAsyncDisposable
     }
 
     /// <summary>Writes at the offset. What is skipped behind the end is zero.</summary>
-    public async Task WriteAsync(ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancel = default) =>
-        await ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), cancel);
+    public async Task WriteAsync(ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancel = default)
+    {
+        if (_whole is var (whole, _))
+            await RandomAccess.WriteAsync(whole.SafeFileHandle, bytes, offset, cancel);
+        else
+            await ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), bytes.Length, cancel);
+    }
 
     /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
-    public async Task SetLengthAsync(long length, CancellationToken cancel = default) =>
-        await ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), cancel);
+    public async Task SetLengthAsync(long length, CancellationToken cancel = default)
+    {
+        if (_whole is var (whole, _))
+            whole.SetLength(length);
+        else
+            await ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), 0, cancel);
+    }
 
-    /// <summary>Returns when all changes are on stable storage on all replicas, and everybody reads them.</summary>
+    /// <summary>Returns when all changes are on stable storage, and everybody reads them.</summary>
     public async Task SyncAsync(CancellationToken cancel = default)
     {
-        if (_sent is not { } sent)
+        if (_whole is var (whole, options))
+        {
+            whole.Position = 0;
+            _file = (await _client.PutAsync(_path, whole, options, cancel: cancel)).File;
+            _whole = null;
+            await whole.DisposeAsync();
+        }
+        if (_changes is not { } changes)
             return;
-        await _writing.WaitAsync(cancel);
-        try
+        var replay = _replay;
+        (_changes, _replay) = (null, new MemoryStream());
+        for (var tries = 1; ; tries++)
         {
-            await _changes!.Writer.CompleteAsync();
-            _changes = null;
-            _sent = null;
+            try
+            {
+                if (tries > 1)
+                {
+                    changes = await BeginAsync(cancel);
+                    await changes.WriteAsync(to => to.WriteAsync(replay!.ToArray(), cancel), cancel);
+                }
+                await changes.CommitAsync(cancel);
+                return;
+            }
+            catch (EosException failure) when (MayPass(failure.Why) && replay is not null && tries < MostTries)
+            {
+                await Task.Delay(
+                    FirstPause * (1 << tries) * (0.5 + ((uint)HashCode.Combine(this, tries) % 100 / 100.0)),
+                    cancel
+                );
+            }
         }
-        finally
-        {
-            _writing.Release();
-        }
-        await sent.WaitAsync(cancel);
     }
 
     /// <summary>Syncs first. What fails then is thrown: who wants to know before calls that.</summary>
     public async ValueTask DisposeAsync()
     {
-        await SyncAsync();
-        _writing.Dispose();
+        using (_whole?.Bytes)
+            await SyncAsync();
     }
 
-    private async Task ChangeAsync(Func<Stream, ValueTask> write, CancellationToken cancel)
+    /// <summary>Asks now what can be refused now.</summary>
+    internal async Task BeginAsync(OpenIntent intent, CancellationToken cancel)
     {
-        if (_changes is null)
+        if (!intent.IsWhole)
         {
-            var redirect = await _client.OpenUpdateAsync(_path, cancel);
-            var changes = _changes = new Pipe();
-            _sent = SendAsync(redirect, changes.Reader);
-            _ = KeepAliveAsync(changes, _sent);
+            _file = (await _client.OpenUpdateAsync(_path, Opening.Handle, cancel)).File;
+            return;
         }
-        await _writing.WaitAsync(cancel);
-        try
-        {
-            await write(_changes.Writer.AsStream(leaveOpen: true));
-        }
-        finally
-        {
-            _writing.Release();
-        }
-        if (_sent!.IsFaulted)
+        var parent = _path[..Math.Max(1, _path.LastIndexOf('/'))];
+        if (intent.MakesParents)
+            await _client.MakeDirectoryAsync(parent, parents: true, cancel: cancel);
+        else
+            await _client.StatAsync(parent, cancel);
+        if (!intent.Overwrites && await LookAsync(cancel) is not null)
+            throw new EosException(Errno.Exists, $"{_path}: file exists");
+        var temporary = File.Create(
+            System.IO.Path.GetTempFileName(),
+            0,
+            FileOptions.DeleteOnClose | FileOptions.Asynchronous
+        );
+        _whole = (temporary, new PutOptions(Overwrite: intent.Overwrites) { Mode = intent.Mode });
+    }
+
+    private static bool MayPass(Errno why) =>
+        why is Errno.Busy or Errno.Stale or Errno.TryAgain or Errno.Communication or Errno.TimedOut;
+
+    private async Task ChangeAsync(Func<Stream, ValueTask> write, int bytes, CancellationToken cancel)
+    {
+        _changes ??= await BeginAsync(cancel);
+        if (_replay?.Length + bytes <= _mostReplayed)
+            await write(_replay!);
+        else
+            _replay = null;
+        await _changes.WriteAsync(write, cancel);
+        if (_changes.HasFailed && _replay is null)
             await SyncAsync(cancel); // throws why
     }
 
-    /// <summary>A server gives up a client that is silent: between changes it gets some of no bytes.</summary>
-    private async Task KeepAliveAsync(Pipe changes, Task sent)
+    private async Task<ChangeStream> BeginAsync(CancellationToken cancel)
     {
-        while (await Task.WhenAny(sent, Task.Delay(KeepAliveInterval)) != sent)
-        {
-            await _writing.WaitAsync();
-            try
-            {
-                if (changes != _changes)
-                    return;
-                await UpdateFrames.WriteAsync(changes.Writer.AsStream(leaveOpen: true), 0, default, default);
-            }
-            finally
-            {
-                _writing.Release();
-            }
-        }
+        await FindAsync(cancel);
+        var redirect = await _client.OpenUpdateAsync(_path, cancel);
+        return (_file ??= redirect.File) == redirect.File
+            ? new ChangeStream(_transfer, redirect)
+            : throw new EosException(Errno.Stale, $"{_path}: is another file by now");
     }
 
-    private async Task SendAsync(Gateway.GatewayProtocol.Redirect redirect, PipeReader changes)
+    /// <summary>A file that has its name no more is asked for by its number.</summary>
+    private async Task FindAsync(CancellationToken cancel)
+    {
+        if (_file is not { } file)
+            return;
+        var there = await LookAsync(cancel);
+        if (there is null || (there.Kind == EntryKind.File && there.Id != file.Value))
+            _path = $"fxid:{file}";
+    }
+
+    private async Task<Entry?> LookAsync(CancellationToken cancel)
     {
         try
         {
-            await _transfer.PatchAsync(redirect, changes.AsStream(leaveOpen: true), CancellationToken.None);
+            return await _client.StatAsync(_path, cancel);
         }
-        finally
+        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory)
         {
-            await changes.CompleteAsync();
+            return null;
         }
     }
 }

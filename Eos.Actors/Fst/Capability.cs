@@ -52,6 +52,12 @@ public sealed record Capability(
     /// <summary>A write: its bearer may not read the file.</summary>
     internal bool IsWriteOnly { get; init; }
 
+    /// <summary>The largest size that the quota of the file's owner leaves; null: any.</summary>
+    internal ulong? Allowed { get; init; }
+
+    /// <summary>A write: it opens a handle, which asks the gateway anew for each commit; null: one transfer.</summary>
+    internal HandleTerms? Handle { get; init; }
+
     /// <summary>A write of a file that is there already, and stays what it was unless this is accepted.</summary>
     public bool ChangesFile => Updates is not null || IsConversion;
 
@@ -63,6 +69,16 @@ public sealed record Capability(
 
     /// <summary>The filesystems alone.</summary>
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
+
+    /// <summary>Of an update: the capability to read what it changes.</summary>
+    internal Capability ToReadBasis() =>
+        this with
+        {
+            Operation = CapabilityOperation.Read,
+            Open = Updates!.Value,
+            Updates = null,
+            Generation = Generation - 1,
+        };
 
     public bool Equals(Capability? other) =>
         other is not null
@@ -79,10 +95,18 @@ public sealed record Capability(
         && Updates == other.Updates
         && IsConversion == other.IsConversion
         && IsWriteOnly == other.IsWriteOnly
+        && Allowed == other.Allowed
+        && Handle == other.Handle
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);
 }
+
+/// <summary>What the gateway has decided about an open file.</summary>
+/// <param name="Holder">Who has it open, and what was asked for. Only gateways read it.</param>
+/// <param name="IsAllOrNothing">What is not committed goes when the client is gone.</param>
+/// <param name="IsNew">The name was free.</param>
+internal sealed record HandleTerms(string Holder, bool IsAllOrNothing, bool IsNew);
 
 /// <summary>A filesystem that has, or is to have, the bytes, and the data port by which it is reached.</summary>
 public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)

@@ -60,6 +60,17 @@ internal static class CapabilityWire
         r => new ReplicaPlace(new FsId(r.UInt32(1)), r.Text(2), (int)r.UInt(3)) { RootPort = (int)r.UInt(4) }
     );
 
+    private static readonly Shape<HandleTerms> Handle = new(
+        "handle-terms",
+        (h, w) =>
+        {
+            w.Text(1, h.Holder);
+            w.Flag(2, h.IsAllOrNothing);
+            w.Flag(3, h.IsNew);
+        },
+        r => new HandleTerms(r.Text(1), r.Flag(2), r.Flag(3))
+    );
+
     /// <remarks>Field 6 was the filesystems without the addresses of their ports.</remarks>
     public static readonly Shape<Capability> Shape = new(
         "capability",
@@ -80,6 +91,8 @@ internal static class CapabilityWire
                 w.Value(12, KernelShapes.Open, updated);
             w.UInt(13, c.Generation);
             w.Flag(15, c.IsWriteOnly);
+            w.Optional(16, c.Allowed);
+            w.Part(17, Handle, c.Handle);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -98,6 +111,8 @@ internal static class CapabilityWire
             IsConversion = r.Flag(14),
             Generation = r.UInt32(13),
             IsWriteOnly = r.Flag(15),
+            Allowed = r.Optional(16),
+            Handle = r.OptionalPart(17, Handle),
         }
     );
 }

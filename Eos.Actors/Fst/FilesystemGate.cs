@@ -14,6 +14,9 @@ public interface IFilesystemGate
 
     FilesystemMeter Meter { get; }
 
+    /// <summary>Where open files keep what is not committed yet.</summary>
+    internal IDraftShelf Drafts => new FolderShelf(Disk);
+
     /// <summary>
     /// Enters a transfer into the table of open ones. Refused while the filesystem does not serve, or has no room.
     /// </summary>

@@ -13,6 +13,11 @@ internal static class HoleLimit
     /// <summary>Where the zeros themselves have to be summed or encoded.</summary>
     public const long Computed = 4L << 30;
 
+    public static long Of(LayoutId layout) =>
+        layout.IsCoded || (layout.Checksum != ChecksumType.None && !ChecksumJoiner.Joins(layout.Checksum))
+            ? Computed
+            : Listed;
+
     /// <summary>EFBIG if the holes are beyond the limit.</summary>
     public static void Check(long holes, long limit)
     {

@@ -180,7 +180,9 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private void StartRequest(IRequest request, IActorRef client)
     {
         var begun = _parts.Clock.Now;
-        var (who, refusal) = Identify(request.Head.Claim);
+        var (who, refusal) = request is Reopen again
+            ? HandleHolder.Identify(again, _parts.Keys())
+            : Identify(request.Head.Claim);
         if (refusal is not null)
         {
             client.Tell(new Refused(request.Head.Op, refusal.Why, refusal.Text));
@@ -301,6 +303,8 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             return;
         }
         _statistics.Add(done.Command, _parts.Clock.Now, done.Took, caller, done.IsDone);
+        if (done is { Why: Errno.QuotaExceeded, Command: "OpenWrite" or "Touch" })
+            _statistics.Add("OpenFailedQuota", _parts.Clock.Now, done.Took, caller);
         Book(done);
         foreach (var (request, client) in _admission.Leave(done.Op).ToList())
             StartRequest(request, client);

@@ -17,6 +17,8 @@ namespace Eos.Namespace;
 /// </summary>
 public static class AccessRules
 {
+    private static readonly Refusal Immutable = No("the directory is immutable");
+
     public static bool May(Caller caller, DirectoryRecord directory, Intent intent) =>
         Check(caller, directory, intent) is null;
 
@@ -37,6 +39,10 @@ public static class AccessRules
     /// <summary>With one of a directory's files.</summary>
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, FileRecord file) =>
         Judge(caller, directory, intent, file.Owner, file);
+
+    /// <summary>A file that is open stays so through changes of modes and rules, but for the immutable flag.</summary>
+    internal static Refusal? CheckHeldOpen(Caller caller, DirectoryRecord directory, FileRecord? file) =>
+        !caller.IsRoot && RightsOf(caller, directory, file).Grants(AclFlags.Immutable) ? Immutable : null;
 
     /// <summary>All that the rules say about a caller, in a directory and with one of its files.</summary>
     public static AclRights RightsOf(Caller caller, DirectoryRecord directory, FileRecord? file = null)
@@ -96,7 +102,7 @@ public static class AccessRules
                 : new Refusal(Errno.AccessDenied, "no permission to read");
 
         if (rights.Grants(AclFlags.Immutable))
-            return No("the directory is immutable");
+            return Immutable;
         var writesByBits = bits.HasFlag(Need.Enter | Need.Write);
         var writes = writesByBits || rights.Grants(AclFlags.Write | AclFlags.WriteOnce);
         if (!enters || !writes || rights.Denies(AclFlags.Write))

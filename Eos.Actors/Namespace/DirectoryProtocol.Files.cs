@@ -49,9 +49,18 @@ public static partial class DirectoryProtocol
         /// </summary>
         public OpenId? Converts { get; init; }
 
+        /// <summary>Permission bits of a new file; null: the usual ones.</summary>
+        internal uint? Mode { get; init; }
+
+        /// <summary>The caller has the file open already: his rights were judged then.</summary>
+        internal bool IsHeldOpen { get; init; }
+
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
-            Layout.IsCoded ? [.. Locations.Except(stored)] : [];
+            Layout.IsCoded ? LeftBehind(stored) : [];
+
+        /// <summary>The places that have not got the bytes.</summary>
+        internal ImmutableArray<FsId> LeftBehind(ImmutableArray<FsId> stored) => [.. Locations.Except(stored)];
     }
 
     public sealed record RemoveFile(DirectoryId Directory, Call Call, string Name) : IFileCommand
@@ -137,7 +146,7 @@ public static partial class DirectoryProtocol
             if (!before.Opens.TryGetValue(Open, out var open))
                 return Touched.Nothing;
             // the file itself may have bytes at places that it has no more
-            var leaves = open.Plan.Converts is not null || !open.Plan.WithoutStripes(Locations).IsEmpty;
+            var leaves = open.Plan.Converts is not null || !open.Plan.LeftBehind(Locations).IsEmpty;
             return Touched.Entry(open.Name, Leaves) with { Detached = leaves ? [open.File] : [] };
         }
     }

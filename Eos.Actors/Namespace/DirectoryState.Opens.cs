@@ -70,7 +70,11 @@ public sealed partial record DirectoryState
         var there = Entries.Find(open.Name) as FileEntry;
         if (open.Plan.Updates is not null && there is not null)
         {
-            var updated = answered.WithoutOpen(x.Open).WithRecord(there, Updated(there.File, x));
+            var left = open.Plan.LeftBehind(x.Locations);
+            var updated = answered
+                .WithoutOpen(x.Open)
+                .WithRecord(there, Updated(there.File, x, left))
+                .WithUnlinked(open.File, left);
             return x.Next is { } next ? updated.WithOpen(next) : updated;
         }
         var old = there?.File;
@@ -92,7 +96,7 @@ public sealed partial record DirectoryState
             .ModifiedAt(x.Stamp.At);
     }
 
-    private static FileRecord Updated(FileRecord file, FileCommitted x) =>
+    private static FileRecord Updated(FileRecord file, FileCommitted x, ImmutableArray<FsId> left) =>
         file with
         {
             Open = x.Open,
@@ -102,6 +106,10 @@ public sealed partial record DirectoryState
                 Size = x.Size,
                 Checksum = x.Checksum,
                 Generation = file.Content.Generation + 1,
+                Locations = file.Content.Locations.RemoveRange(left),
+                AwaitsReplicas = left.IsEmpty
+                    ? file.Content.AwaitsReplicas
+                    : !file.Content.Layout.IsCoded && x.Locations.Length < file.Content.Layout.Stripes,
             },
         };
 }

@@ -59,6 +59,8 @@ public static class EntryShapes
                 w.Value(17, KernelShapes.Open, updated);
             if (v.Converts is { } source)
                 w.Value(18, KernelShapes.Open, source);
+            w.Optional(19, v.Mode);
+            w.Flag(20, v.IsHeldOpen);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
         {
@@ -68,6 +70,8 @@ public static class EntryShapes
             Replaces = r.Optional(16) is { } replaced ? new FileId(replaced) : null,
             Updates = r.OptionalValue(17, KernelShapes.Open),
             Converts = r.OptionalValue(18, KernelShapes.Open),
+            Mode = (uint?)r.Optional(19),
+            IsHeldOpen = r.Flag(20),
         }
     );
 

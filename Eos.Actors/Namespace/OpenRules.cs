@@ -24,7 +24,7 @@ public static class OpenRules
             c.Name,
             c.Plan.File,
             OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!),
-            (uint)facts.Settings.FileMode,
+            c.Plan.Mode ?? (uint)facts.Settings.FileMode,
             c.Plan,
             Fresh: !c.Overwrite,
             facts.Now + facts.Settings.OpenExpiry
@@ -41,6 +41,8 @@ public static class OpenRules
             return new Refusal(Errno.IsADirectory, $"'{c.Name}' is a directory");
         if (entry is not null && !c.Overwrite)
             return new Refusal(Errno.Exists, $"'{c.Name}' exists");
+        if (c.Plan.IsHeldOpen)
+            return AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, (entry as FileEntry)?.File);
         return AccessRules.Check(c.Call.Caller, s.Self!, entry is null ? Intent.Create : Intent.Update, entry);
     }
 
@@ -86,9 +88,10 @@ public static class OpenRules
             return Decision.Accept(
                 new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified)
                 {
-                    Next = c.Next is { } next ? Continued(open, next, facts) : null,
+                    Next = c.Next is { } next ? Continued(open, next, c.Locations, facts) : null,
                 },
-                answer
+                answer,
+                [.. open.Plan.LeftBehind(c.Locations).Select(fs => DeletionRules.Order(fs, c.Directory, c.File))]
             );
 
         var replaced = entry as FileEntry;
@@ -110,11 +113,11 @@ public static class OpenRules
     }
 
     /// <summary>The same client goes on changing what it has just written.</summary>
-    private static OpenRecord Continued(OpenRecord open, OpenId next, Facts facts) =>
+    private static OpenRecord Continued(OpenRecord open, OpenId next, ImmutableArray<FsId> locations, Facts facts) =>
         open with
         {
             Id = next,
-            Plan = open.Plan with { Updates = open.Id },
+            Plan = open.Plan with { Updates = open.Id, Locations = locations },
             Expires = facts.Now + facts.Settings.OpenExpiry,
         };
 
@@ -151,12 +154,16 @@ public static class OpenRules
     }
 
     /// <summary>
-    /// All replicas, but of stripes only one more than it takes to read the file: the others are made afterwards.
+    /// All replicas of an upload. Of stripes, and of an update, the least will do: the others are made afterwards.
     /// </summary>
     private static bool IsEnough(HashSet<FsId> stored, OpenPlan plan) =>
-        plan.Layout.IsCoded
-            ? stored.IsSubsetOf(plan.Locations) && stored.Count > plan.Layout.Needed
+        plan.Layout.IsCoded || plan.Updates is not null
+            ? stored.IsSubsetOf(plan.Locations) && stored.Count >= LeastToUpdate(plan.Layout, plan.Locations.Length)
             : stored.SetEquals(plan.Locations);
+
+    /// <summary>Two replicas if the file has them; one stripe more than it takes to read it.</summary>
+    internal static int LeastToUpdate(LayoutId layout, int places) =>
+        layout.IsCoded ? layout.Needed + 1 : Math.Min(2, places);
 
     /// <summary>A renaming may bring something under that name, or under that of its versions.</summary>
     private static bool IsNameHeld(DirectoryState s, OpenRecord open) =>

@@ -23,6 +23,8 @@ public static class SizeRules
     public static ulong Largest(IReadOnlyDictionary<string, string> attributes) =>
         Number(attributes, Most) ?? ulong.MaxValue;
 
+    internal static ulong Smallest(IReadOnlyDictionary<string, string> attributes) => Number(attributes, Least) ?? 0;
+
     /// <summary>Why a directory may not have this attribute; null: it may.</summary>
     public static Refusal? Check(string key, string value) =>
         key is Least or Most && !ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
 
@@ -39,5 +40,18 @@ public partial class DirectoryClient
         return said.Refusal.Length > 0 ? (new Refusal(Errno.QuotaExceeded, said.Refusal), null) : (null, said.Left);
 
         QuotaProtocol.AskQuota MayHave(Usage counted) => new(node, facts.NewOp(), owner, volume, 1, counted);
+    }
+
+    /// <summary>By how many bytes on disks the files of an owner may grow; null: by any number.</summary>
+    private protected async Task<ulong?> AskVolumeLeftAsync(KnownPlace place, string space, Owner owner)
+    {
+        if (
+            owner.Uid == 0
+            || place.DeepestQuotaNode is not { } node
+            || !facts.View().Configuration.IsOn(space, "quota")
+        )
+            return null;
+        var reply = await AskAsync(new QuotaProtocol.AskQuota(node, facts.NewOp(), owner, 0, 0, default));
+        return reply is QuotaProtocol.QuotaSaid said ? (said.Refusal.Length > 0 ? 0 : said.Left) : null;
     }
 }

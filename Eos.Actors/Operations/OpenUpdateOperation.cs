@@ -11,126 +11,180 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Opening a file whose bytes are changed in place. All its replicas change together, so all must be there: an update
-/// never lowers their number.
+/// Opening a file whose bytes are changed in place. The replicas that serve change together; those that are left behind
+/// are given up with the commit, and made anew. The directory hears of a handle only when it commits.
 /// </summary>
 public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
+    /// <summary>A client waits for a new replica of a file up to this size.</summary>
+    private const ulong SoonCopied = 64 << 20;
+
+    /// <summary>The file is open already; null: it is found by its path, and rights are judged.</summary>
+    internal HeldFile? Held { get; init; }
+
+    private VirtualIdentity Writer => Held?.Holder ?? Who;
+
     protected override async Task<IFinal> RunAsync()
     {
+        if (Held is { } held)
+            return await OpenAsync(held.Path, held.Path, held.Found);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
-        if (AccessRules.Check(Caller, found.Self, Intent.Update, found.Entry) is { } denied)
-            return Refuse(denied, path);
+        return AccessRules.Check(Caller, found.Self, Intent.Update, found.Entry) is { } denied
+            ? Refuse(denied, path)
+            : await OpenAsync(path, real, found);
+    }
+
+    /// <param name="real">The same path without symbolic links.</param>
+    private async Task<IFinal> OpenAsync(EosPath path, EosPath real, DirectoryProtocol.Found found)
+    {
         if (found.Entry is ChildEntry or FileEntry { File.IsLink: true })
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
         if (found.Entry is not FileEntry { File: var file })
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (AgainstUpdating(file) is { } against)
             return Refuse(against, path);
-        if (file.Content.LacksStripes || await ArrangeAsync(file) is not { } places)
-            return NotAllOnline(path, file.Content);
-
-        var attributes = AttributeRules.Effective(Caller, found.Self);
-        var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
+        var isLook = Held is { Modified: null };
+        var places = await ArrangeAsync(file);
+        if (await AgainstPlacesAsync(path, real, file.Content, places.Length, isLook) is { } tooFew)
+            return tooFew;
         var (directory, missing) = await KnowEffectiveAsync(real.Parent);
         if (missing is not null)
             return missing;
-        var (exceeded, left) = await AskQuotaAsync(directory, space, 0, real.Name, replaces: true);
-        if (exceeded is not null)
-            return Refuse(exceeded, path);
 
+        var attributes = AttributeRules.Effective(Caller, found.Self);
+        var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
+        var left = Writer.Uid == 0 ? null : await AskVolumeLeftAsync(directory, space, file.Owner);
+        var capability = CapabilityFor(path, found, file, places) with
+        {
+            Pace = Pace(space, attributes, RequestOptions.None, writes: true),
+            Allowed = left is { } volume ? file.Content.Size + file.Content.Layout.LogicalOf(volume) : null,
+        };
+        if (isLook)
+            return RedirectTo(capability.ToReadBasis());
+        if (request.Opening == Opening.Transfer)
+            return await StoreOpenAsync(path, real, file, capability);
+        var isAllOrNothing = request.Opening == Opening.HandleAllOrNothing;
+        var terms = new HandleTerms(new HandleHolder(Who).Write(), isAllOrNothing, IsNew: false);
+        return RedirectTo(capability with { Handle = terms });
+    }
+
+    private async Task<IFinal> StoreOpenAsync(EosPath path, EosPath real, FileRecord file, Capability capability)
+    {
         var plan = new DirectoryProtocol.OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null)
         {
             Replaces = file.Id,
             Updates = file.Open,
-            Limit = left is { } volume ? file.Content.Size + file.Content.Layout.LogicalOf(volume) : null,
+            Limit = capability.Allowed,
+            IsHeldOpen = Held is not null,
         };
+        var call = Held is null ? Call : Call with { Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules } };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(
             parent,
-            Call,
+            call,
             real.Name,
             Overwrite: true,
             plan
         ));
         if (gone is not null)
             return gone;
-        var pace = Pace(space, attributes, RequestOptions.None, writes: true);
-        var mayRead = AccessRules.Check(Caller, found.Self, Intent.Read, file) is null;
         return reply is DirectoryProtocol.FileOpened opened
-            ? RedirectTo(path, opened, file, places, pace, mayRead)
+            ? RedirectTo(capability with { Open = opened.Open.Id, Directory = opened.Directory })
             : Refuse(reply, path);
     }
 
-    private static Refusal? AgainstUpdating(FileRecord file) =>
+    private Refusal? AgainstUpdating(FileRecord file) =>
         file.Content.Locations.IsEmpty
             ? new Refusal(Errno.NoDevice, "it has no replica that could be changed: store it whole")
-            : null;
+            : LockRules.Against(file, Writer.Uid, Writer.App, Facts.Now);
 
-    /// <summary>The client waits while the places may only be unknown here, or away for a moment.</summary>
-    private IFinal NotAllOnline(EosPath path, Content content)
+    /// <summary>The client waits while places may only be unknown here, or away for a moment. Null: they do.</summary>
+    private async Task<IFinal?> AgainstPlacesAsync(EosPath path, EosPath real, Content content, int online, bool isLook)
     {
+        var least = isLook ? content.Layout.Needed : OpenRules.LeastToUpdate(content.Layout, content.Locations.Length);
+        if (online >= least && (isLook || online == content.Locations.Length))
+            return null;
         var parts = content.Layout.IsCoded ? "stripes" : "replicas";
-        var text = $"{path}: not all its {parts} are online; they change together";
-        return Facts.IsLearning || JustLost.Any(content.Locations.Contains)
+        var text = $"{path}: {online} of its {content.Locations.Length} {parts} are online, it takes {least}";
+        if (Facts.IsLearning || JustLost.Any(content.Locations.Contains))
+            return new Unknown(Op, text);
+        if (online >= least)
+            return null;
+        if (online < content.Layout.Needed || !await ReplaceLostAsync(real))
+            return Refuse(Errno.TryAgain, text);
+        if (request.Opening != Opening.Transfer)
+            return null; // its first commit waits for them
+        return content.Size <= SoonCopied
             ? new Unknown(Op, text)
-            : Refuse(Errno.TryAgain, text);
+            : Refuse(Errno.Busy, $"{text}; others are being made");
     }
 
-    /// <summary>The replicas, the one that takes the bytes first; null: one of them does not serve.</summary>
-    private async Task<ImmutableArray<ReplicaPlace>?> ArrangeAsync(FileRecord file)
+    /// <summary>False: no other filesystem can take their place.</summary>
+    private async Task<bool> ReplaceLostAsync(EosPath file)
+    {
+        var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true) { Excluded = [.. Lost] };
+        var answer = await new AdjustOperation(adjust, ReopenOperation.Finder, Facts).RunAsync(Context);
+        return answer is Arranged { Work.IsEmpty: false };
+    }
+
+    /// <summary>The replicas that serve. The first takes the bytes: the same for all handles of a file.</summary>
+    private async Task<ImmutableArray<ReplicaPlace>> ArrangeAsync(FileRecord file)
     {
         var locations = file.Content.Locations;
         var holders = ViewRules.Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter);
         var order = Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
-        if (order.Length < locations.Length || await HasLostAsync(locations))
-            return null;
-        return ViewRules.Places(Facts.View(), order);
+        await HasLostAsync(order);
+        var serving = (request.Opening == Opening.Transfer ? order : locations.Intersect(order)).Except(Lost);
+        return ViewRules.Places(Facts.View(), [.. serving.OrderBy(fs => fs != Held?.Head)]);
     }
 
-    private Redirect RedirectTo(
+    private Capability CapabilityFor(
         EosPath path,
-        DirectoryProtocol.FileOpened opened,
+        DirectoryProtocol.Found found,
         FileRecord file,
-        ImmutableArray<ReplicaPlace> places,
-        CapabilityPace pace,
-        bool mayRead
+        ImmutableArray<ReplicaPlace> places
     )
     {
         var content = file.Content;
-        var capability = new Capability(
+        var largest = Math.Min(
+            Facts.Settings.MaxFileSize,
+            Math.Max(content.Size, SizeRules.Largest(found.Self.Attributes))
+        );
+        return new Capability(
             CapabilityOperation.Write,
-            opened.Open.Id,
+            new OpenId(Op),
             file.Id,
-            opened.Directory,
+            found.Directory,
             path.ToString(),
             places,
-            new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, Facts.Settings.MaxFileSize, 0),
-            new CapabilityGrant(Who.Uid, Who.Gid, Facts.Now + Facts.Settings.CapabilityLife)
+            new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, largest, 0),
+            new CapabilityGrant(Writer.Uid, Writer.Gid, Facts.Now + Facts.Settings.CapabilityLife)
         )
         {
-            Pace = pace,
-            IsWriteOnly = !mayRead,
+            IsWriteOnly = AccessRules.Check(Caller, found.Self, Intent.Read, file) is not null,
             Updates = file.Open,
             Generation = content.Generation + 1,
+            Modified = Held?.Modified,
         };
-        return new Redirect(
+    }
+
+    private Redirect RedirectTo(Capability capability) =>
+        new(
             Op,
-            places[0].Host,
-            places[0].Port,
-            path.ToString(),
+            capability.Places[0].Host,
+            capability.Places[0].Port,
+            capability.Path,
             Facts.Sign(capability),
-            file.Id,
-            opened.Open.Id,
-            content.Size
+            capability.File,
+            capability.Open,
+            capability.Content.Size ?? 0
         )
         {
             Locations = capability.Locations,
         };
-    }
 }

@@ -17,6 +17,9 @@ namespace Eos.Operations;
 public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
+    /// <summary>When the bytes were written, unless the client says a time; null: when they come.</summary>
+    internal Instant? Modified { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         var (path, refused) = await ParseAsync(request.Path);
@@ -75,7 +78,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (end is not null)
             return end;
         if (reply is DirectoryProtocol.FileOpened opened)
-            return RedirectTo(path, directory.Record, opened, choice, options);
+            return RedirectTo(path, directory.Record, opened, choice, options, await AgreeAsync(path, options));
         if (reply is not DirectoryProtocol.LinkMet met)
             return Refuse(reply, path);
         (var target, end) = Follow(place, path.Name, met.Target);
@@ -90,6 +93,29 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     private bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
         refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
         && ((choice.Stripes > 1 && Facts.IsLearning) || JustLost.Any());
+
+    /// <summary>Null: no handle is asked for. A size or a checksum that is announced can only be met by all.</summary>
+    private async Task<HandleTerms?> AgreeAsync(EosPath path, RequestOptions options)
+    {
+        if (request.Opening == Opening.Transfer)
+            return null;
+        var replaced =
+            request.Overwrite && await LookAtAsync(path) is ({ Found.Entry: FileEntry there }, null)
+                ? there.File.Id
+                : default(FileId?);
+        var holder = new HandleHolder(Who)
+        {
+            Replaces = replaced,
+            Overwrites = request.Overwrite,
+            Mode = request.Mode,
+            Options = request.Options,
+        };
+        var isAllOrNothing =
+            request.Opening == Opening.HandleAllOrNothing
+            || options.TargetSize is not null
+            || options.Checksum.Length > 0;
+        return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: replaced is null);
+    }
 
     /// <summary>With numbers for the file, and for the directory of its versions.</summary>
     private async Task<DirectoryProtocol.OpenPlan> PlanAsync(
@@ -106,6 +132,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         {
             Versions = versions > 0 ? new DirectoryProtocol.VersionPlan(folder, versions) : null,
             Replaces = request.Replaces,
+            Mode = request.Mode,
         };
     }
 
@@ -158,7 +185,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         DirectoryRecord directory,
         DirectoryProtocol.FileOpened opened,
         LayoutChoice choice,
-        RequestOptions options
+        RequestOptions options,
+        HandleTerms? handle
     )
     {
         var plan = opened.Open.Plan;
@@ -180,7 +208,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 plan.Layout,
                 new Checksum(plan.Layout.Checksum, options.Checksum),
                 plan.Size,
-                0,
+                handle is null ? 0 : SizeRules.Smallest(directory.Attributes),
                 Math.Min(Facts.Settings.MaxFileSize, SizeRules.Largest(directory.Attributes)),
                 Math.Max(plan.Size ?? 0, choice.Booking)
             ),
@@ -188,7 +216,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         )
         {
             Pace = Pace(choice.Space, directory.Attributes, options, writes: true),
-            Modified = options.Modified,
+            Modified = options.Modified ?? Modified,
+            Handle = handle,
+            Allowed = handle is null ? null : plan.Limit,
         };
         return new Redirect(
             Op,

@@ -7,7 +7,7 @@ namespace Eos.Transfers;
 
 /// <summary>
 /// One file that is changed in place at a data server: written, read and cut anywhere. Nobody else sees any of it until
-/// it is closed; then all of it counts at once, on all replicas. Not thread-safe.
+/// it is closed; then all of it counts at once, on all replicas that serve. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// The head of the places gathers the changes beside its replica. At the end it sends those blocks to the others,
@@ -24,7 +24,6 @@ public sealed class FileUpdater : IAsyncDisposable
     private HeadCommit _commit;
     private readonly Pacer _pacer;
     private readonly Instant _began;
-    private readonly ulong _limit;
     private TransferId _transfer;
     private IFileChanges? _changes;
     private bool _isChanged;
@@ -48,7 +47,6 @@ public sealed class FileUpdater : IAsyncDisposable
         var capability = _here.Capability;
         _pacer = new Pacer(IsHead ? capability.Pace.Bandwidth : 0, settings.Burst);
         _began = modified ?? parts.Clock.Now;
-        _limit = capability.Content.MaxSize == 0 ? ulong.MaxValue : capability.Content.MaxSize;
     }
 
     public long Length => _changes!.Length;
@@ -142,8 +140,7 @@ public sealed class FileUpdater : IAsyncDisposable
 
     internal async Task StoreAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
-        if ((ulong)at + (ulong)bytes.Length > _limit)
-            throw TooLarge();
+        CheckSize((ulong)at + (ulong)bytes.Length);
         _isChanged = true;
         foreach (var piece in bytes)
         {
@@ -157,8 +154,7 @@ public sealed class FileUpdater : IAsyncDisposable
 
     internal async Task CutAsync(long length, CancellationToken cancel)
     {
-        if ((ulong)length > _limit)
-            throw TooLarge();
+        CheckSize((ulong)length);
         _isChanged = true;
         await _changes!.SetLengthAsync(length, cancel);
     }
@@ -180,14 +176,7 @@ public sealed class FileUpdater : IAsyncDisposable
     /// <summary>A capability to read what is changed: other places have a part of it.</summary>
     private ChainGrant BeforeIt()
     {
-        var capability = _here.Capability;
-        var before = capability with
-        {
-            Operation = CapabilityOperation.Read,
-            Open = capability.Updates!.Value,
-            Updates = null,
-            Generation = capability.Generation - 1,
-        };
+        var before = _here.Capability.ToReadBasis();
         return new ChainGrant(before, SignedCapability.Sign(before, _parts.Keys().Current), _here.Position);
     }
 
@@ -262,5 +251,10 @@ public sealed class FileUpdater : IAsyncDisposable
         }
     }
 
-    private EosException TooLarge() => new(Errno.FileTooLarge, $"at most {_limit} bytes are allowed here");
+    /// <summary>The other places get whole blocks, and stripes, of what the head has allowed.</summary>
+    private void CheckSize(ulong size)
+    {
+        if (IsHead)
+            SizeLimits.Check(_here.Capability, size);
+    }
 }

@@ -205,7 +205,7 @@ internal sealed class ReplicaReader : IFileBytes
 
     private void Tell(Exception failure)
     {
-        if (_hasTold)
+        if (_hasTold || failure is DiskFault { Why: Errno.TryAgain })
             return;
         _hasTold = true;
         _gate.FoundBad(_here, failure is DiskFault { Why: Errno.NoEntry } ? ReplicaFault.Missing : ReplicaFault.Broken);

@@ -169,7 +169,7 @@ internal sealed class StripeReader : IFileBytes
     /// <summary>Other servers look after their stripes themselves.</summary>
     private static void Tell(IFilesystemGate gate, ChainGrant place, Exception failure)
     {
-        if (place.Place.Fs == gate.Id && failure is not DiskFault { Why: Errno.Stale })
+        if (place.Place.Fs == gate.Id && failure is not DiskFault { Why: Errno.Stale or Errno.TryAgain })
             gate.FoundBad(
                 place,
                 failure is DiskFault { Why: Errno.NoEntry } ? ReplicaFault.Missing : ReplicaFault.Broken

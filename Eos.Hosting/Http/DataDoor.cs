@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -99,6 +100,13 @@ internal sealed class DataDoor(DataServer server, IClock clock, HttpMeter meter,
 /// <param name="Keys">The keys that capabilities are signed with, now.</param>
 public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<CapabilityKeys> Keys, IClock Clock)
 {
-    internal DataServer Serve(IPeers peers, TransferSettings settings, ILogger log) =>
-        new(new DataServerParts(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text)), settings);
+    /// <summary>All filesystems of this node; none while it starts.</summary>
+    internal Func<IEnumerable<IFilesystemGate>> Filesystems { get; init; } = () => [];
+
+    /// <summary>How open files reach a gateway.</summary>
+    internal Func<EosClient> Gateway { get; init; } =
+        () => throw new EosException(Errno.NotSupported, "this data server reaches no gateway");
+
+    internal DataServerParts With(IPeers peers, ILogger log) =>
+        new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
 }

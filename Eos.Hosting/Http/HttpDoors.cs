@@ -27,6 +27,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private const long PipeBlocks = 4;
     private const int LeastThreads = 32;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CommitPatience = TimeSpan.FromSeconds(8);
     private readonly HttpMeter _meter = new();
     private readonly PrometheusExporter _exporter = new();
     private readonly List<WebApplication> _servers = [];
@@ -34,6 +35,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private readonly StalledReaders _stalled;
     private PeerPort? _peers;
     private WaitingFiles? _waiting;
+    private DraftKeeper? _drafts;
 
     private HttpDoors(TimeSpan clientTimeout) => _stalled = new StalledReaders(clientTimeout);
 
@@ -119,6 +121,8 @@ public sealed class HttpDoors : IAsyncDisposable
         await _stalled.DisposeAsync();
         if (_waiting is not null)
             await _waiting.DisposeAsync();
+        if (_drafts is not null)
+            await _drafts.DisposeAsync();
         _peers?.Dispose();
         _exporter.Dispose();
         _meter.Dispose();
@@ -214,7 +218,8 @@ public sealed class HttpDoors : IAsyncDisposable
         var server = Build(settings, settings.FstPort, log, services =>
             services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool))
         );
-        var files = data.Serve(_peers = new PeerPort(settings.PeerTimeout), settings.Transfers, server.Logger);
+        var parts = data.With(_peers = new PeerPort(settings.PeerTimeout), server.Logger);
+        var files = new DataServer(parts, settings.Transfers);
         var door = new DataDoor(files, data.Clock, _meter, server.Logger);
         server.Run(http =>
             http.Request.Path.Value switch
@@ -229,13 +234,29 @@ public sealed class HttpDoors : IAsyncDisposable
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),
                 settings.Connections,
-                ForFiles(RootLogOf(server), settings, root, files, data.Clock)
+                ForFiles(RootLogOf(server), settings, root, data, parts)
             );
         return port;
     }
 
-    private RootPort ForFiles(ILogger log, HttpSettings settings, RootSettings root, DataServer files, IClock clock)
+    private RootPort ForFiles(
+        ILogger log,
+        HttpSettings settings,
+        RootSettings root,
+        DataParts data,
+        DataServerParts parts
+    )
     {
+        var files = new DataServer(parts, settings.Transfers);
+        var handles = new HandleParts(
+            parts,
+            settings.Transfers,
+            (ask, cancel) => data.Gateway().ReopenAsync(ask, cancel),
+            Task.Delay,
+            CommitPatience
+        );
+        var drafts = _drafts = new DraftKeeper(new OpenHandles(handles, root.ResumeTimeout), data.Filesystems, log);
+        var budget = OpenFileBudget.ForProcess();
         var waiting = _waiting = new WaitingFiles(root.ResumeTimeout);
         var grants = new CopyGrants();
         return new RootPort(
@@ -243,7 +264,18 @@ public sealed class HttpDoors : IAsyncDisposable
             isManager: false,
             settings.ClientTimeout,
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
-            session => new DataRequests(session, files, waiting, grants, root.MaxFiles, settings.PeerTimeout, clock),
+            session => new DataRequests(
+                session,
+                files,
+                waiting,
+                drafts,
+                budget,
+                data.Gateway,
+                grants,
+                root.MaxFiles,
+                settings.PeerTimeout,
+                data.Clock
+            ),
             log
         )
         {

@@ -22,19 +22,40 @@ internal sealed partial class DataRequests
         session.Opened.Add(request);
         if (_files.Count >= mostFiles)
             return Reply.Error(RootError.NoMemory, $"a client may have {mostFiles} files open");
-        if ((options & OpenOptions.Writing) == 0)
-            return await OpenToReadAsync(path, options, cancel);
+        var capability = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
+        var share = budget.Take(capability?.Grant.Uid ?? 0, this, DescriptorsOf(capability));
+        var reply = default(Reply);
         try
         {
-            return await OpenToWriteAsync(path, options, cancel);
+            return reply =
+                (options & OpenOptions.Writing) == 0
+                    ? await OpenToReadAsync(path, options, share, cancel)
+                    : await OpenToWriteAsync(path, options, share, cancel);
         }
-        catch (EosException starting) when (starting.Why == Errno.TryAgain && IsReopening(options))
+        catch (EosException starting)
+            when (starting.Why == Errno.TryAgain && (options & OpenOptions.Writing) != 0 && IsReopening(options))
         {
             return Reply.Wait(StartingSeconds, starting.Message);
         }
+        finally
+        {
+            if (reply?.Status != ResponseStatus.Ok)
+                share.Dispose();
+        }
     }
 
-    private async Task<Reply> OpenToReadAsync(RootPath path, OpenOptions options, CancellationToken cancel)
+    /// <summary>Readers of stripes, and writers, have connections to the other places.</summary>
+    private static int DescriptorsOf(Capability? capability) =>
+        capability is null or { Operation: CapabilityOperation.Read, Content.Layout.IsCoded: false }
+            ? 1
+            : capability.Places.Length + 1;
+
+    private async Task<Reply> OpenToReadAsync(
+        RootPath path,
+        OpenOptions options,
+        IDisposable share,
+        CancellationToken cancel
+    )
     {
         var capability = path.Value(FstProtocol.CapabilityQuery);
         var copyKey = path.Value("tpc.key");
@@ -49,13 +70,27 @@ internal sealed partial class DataRequests
 
         if (path.Value("tpc.dst").Length > 0)
             grants.Add(copyKey, path.Path, capability);
-        return GiveHandle(new OpenFile(new ReadFile(reader), from.Grant.Capability.Open, path), options);
+        return GiveHandle(new ReadFile(reader), from.Grant.Capability, path, options, share);
     }
 
-    private async Task<Reply> OpenToWriteAsync(RootPath path, OpenOptions options, CancellationToken cancel)
+    private async Task<Reply> OpenToWriteAsync(
+        RootPath path,
+        OpenOptions options,
+        IDisposable share,
+        CancellationToken cancel
+    )
     {
         var order = CopyOrder.Find(path, session);
-        var admitted = server.Admit(path.Value(FstProtocol.CapabilityQuery), CapabilityOperation.Write, null);
+        var text = path.Value(FstProtocol.CapabilityQuery);
+        if (SignedCapability.Peek(text) is { Handle: not null } terms)
+        {
+            var isAgain = IsReopening(options) && path.FirstOptions != OpenOptions.None;
+            var (handle, why) = await drafts.Handles.OpenAsync(text, isAgain, cancel);
+            if (handle is not null)
+                return GiveHandle(new HandleFile(handle, drafts) { Order = order }, terms, path, options, share);
+            return why!.Why == Errno.TryAgain && isAgain ? Reply.Wait(StartingSeconds, why.Text) : Refused(why);
+        }
+        var admitted = server.Admit(text, CapabilityOperation.Write, null);
         if (admitted.Value is not { } to)
             return Refused(admitted.Refusal!);
         var capability = to.Grant.Capability;
@@ -63,7 +98,7 @@ internal sealed partial class DataRequests
         if (opened.Value is { } file)
         {
             file.Order = order;
-            return GiveHandle(new OpenFile(file, capability.Open, path), options);
+            return GiveHandle(file, capability, path, options, share);
         }
 
         var refusal = opened.Refusal!;
@@ -88,7 +123,7 @@ internal sealed partial class DataRequests
                 before.Resume();
                 return new(before, null);
             }
-            await before.DisposeAsync();
+            await before.EndAsync();
         }
         return to.Grant.Capability.Updates is null
             ? await BeginUploadAsync(to, path, IsReopening(options), cancel)
@@ -109,7 +144,8 @@ internal sealed partial class DataRequests
             : await server.OpenWriteAsync(to, checks, null, cancel);
         if (upload.Value is not { } writer)
             return new(null, upload.Refusal);
-        var file = new UploadedFile(writer, capability.File, clock.Now, AnnouncedIn(path), _early)
+        var early = new EarlyBytes(to.Gate.Drafts, capability.Open);
+        var file = new UploadedFile(writer, capability.File, clock.Now, AnnouncedIn(path), early)
         {
             IsReopened = isReopening,
         };
@@ -130,15 +166,20 @@ internal sealed partial class DataRequests
         var update = await server.OpenUpdateAsync(to, null, cancel);
         if (update.Value is not { } updater)
             return new(null, update.Refusal);
-        var file = new UpdatedFile(updater, to.Grant.Capability.File, clock.Now, AnnouncedIn(path));
-        if ((options & OpenOptions.Fresh) == 0 || await file.SetLengthAsync(0, cancel) is not { } refusal)
-            return new(file, null);
-        await file.DisposeAsync();
-        return new(null, refusal);
+        return new(new UpdatedFile(updater, to.Grant.Capability.File, clock.Now, AnnouncedIn(path)), null);
     }
 
-    private Reply GiveHandle(OpenFile open, OpenOptions options)
+    private Reply GiveHandle(
+        ServedFile file,
+        Capability capability,
+        RootPath path,
+        OpenOptions options,
+        IDisposable share
+    )
     {
+        var open = new OpenFile(file, capability.Open, path) { Attributes = new OpenAttributes(gateway, capability) };
+        open.File.Share?.Dispose(); // of its earlier connection
+        open.File.Share = share;
         var handle = (uint)Interlocked.Increment(ref _lastHandle);
         _files[handle] = open;
         return Reply.Opened(handle, options.HasFlag(OpenOptions.ReturnStat) ? StatText.Of(open.File) : null);

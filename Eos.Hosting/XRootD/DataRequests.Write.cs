@@ -23,11 +23,32 @@ internal sealed partial class DataRequests
             await bytes.SkipAsync(request.PayloadLength);
             return Task.FromResult(NotOpen);
         }
+        if (request.PayloadLength > RunWithSums && await ExpectAsync(request, open.File, cancel) is { } refusal)
+        {
+            await bytes.SkipAsync(request.PayloadLength);
+            return Task.FromResult(open.Refuse(refusal, session.Manager));
+        }
         var stored =
             request.Code == RequestCode.Write
                 ? await ReceivePlainAsync(request, open, bytes, cancel)
                 : await ReceivePagesAsync(request, open, bytes, cancel);
         return ConfirmAsync([open], stored);
+    }
+
+    private static async Task<TransferRefusal?> ExpectAsync(Request write, ServedFile file, CancellationToken cancel)
+    {
+        long length = write.PayloadLength;
+        if (write.Code == RequestCode.PageWrite)
+            length -= 4 * (((write.Int64(8) % Pages.Size) + length + Pages.Size + 3) / (Pages.Size + 4));
+        await file.BeginTurnAsync(cancel);
+        try
+        {
+            return await file.ExpectAsync(write.Int64(8), length, cancel);
+        }
+        finally
+        {
+            file.EndTurn();
+        }
     }
 
     /// <summary>Gives the answer to a write when its files are ready for it.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -13,6 +14,9 @@ internal sealed partial class DataRequests(
     RootSession session,
     DataServer server,
     WaitingFiles waiting,
+    DraftKeeper drafts,
+    OpenFileBudget budget,
+    Func<EosClient> gateway,
     CopyGrants grants,
     int mostFiles,
     TimeSpan patience,
@@ -25,9 +29,6 @@ internal sealed partial class DataRequests(
     /// <summary>By handle.</summary>
     private readonly ConcurrentDictionary<uint, OpenFile> _files = new();
     private int _lastHandle = -1;
-
-    /// <summary>For bytes that come before their turn: `xrdcp` has 32 MiB of a file on their way.</summary>
-    private readonly ByteBudget _early = new(64 << 20);
 
     public bool HasOpenFiles => !_files.IsEmpty;
 
@@ -45,15 +46,12 @@ internal sealed partial class DataRequests(
             RequestCode.Truncate when request.Payload.IsEmpty => await TruncateAsync(request, cancel),
             RequestCode.Truncate => await TruncateByPathAsync(request, cancel),
             RequestCode.Sync => await SyncAsync(Find(request.Handle), cancel),
+            RequestCode.Checkpoint => await Checkpoints.AnswerAsync(request, Find(request.Handle), cancel),
             RequestCode.Query when request.UInt16(4) == (int)QueryType.Configuration => ServerWords.Answer(
                 request.Text,
                 "server"
             ),
-            // Sent to the port for names, the client would open its file there and come back without end.
-            RequestCode.Attributes when request.Payload.Span is [] or [0, ..] => Reply.Error(
-                RootError.Unsupported,
-                "attributes are asked by path, not of an open file"
-            ),
+            RequestCode.Attributes when request.Payload.Span is [] or [0, ..] => await AttributesAsync(request, cancel),
             _ when IsForNames(request) => AskForNames(request),
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
         };
@@ -76,6 +74,11 @@ internal sealed partial class DataRequests(
 
     private static Reply Stat(ServedFile file) => Reply.Text(StatText.Of(file));
 
+    private Task<Reply> AttributesAsync(Request request, CancellationToken cancel) =>
+        _files.TryGetValue(request.Handle, out var open)
+            ? open.Attributes.AnswerAsync(request, open.File.Id, cancel)
+            : Task.FromResult(NotOpen);
+
     private async Task<Reply> CloseAsync(Request request)
     {
         if (!_files.TryRemove(request.Handle, out var open))
@@ -89,12 +92,15 @@ internal sealed partial class DataRequests(
                 return Reply.Error(RootError.Filesystem, "the copy from the other server is not complete");
             if (file.BadPieces > 0)
                 return Reply.Error(RootError.ChecksumWrong, $"{file.BadPieces} uncorrected checksum errors");
-            return await file.CloseAsync(CancellationToken.None) is { } refusal ? Refused(refusal) : Reply.Done;
+            if (await file.CloseAsync(CancellationToken.None) is { } refusal)
+                return Refused(refusal);
+            await open.Attributes.StoreAsync(file.Id);
+            return Reply.Done;
         }
         finally
         {
             file.EndTurn(isLast: true);
-            await file.DisposeAsync();
+            await file.EndAsync();
         }
     }
 

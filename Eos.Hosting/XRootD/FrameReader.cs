@@ -33,6 +33,8 @@ internal sealed class FrameReader(Stream source, TimeSpan patience, Cancellation
         if (!await FillAsync(head, Timeout.InfiniteTimeSpan))
             return null;
         var request = new Request(head, default);
+        if (Checkpoints.Wraps(request))
+            await ReadBytesAsync(head);
         if (request.PayloadLength < 0)
             throw new InvalidDataException($"a payload of {request.PayloadLength} bytes");
         if (request.PayloadLength == 0 || BringsBytes(request.Code))

@@ -15,6 +15,8 @@ internal sealed partial class NameRequests
         const int onlyNew = 1,
             withValues = 0x10;
         var asked = AttributeRequest.Parse(request);
+        if (asked.Path.Length == 0)
+            throw new RootException(RootError.FileNotOpen, "the request does not refer to an open file");
         var path = RootPath.Parse(asked.Path);
         var caller = ClientFor(path);
         switch (asked.Action)
@@ -85,8 +87,6 @@ internal sealed record AttributeRequest(
             throw new EosException(Errno.Invalid, $"attributes are not changed by {(int)action}");
         // of a path alone the NUL may be missing
         var path = reader.TryReadTo(out ReadOnlySpan<byte> before, (byte)0) ? Request.TextOf(before) : request.Text;
-        if (path.Length == 0)
-            throw new EosException(Errno.NotSupported, "attributes are changed by path, not by handle");
         var names = ImmutableArray.CreateBuilder<string>();
         var values = ImmutableArray.CreateBuilder<string>();
         for (var i = 0; i < request.Byte(9) && action != AttributeAction.List; i++)

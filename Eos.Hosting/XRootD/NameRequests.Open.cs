@@ -30,31 +30,41 @@ internal sealed partial class NameRequests
             return PinnedReads.NeedsPin(session, path) ? pins.Pin(session, path, found) : To(found, refused);
         }
         Check(RequestOptions.Parse(path.Options).Refusal);
+        var mode = ModeOf(request);
         try
         {
-            return To(await OpenToWriteAsync(caller, path, options, refused, cancel), refused, options);
+            return To(await OpenToWriteAsync(caller, path, options, mode, refused, cancel), refused, options);
         }
-        catch (EosException missing) when (missing.Why == Errno.NoEntry && options.HasFlag(OpenOptions.MakeParents))
+        catch (EosException missing) when (missing.Why == Errno.NoEntry && MakesParents(path, options))
         {
             var parent = path.Path[..Math.Max(1, path.Path.LastIndexOf('/'))];
             await caller.MakeDirectoryAsync(parent, parents: true, cancel: cancel);
-            return To(await OpenToWriteAsync(caller, path, options, refused, cancel), refused, options);
+            return To(await OpenToWriteAsync(caller, path, options, mode, refused, cancel), refused, options);
         }
     }
+
+    /// <summary>The owner may always read and write. Null: the client gives no mode.</summary>
+    private static uint? ModeOf(Request open) => (open.UInt16(4) & 0x1ffu) is > 0 and var bits ? bits | 0x180 : null;
+
+    private static bool MakesParents(RootPath path, OpenOptions options) =>
+        (options & (OpenOptions.MakeParents | OpenOptions.Async)) != 0
+        && ((options & OpenOptions.Fresh) != 0 || path.AnnouncedLength.Length > 0);
 
     private async Task<GatewayProtocol.Redirect> OpenToWriteAsync(
         EosClient caller,
         RootPath path,
         OpenOptions options,
+        uint? mode,
         ImmutableArray<FsId> refused,
         CancellationToken cancel
     )
     {
+        var opening = OpeningOf(path, options);
         if ((options & OpenOptions.Fresh) == 0)
         {
             try
             {
-                return await caller.OpenUpdateAsync(path.Path, cancel);
+                return await caller.OpenUpdateAsync(path.Path, opening, cancel);
             }
             catch (EosException missing) when (missing.Why == Errno.NoEntry && path.AnnouncedLength.Length > 0)
             {
@@ -64,13 +74,13 @@ internal sealed partial class NameRequests
         var query = path.Options;
         if (path.AnnouncedLength is { Length: > 0 } size && !query.ContainsKey(Booking))
             query = query.SetItem(Booking, size);
-        var whole = new PutOptions(Overwrite: options.HasFlag(OpenOptions.Delete)) { Query = query };
-        if (IsWrittenInOrder(path))
-            return await OpenWholeAsync(caller, path, whole, refused, cancel);
-
-        // others may write anywhere, which is a change of a file that is there
-        await MakeEmptyAsync(caller, path.Path, whole, cancel);
-        return await caller.OpenUpdateAsync(path.Path, cancel);
+        var whole = new PutOptions(Overwrite: options.HasFlag(OpenOptions.Delete))
+        {
+            Query = query,
+            Mode = mode,
+            Opening = opening,
+        };
+        return await OpenWholeAsync(caller, path, whole, refused, cancel);
     }
 
     /// <summary>
@@ -96,25 +106,15 @@ internal sealed partial class NameRequests
         }
     }
 
-    /// <summary>Programs that copy files say how large they are; `xrdcp` itself may not know.</summary>
-    private bool IsWrittenInOrder(RootPath path) => path.AnnouncedLength.Length > 0 || session.App == "xrdcp";
-
-    /// <summary>A file that is there keeps its bytes until the new ones are complete.</summary>
-    private static async Task MakeEmptyAsync(
-        EosClient caller,
-        string path,
-        PutOptions options,
-        CancellationToken cancel
-    )
+    /// <summary>Programs that copy files write in order, and say how large they are; `xrdcp` may not know.</summary>
+    private GatewayProtocol.Opening OpeningOf(RootPath path, OpenOptions options)
     {
-        try
-        {
-            await caller.PutAsync(path, Stream.Null, options with { Overwrite = false }, cancel: cancel);
-        }
-        catch (EosException there) when (there.Why == Errno.Exists && options.Overwrite)
-        {
-            // it is changed
-        }
+        var isFresh = (options & OpenOptions.Fresh) != 0;
+        if (path.AnnouncedLength.Length > 0 || (isFresh && session.App == "xrdcp"))
+            return GatewayProtocol.Opening.Transfer;
+        return options.HasFlag(OpenOptions.Posc) || path.Value("tpc.src").Length > 0
+            ? GatewayProtocol.Opening.HandleAllOrNothing
+            : GatewayProtocol.Opening.Handle;
     }
 
     /// <summary>The data port cuts the file: the client asks there again.</summary>

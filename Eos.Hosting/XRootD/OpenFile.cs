@@ -11,6 +11,8 @@ internal sealed record OpenFile(ServedFile File, OpenId Open, RootPath Path)
 {
     private Reply? _back;
 
+    public required OpenAttributes Attributes { get; init; }
+
     /// <summary>The client will not send all bytes again: it knows that some are here.</summary>
     public bool HasAnswer { get; set; }
 

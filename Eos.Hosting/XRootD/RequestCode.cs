@@ -14,6 +14,7 @@ internal enum RequestCode : ushort
     Move = 3009,
     Open = 3010,
     Ping = 3011,
+    Checkpoint = 3012,
     Read = 3013,
     Remove = 3014,
     RemoveDirectory = 3015,
@@ -58,9 +59,15 @@ internal enum OpenOptions : ushort
     New = 0x8,
     Read = 0x10,
     Update = 0x20,
+
+    /// <summary>XRootD's library sets it on every open, and its server then makes parents too.</summary>
+    Async = 0x40,
     MakeParents = 0x100,
     Append = 0x200,
     ReturnStat = 0x400,
+
+    /// <summary>"Persist on successful close": a writer that dies leaves nothing.</summary>
+    Posc = 0x1000,
     WriteOnly = 0x8000,
 
     /// <summary>Any of these is for writing: some clients give only one of them.</summary>

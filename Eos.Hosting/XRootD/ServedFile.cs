@@ -15,6 +15,9 @@ internal abstract class ServedFile : IAsyncDisposable
     /// <summary>The third-party copy that the file is the target of; null: none.</summary>
     public CopyOrder? Order { get; set; }
 
+    /// <summary>Its part of the node's budget of open files.</summary>
+    public IDisposable? Share { get; set; }
+
     public abstract FileId Id { get; }
 
     public abstract long Length { get; }
@@ -47,6 +50,10 @@ internal abstract class ServedFile : IAsyncDisposable
     /// <summary>Reads at the offset; 0 only at the end.</summary>
     public virtual Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         Task.FromResult(new TransferOutcome<int>(0, new TransferRefusal(Errno.NotSupported, "it is open for writing")));
+
+    /// <summary>One write of so many bytes is about to come in runs. Null: nothing is known against it.</summary>
+    public virtual Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
+        Task.FromResult<TransferRefusal?>(null);
 
     /// <summary>Null: it has the bytes.</summary>
     public virtual Task<TransferRefusal?> WriteAsync(long at, ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
@@ -88,6 +95,13 @@ internal abstract class ServedFile : IAsyncDisposable
 
     /// <summary>These bytes have arrived as they were sent.</summary>
     public void RemoveBad(long offset) => _bad.Remove(offset);
+
+    /// <summary>Disposes it, and gives its share back.</summary>
+    public async ValueTask EndAsync()
+    {
+        using (Share)
+            await DisposeAsync();
+    }
 
     public abstract ValueTask DisposeAsync();
 

@@ -4,7 +4,7 @@ using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>A file that is there and is changed anywhere; the changes count together when it is closed.</summary>
+/// <summary>A file that a copier goes on with; the changes count together when it is closed.</summary>
 /// <param name="announced">How long a copier says that it will be (`xrdcp --continue`); null: nobody says.</param>
 internal sealed class UpdatedFile(FileUpdater updater, FileId id, Instant opened, long? announced) : ServedFile
 {

@@ -8,13 +8,12 @@ namespace Eos.Host.XRootD;
 /// <summary>A whole file that comes from its first byte to its last.</summary>
 /// <remarks>
 /// The data server takes bytes in order. Clients have several pieces on their way at once, and send one again that
-/// arrived damaged: the pieces behind it are kept until then, as long as there is room in the budget.
+/// arrived damaged: the pieces behind it are kept until then.
 /// </remarks>
 /// <param name="announced">How long the client says that it is; null: it does not know.</param>
-internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened, long? announced, ByteBudget budget)
+internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened, long? announced, EarlyBytes early)
     : ServedFile
 {
-    private readonly SortedDictionary<long, byte[]> _early = [];
     private long _next = writer.Length;
     private bool _hasWritten;
 
@@ -43,7 +42,7 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
     {
         _hasWritten = true;
         if (at > _next)
-            return Keep(at, bytes);
+            return early.Keep(at, bytes);
         if (at < _next)
         {
             var known = (int)Math.Min(_next - at, bytes.Length);
@@ -54,7 +53,7 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
                 );
             bytes = bytes[known..];
         }
-        return await StoreAsync(bytes, cancel) ?? await StoreEarlyAsync(cancel);
+        return await StoreAsync(bytes, cancel) ?? await early.HandOnAsync(_next, more => StoreAsync(more, cancel));
     }
 
     public override Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
@@ -69,8 +68,8 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
 
     public override async Task<TransferRefusal?> CloseAsync(CancellationToken cancel)
     {
-        if (_early.Count > 0)
-            return new TransferRefusal(Errno.Invalid, $"bytes {_next} to {_early.First().Key - 1} have not come");
+        if (early.FindFrom(_next) is { } behind)
+            return new TransferRefusal(Errno.Invalid, $"bytes {_next} to {behind - 1} have not come");
         if (_end is null && _next == 0 && announced > 0)
             return new TransferRefusal(Errno.Invalid, $"none of {announced} bytes have come");
         // Without a length, only a further write shows where the client is.
@@ -87,7 +86,7 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
     {
         if (_end is { } end)
             return end.Refusal;
-        var hasNoGap = _early.Count == 0 && BadPieces == 0;
+        var hasNoGap = early.FindFrom(_next) is null && BadPieces == 0;
         return hasNoGap && _next == announced
             ? await CloseAsync(CancellationToken.None)
             : writer.NoteProgress(hasNoGap);
@@ -99,27 +98,8 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
 
     public override ValueTask DisposeAsync()
     {
-        foreach (var at in _early.Keys.ToArray())
-            Forget(at);
+        early.Dispose();
         return writer.DisposeAsync();
-    }
-
-    private TransferRefusal? Keep(long at, ReadOnlyMemory<byte> bytes)
-    {
-        Forget(at);
-        if (!budget.TryTake(bytes.Length))
-            return new TransferRefusal(
-                Errno.OutOfMemory,
-                $"byte {_next} is missing, and too many bytes behind it have come"
-            );
-        _early[at] = bytes.ToArray();
-        return null;
-    }
-
-    private void Forget(long at)
-    {
-        if (_early.Remove(at, out var bytes))
-            budget.Return(bytes.Length);
     }
 
     private async Task<TransferRefusal?> StoreAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
@@ -135,17 +115,5 @@ internal sealed class UploadedFile(FileWriter writer, FileId id, Instant opened,
         else
             _end = new TransferOutcome<ReplicaRecord>(null, refusal); // clients close it all the same
         return refusal;
-    }
-
-    private async Task<TransferRefusal?> StoreEarlyAsync(CancellationToken cancel)
-    {
-        while (_early.Count > 0 && _early.First() is var (at, bytes) && at <= _next)
-        {
-            Forget(at);
-            var known = (int)Math.Min(_next - at, bytes.Length);
-            if (await StoreAsync(bytes.AsMemory(known), cancel) is { } refusal)
-                return refusal;
-        }
-        return null;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
     public async ValueTask AddAsync(OpenId open, ServedFile file)
     {
         if (!file.CanWait || file.Order is not null || _files.Count >= Most || !_files.TryAdd(open, file))
-            await file.DisposeAsync();
+            await file.EndAsync();
         else
             _ = DropLaterAsync(open, file);
     }
@@ -34,7 +34,7 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
             if (Take(open) is not { } file)
                 continue;
             await file.SuspendAsync();
-            await file.DisposeAsync();
+            await file.EndAsync();
         }
         await _end.CancelAsync();
     }
@@ -43,6 +43,6 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
     {
         await Task.Delay(patience, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_files.TryRemove(new KeyValuePair<OpenId, ServedFile>(open, file)))
-            await file.DisposeAsync();
+            await file.EndAsync();
     }
 }

@@ -203,7 +203,7 @@ public sealed partial class NamespaceInMemory : IClock
         );
 
     /// <summary>What a filesystem says at the end of an upload, and the answer.</summary>
-    public object? Commit(Redirect redirect, ulong size, OpenId? next = null)
+    public object? Commit(Redirect redirect, ulong size, OpenId? next = null, Instant? modified = null)
     {
         var capability = SignedCapability.Open(redirect.Capability, new CapabilityKeys(Key, null), Now).Capability!;
         var commit = new FstProtocol.CommitFile(
@@ -214,7 +214,7 @@ public sealed partial class NamespaceInMemory : IClock
             size,
             new Checksum(ChecksumType.Adler32, "0"),
             capability.Locations,
-            Now
+            modified ?? Now
         )
         {
             IsUpdate = capability.Updates is not null,
@@ -226,7 +226,7 @@ public sealed partial class NamespaceInMemory : IClock
     public IReadOnlyList<string> Ls(string path, uint uid = 0) =>
         [.. Assert.IsType<Listing>(Do(h => new List(h, path, "", true), uid)).Entries.Select(e => e.Name)];
 
-    private static CapabilityKey Key { get; } = new(1, [.. new byte[32]]);
+    public static CapabilityKey Key { get; } = new(1, [.. new byte[32]]);
 
     private void Follow(DirectoryId id, Decision decision)
     {

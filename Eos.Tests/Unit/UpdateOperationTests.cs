@@ -77,7 +77,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void All_replicas_must_be_online()
+    public void A_replica_that_was_lost_just_now_is_waited_for()
     {
         _eos.AddFilesystem(2);
         _eos.Must(h => new ChangeAttributes(
@@ -91,6 +91,29 @@ public class UpdateOperationTests
         Assert.Equal(2, Open().Locations.Length);
         _eos.Refusing.Add(new FsId(2));
         Assert.IsType<Unknown>(_eos.Do(h => new OpenUpdate(h, Path)));
+    }
+
+    [Fact]
+    public void An_update_leaves_a_replica_behind_that_is_down_which_is_deleted_and_made_anew()
+    {
+        PutReplicas(3, filesystems: 3);
+        StopThird();
+
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(Open(), 9));
+        Assert.Equal([1u, 2u], Info().Content.Locations.Select(fs => fs.Value).Order());
+        Assert.True(Info().Content.IsIncomplete);
+        Assert.Equal([Info().Id], _eos.State(Parent()).Unlinked[new FsId(3)]);
+    }
+
+    [Fact]
+    public void With_one_replica_left_another_is_made_first()
+    {
+        PutReplicas(2, filesystems: 3, excluded: "1");
+        StopThird();
+
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenUpdate(h, Path)));
+        Assert.Equal(new FsId(1), Assert.Single(_eos.Ordered.OfType<FstProtocol.RestoreReplica>()).Fs);
+        Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, Path) { Opening = Opening.Handle }));
     }
 
     [Fact]
@@ -114,6 +137,25 @@ public class UpdateOperationTests
 
         var opened = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, "/eos/dev/box/f"), 8));
         Assert.Equal(isWriteOnly, SignedCapability.Peek(opened.Capability)!.IsWriteOnly);
+    }
+
+    private void PutReplicas(int count, uint filesystems, string excluded = "9")
+    {
+        for (var fs = 2u; fs <= filesystems; fs++)
+            _eos.AddFilesystem(fs);
+        var options = NoOptions
+            .SetItem("eos.layout.type", "replica")
+            .SetItem("eos.layout.nstripes", $"{count}")
+            .SetItem("eos.excludefsid", excluded);
+        var open = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, Path, 3, true, null) { Options = options }));
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(open, 3));
+    }
+
+    private void StopThird()
+    {
+        _eos.Now += TimeSpan.FromHours(1);
+        _eos.AddFilesystem(1);
+        _eos.AddFilesystem(2);
     }
 
     private FileRecord Info() => Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, Path))).File;

@@ -48,7 +48,7 @@ public class RequestTests
             "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Convert DropStripe FileInfo Find "
                 + "ListFilesystems ListGroups ListNodes ListSpaces Ls Mkdir NsMaster NsStat OpenRead OpenUpdate "
                 + "OpenWrite Rename "
-                + "RenameWithSymlink Rm RmDir RmTree SetLayout Stat Symlink Tag Touch VerifyStripe Version",
+                + "RenameWithSymlink Reopen Rm RmDir RmTree SetLayout Stat Symlink Tag Touch VerifyStripe Version",
             string.Join(' ', names)
         );
     }

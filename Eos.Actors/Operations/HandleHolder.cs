@@ -1,0 +1,67 @@
+using System.Buffers.Text;
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Who has a file open, and how it is to be stored. It travels in the handle's capability, so that any gateway can
+/// judge a commit days later, when the proof that the holder has shown is long over.
+/// </summary>
+internal sealed record HandleHolder(VirtualIdentity Who)
+{
+    private static readonly Shape<HandleHolder> Shape = new(
+        "handle-holder",
+        (h, w) =>
+        {
+            w.Part(1, CallerWire.Shape, h.Who.Caller);
+            w.Text(2, h.Who.Name);
+            w.Text(3, h.Who.Host);
+            w.UInt(4, (ulong)h.Who.Proof);
+            w.Flag(5, h.Overwrites);
+            w.Optional(6, h.Mode);
+            w.Map(7, h.Options);
+            w.Optional(8, h.Replaces?.Value);
+        },
+        r => new HandleHolder(new VirtualIdentity(r.Part(1, CallerWire.Shape), r.Text(2), r.Text(3), (Proof)r.UInt(4)))
+        {
+            Overwrites = r.Flag(5),
+            Mode = (uint?)r.Optional(6),
+            Options = r.Map(7),
+            Replaces = r.Optional(8) is { } file ? new FileId(file) : null,
+        }
+    );
+
+    public bool Overwrites { get; init; }
+
+    /// <summary>What had the name at the open; null: no file.</summary>
+    public FileId? Replaces { get; init; }
+
+    public uint? Mode { get; init; }
+
+    public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
+
+    public string Write() => Base64Url.EncodeToString(Shape.Encode(this));
+
+    public static HandleHolder Read(HandleTerms terms) => Shape.Decode(Base64Url.DecodeFromChars(terms.Holder));
+
+    /// <summary>
+    /// For whom a data server asks. What comes through a door is refused: there an expired capability counts for
+    /// nothing.
+    /// </summary>
+    public static Mapped Identify(Reopen request, CapabilityKey key)
+    {
+        var claim = request.Head.Claim;
+        var opened = SignedCapability.Open(request.Capability, new CapabilityKeys(key, null), Instant.Epoch);
+        return claim.Door.Length == 0 && claim.Ticket.Length == 0 && opened.Capability?.Handle is { } terms
+            ? new Mapped(Read(terms).Who, null)
+            : new Mapped(
+                VirtualIdentity.Nobody(claim.Host, claim.App),
+                opened.Refusal ?? new Refusal(Errno.NotPermitted, "only data servers ask for open files")
+            );
+    }
+}

@@ -1,0 +1,79 @@
+using System.Buffers;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>Reads an open file as its holder sees it: the draft over the bytes that are stored.</summary>
+internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft draft) : IAsyncDisposable
+{
+    private IFileBytes? _stored;
+
+    /// <summary>Reads at the offset; 0 only at the end.</summary>
+    public async Task<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        var next = draft.FindFrom(at);
+        var end = next is { } extent ? (extent.Start == at ? extent.End : extent.Start) : draft.Length;
+        into = into[..(int)Math.Clamp(end - at, 0, into.Length)];
+        if (next?.Start == at)
+            return ReadWritten(next.Value, into);
+        var kept = Math.Min(draft.Basis.Length, draft.Cut ?? long.MaxValue) - at;
+        if (kept > 0 && await ReadStoredAsync(into[..(int)Math.Min(kept, into.Length)], at, cancel) is > 0 and var read)
+            return read;
+        into.Span.Clear();
+        return into.Length;
+    }
+
+    /// <summary>Lets go of the stored bytes; the next read opens the newest.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_stored is { } stored)
+            await stored.DisposeAsync();
+        _stored = null;
+    }
+
+    private int ReadWritten(DraftExtent extent, Memory<byte> into)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.LargestBody);
+        try
+        {
+            draft.Read(extent, buffer)[..into.Length].CopyTo(into);
+            return into.Length;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    private async Task<int> ReadStoredAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        try
+        {
+            return await ReadNewestAsync(into, at, cancel);
+        }
+        catch (Exception failure) when (TransferRefusal.FromFailure(failure) is not null)
+        {
+            await DisposeAsync(); // another writer may have committed
+            return await ReadNewestAsync(into, at, cancel);
+        }
+    }
+
+    private async Task<int> ReadNewestAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        _stored ??= await OpenAsync(cancel);
+        var most = (int)Math.Clamp(_stored.Length - at, 0, into.Length);
+        return most == 0 ? 0 : await _stored.ReadAsync(into[..most], at, cancel);
+    }
+
+    private async Task<IFileBytes> OpenAsync(CancellationToken cancel)
+    {
+        var answer = await parts.Reopen(new Reopening(draft.Capability, draft.Basis.File, null, null), cancel);
+        var grant = Reopening.GrantOf(answer);
+        grant = grant with { Position = grant.Capability.Locations.IndexOf(gate.Id) };
+        var elsewhere =
+            grant.Position < 0 ? new EosException(Errno.NoDevice, "the file is on other filesystems") : null;
+        var admission = new Admission(grant, gate);
+        return await FileReader.OpenBytesAsync(parts.Server.Peers, parts.Settings, admission, false, elsewhere, cancel);
+    }
+}

@@ -1,0 +1,64 @@
+using System.Buffers;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// Bytes of an upload that have come before their turn. They wait on the disk, so that no client fills the memory. Not
+/// thread-safe.
+/// </summary>
+internal sealed class EarlyBytes(IDraftShelf shelf, OpenId open) : IDisposable
+{
+    private const int MostRanges = 1 << 16;
+
+    private Draft? _draft;
+
+    /// <summary>Where the first of them begins that ends behind the offset; null: there is none.</summary>
+    public long? FindFrom(long at) => _draft?.FindFrom(at)?.Start;
+
+    /// <summary>Null: they are kept.</summary>
+    public TransferRefusal? Keep(long at, ReadOnlyMemory<byte> bytes) =>
+        TransferStep
+            .Run(() =>
+            {
+                _draft ??= Draft.CreateScratch(shelf, open);
+                if (_draft.Extents.Count >= MostRanges)
+                    throw new EosException(Errno.OutOfMemory, $"{MostRanges} pieces have come before their turn");
+                if (shelf.Room < (ulong)bytes.Length)
+                    throw new EosException(Errno.NoSpace, "no room for bytes that have come before their turn");
+                _draft.Write(bytes, at, Instant.Epoch);
+                return true;
+            })
+            .Refusal;
+
+    /// <summary>Hands on all that follows the offset without a gap. Null: nothing was refused.</summary>
+    public async Task<TransferRefusal?> HandOnAsync(long at, Func<ReadOnlyMemory<byte>, Task<TransferRefusal?>> store)
+    {
+        if (_draft is not { } draft)
+            return null;
+        var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.LargestBody);
+        try
+        {
+            for (; draft.FindFrom(at) is { } next && next.Start == at; at = next.End)
+            {
+                var (bytes, damage) = TransferStep.Run(() => draft.Read(next, buffer));
+                if ((damage ?? await store(bytes)) is { } refusal)
+                    return refusal;
+            }
+            if (at >= draft.Length)
+                Dispose();
+            return null;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    public void Dispose()
+    {
+        _draft?.Dispose();
+        _draft = null;
+    }
+}

@@ -1,0 +1,30 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>What open files need of their node.</summary>
+/// <param name="Pause">Waits so long.</param>
+/// <param name="Patience">How long a commit is tried again after failures that may pass.</param>
+internal sealed record HandleParts(
+    DataServerParts Server,
+    TransferSettings Settings,
+    ReopenFile Reopen,
+    Func<TimeSpan, Task> Pause,
+    TimeSpan Patience
+);
+
+/// <summary>Asks a gateway for a capability for the newest generation of an open file.</summary>
+/// <exception cref="EosException">ENOENT: the file is gone.</exception>
+internal delegate Task<string> ReopenFile(Reopening ask, CancellationToken cancel);
+
+/// <param name="Capability">By which the file was opened.</param>
+/// <param name="Modified">Of the changes that are to be committed; null: the file is only to be read.</param>
+/// <param name="NewSize">Of the file that is stored whole if <paramref name="File"/> is not there; null: none.</param>
+internal sealed record Reopening(string Capability, FileId File, Instant? Modified, ulong? NewSize)
+{
+    /// <summary>The client is gone since then; null: it asks for the commit itself.</summary>
+    public Instant? GoneSince { get; init; }
+
+    public static ChainGrant GrantOf(string answer) => new(SignedCapability.Peek(answer)!, answer, 0);
+}

@@ -1,0 +1,162 @@
+using System.Collections.Concurrent;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// The files that are open to write anywhere at one data server, and the drafts of those whose clients are gone.
+/// </summary>
+/// <param name="resumeTimeout">How long a draft of all or nothing waits for its client.</param>
+internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
+{
+    /// <summary>How long any other does, and is tried to be committed.</summary>
+    public static readonly TimeSpan DraftLife = TimeSpan.FromDays(7);
+
+    /// <summary>Each sweep touches the drafts of open files, which so tell when their server has stopped.</summary>
+    public static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>Drafts that somebody works with.</summary>
+    private readonly ConcurrentDictionary<string, bool> _taken = new();
+
+    /// <summary>Those that clients have open, by their file at the open.</summary>
+    private readonly Dictionary<FileId, List<WriteHandle>> _writers = [];
+
+    /// <summary>Drafts that wait with nothing to commit, and their last change.</summary>
+    private readonly ConcurrentDictionary<string, Instant> _settled = new();
+
+    /// <summary>Opens the file, or goes on with the draft of a client that comes back.</summary>
+    /// <param name="isAgain">The client has had it open: without its draft it can't go on.</param>
+    public Task<TransferOutcome<WriteHandle>> OpenAsync(string capability, bool isAgain, CancellationToken cancel) =>
+        TransferStep.Run(FindOrBeginAsync(capability, isAgain, cancel));
+
+    /// <summary>The length with what was answered to other writers, which all come to this server.</summary>
+    public long LengthOf(WriteHandle handle)
+    {
+        lock (_writers)
+            return (_writers.GetValueOrDefault(handle.File) ?? []).Aggregate(handle.Length, (length, other) =>
+                Math.Max(length, other.AnsweredEnd)
+            );
+    }
+
+    /// <summary>Commits what clients that are gone were answered, and removes what has waited long enough.</summary>
+    public async Task SweepAsync(IFilesystemGate gate)
+    {
+        foreach (var (name, changed) in gate.Drafts.List())
+        {
+            var isOld = parts.Server.Clock.Now - changed > DraftLife;
+            if (_taken.ContainsKey(name))
+                gate.Drafts.Touch(name);
+            else if ((isOld || _settled.GetValueOrDefault(name) != changed) && _taken.TryAdd(name, true))
+                await SweepAsync(gate, name, changed);
+        }
+    }
+
+    /// <summary>The client is gone.</summary>
+    public Task LeaveAsync(WriteHandle handle) => LeaveAsync(handle, parts.Server.Clock.Now);
+
+    private async Task LeaveAsync(WriteHandle handle, Instant since)
+    {
+        if (await handle.LeaveAsync(since) is { } refusal)
+            parts.Server.Notice(
+                $"changes of file {handle.File} whose client is gone are not committed: {refusal.Text}"
+            );
+    }
+
+    private async Task<WriteHandle> FindOrBeginAsync(string text, bool isAgain, CancellationToken cancel)
+    {
+        // A capability's life limits the time to begin.
+        var (capability, forged) = SignedCapability.Open(text, parts.Server.Keys(), Instant.Epoch);
+        if (forged is not null)
+            throw new EosException(forged.Why, forged.Text);
+        var gate = parts.Server.Find(capability!.Places[0].Fs)
+            ?? throw new EosException(Errno.AccessDenied, "the capability is for filesystems of another node");
+        var name = Draft.NameOf(capability.Open);
+        if (!_taken.TryAdd(name, true))
+            throw new EosException(Errno.TryAgain, "what came by an earlier connection is being committed");
+        WriteHandle handle;
+        try
+        {
+            _settled.TryRemove(name, out _);
+            if (Draft.Load(gate.Drafts, name) is { } before)
+                return Enter(gate, before, name);
+            handle = Enter(gate, Begin(gate, text, capability, isAgain), name);
+        }
+        catch
+        {
+            Release(name);
+            throw;
+        }
+
+        try
+        {
+            await handle.BeginAsync(new ChainGrant(capability, text, 0), cancel);
+            return handle;
+        }
+        catch
+        {
+            await handle.AbandonAsync();
+            throw;
+        }
+    }
+
+    private WriteHandle Enter(IFilesystemGate gate, Draft draft, string name)
+    {
+        var file = draft.Basis.File;
+        var handle = new WriteHandle(parts, gate, draft, Ended);
+        lock (_writers)
+            _writers[file] = [.. _writers.GetValueOrDefault(file) ?? [], handle];
+        return handle;
+
+        void Ended(WriteHandle ended)
+        {
+            lock (_writers)
+                if (_writers[file].Remove(ended) && _writers[file].Count == 0)
+                    _writers.Remove(file);
+            Release(name);
+        }
+    }
+
+    private Draft Begin(IFilesystemGate gate, string text, Capability capability, bool isAgain)
+    {
+        var now = parts.Server.Clock.Now;
+        if (isAgain)
+            throw new EosException(Errno.InputOutput, "changes since the last sync are lost");
+        if (capability.Grant.Expires <= now)
+            throw new EosException(Errno.KeyExpired, "the capability has expired");
+        var isStored = capability.Updates is not null;
+        var basis = new DraftBasis(capability.File, isStored ? (long)capability.Content.Size!.Value : 0, isStored);
+        return Draft.Create(gate.Drafts, Draft.NameOf(capability.Open), text, basis, now);
+    }
+
+    private async Task SweepAsync(IFilesystemGate gate, string name, Instant changed)
+    {
+        var shelf = gate.Drafts;
+        var age = parts.Server.Clock.Now - changed;
+        try
+        {
+            _settled.TryRemove(name, out _);
+            using var draft = Draft.Load(shelf, name);
+            if (draft is null)
+                return;
+            var handle = new WriteHandle(parts, gate, draft, _ => { });
+            if (age > (handle.IsAllOrNothing && handle.IsChanged ? resumeTimeout : DraftLife))
+                await handle.AbandonAsync();
+            else if (handle.IsKeptUnasked)
+                await LeaveAsync(handle, changed + SweepInterval);
+            else if (!handle.IsAllOrNothing || !handle.IsChanged)
+                _settled[name] = changed;
+        }
+        catch (DiskFault fault) when (fault.Why == Errno.InputOutput)
+        {
+            parts.Server.Notice($"draft {name} of filesystem {gate.Id} is given up: {fault.Message}");
+            shelf.Remove(name);
+        }
+        finally
+        {
+            Release(name);
+        }
+    }
+
+    private void Release(string name) => _taken.TryRemove(name, out _);
+}

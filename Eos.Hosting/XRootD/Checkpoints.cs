@@ -1,0 +1,56 @@
+using System.Buffers.Binary;
+using Eos.Kernel;
+using Eos.Transfers;
+
+namespace Eos.Host.XRootD;
+
+/// <summary>`chkpoint`: changes that count together, or not at all. `xrdcp --zip-append` uses it.</summary>
+internal static class Checkpoints
+{
+    private const int ActionAt = 19;
+    private const byte Begin = 0;
+    private const byte Commit = 1;
+    private const byte Query = 2;
+    private const byte RollBack = 3;
+    private const byte Execute = 4;
+
+    /// <summary>Whether its payload is the head of a write or a truncate, which is then served as any other.</summary>
+    public static bool Wraps(Request request) =>
+        request is { Code: RequestCode.Checkpoint, PayloadLength: Request.HeadLength }
+        && request.Byte(ActionAt) == Execute;
+
+    public static async Task<Reply> AnswerAsync(Request request, ServedFile file, CancellationToken cancel)
+    {
+        if (file is not HandleFile { Handle: var handle })
+            return Reply.Error(
+                RootError.Unsupported,
+                "checkpoints are for files that are open without an announced size"
+            );
+        if (request.Byte(ActionAt) == Query)
+            return Limits();
+        await file.BeginTurnAsync(cancel);
+        try
+        {
+            var refusal = request.Byte(ActionAt) switch
+            {
+                Begin => await handle.BeginCheckpointAsync(),
+                Commit => await handle.EndCheckpointAsync(counts: true),
+                RollBack => await handle.EndCheckpointAsync(counts: false),
+                var other => new TransferRefusal(Errno.Invalid, $"a checkpoint has no action {other}"),
+            };
+            return refusal is null ? Reply.Done : Reply.Error(refusal.Why, refusal.Text);
+        }
+        finally
+        {
+            file.EndTurn();
+        }
+    }
+
+    /// <summary>The most that a checkpoint may save of older bytes, and what it has: those are never touched.</summary>
+    private static Reply Limits()
+    {
+        var limits = new byte[8];
+        BinaryPrimitives.WriteInt32BigEndian(limits, int.MaxValue);
+        return new Reply(ResponseStatus.Ok, limits);
+    }
+}

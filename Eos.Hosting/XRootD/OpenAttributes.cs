@@ -1,0 +1,60 @@
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Host.XRootD;
+
+/// <summary>
+/// `fattr` of an open file, as `xrdcp --xattr` asks it. A data server knows no users, so the capability decides: who
+/// may read the file gets its `user.` attributes, and who creates it sets them. They are stored at the close.
+/// </summary>
+/// <param name="gateway">With the rights of root.</param>
+internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability capability)
+{
+    private const string OfUsers = "user.";
+    private const string Rules = "user.acl";
+    private const int MostCharacters = 1 << 20;
+
+    private readonly Dictionary<string, string> _wanted = [];
+
+    public async Task<Reply> AnswerAsync(Request request, FileId file, CancellationToken cancel)
+    {
+        const int withValues = 0x10;
+        var asked = AttributeRequest.Parse(request);
+        if (
+            asked.Action == AttributeAction.Set
+            && capability is { Operation: Fst.CapabilityOperation.Write, Updates: null }
+        )
+            return Keep(asked);
+        if (asked.Action is AttributeAction.Set or AttributeAction.Remove)
+            return Reply.Error(RootError.Unsupported, "attributes of a file that is there are changed by its path");
+        if (capability.IsWriteOnly)
+            return Reply.Error(Errno.AccessDenied, "no permission to read");
+
+        var all = (await gateway().AttributesAsync(PathOf(file), cancel))
+            .Where(pair => pair.Key.StartsWith(OfUsers, StringComparison.Ordinal))
+            .ToDictionary();
+        return asked.Action == AttributeAction.Get
+            ? AttributeReply.OfValues(asked.Names, all)
+            : AttributeReply.OfList(all, (request.Byte(10) & withValues) != 0);
+    }
+
+    /// <summary>The file is stored.</summary>
+    public Task StoreAsync(FileId file) =>
+        _wanted.Count == 0 ? Task.CompletedTask : gateway().SetAttributesAsync(PathOf(file), _wanted);
+
+    private Reply Keep(AttributeRequest asked)
+    {
+        lock (_wanted)
+        {
+            if (_wanted.Concat(asked.Pairs).Sum(pair => (long)pair.Key.Length + pair.Value.Length) > MostCharacters)
+                return Reply.Error(Errno.TooBig, $"an open file takes attributes of {MostCharacters} characters");
+            foreach (var (name, value) in asked.Pairs.Where(pair => IsPlain(pair.Key)))
+                _wanted[name] = value;
+        }
+        return AttributeReply.OfNames(asked.Names, name => IsPlain(name) ? 0 : RootErrors.NumberOf(Errno.NotPermitted));
+    }
+
+    private static bool IsPlain(string name) => name.StartsWith(OfUsers, StringComparison.Ordinal) && name != Rules;
+
+    private static string PathOf(FileId file) => $"fxid:{file}";
+}

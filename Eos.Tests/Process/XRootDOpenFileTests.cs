@@ -1,0 +1,171 @@
+using System.IO.Compression;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Programs that keep files open, against one node.</summary>
+public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, IDisposable
+{
+    private const string Prelude = """
+        import os, signal, sys
+        from XRootD import client
+        from XRootD.client.flags import OpenFlags as O
+        def must(answer):
+            assert answer[0].ok, answer[0].message
+            return answer[1]
+        def opened(name, flags, mode=0):
+            file = client.File()
+            must(file.open(sys.argv[1] + name, flags, mode))
+            return file
+        names = client.FileSystem(sys.argv[1].split("//eos")[0])
+
+        """;
+
+    private readonly TemporaryFolder _folder = new();
+
+    private XRootDTools Tools => new(one.Node.Status.Values["root"]);
+
+    public void Dispose() => _folder.Dispose();
+
+    [XRootDPeerFact]
+    public async Task Two_writers_keep_their_bytes_through_a_rename_into_another_directory()
+    {
+        await RunAsync(
+            """
+            first = opened("new/folder/f", O.NEW, 0o640)
+            must(first.write(b"one ", 0))
+            second = opened("new/folder/f", O.UPDATE)
+            assert must(second.stat(True)).size == 4
+            must(second.write(b"two", 4))
+            must(names.mv("/eos/dev/new/folder/f", "/eos/dev/new/g"))
+            must(second.close())
+            must(first.sync())
+            assert must(first.read(0, 100)) == b"one two"
+            must(first.write(b"!", 7))
+            must(first.close())
+            """
+        );
+
+        Assert.Equal("one two!", await CatAsync("new/g"));
+        Assert.StartsWith("-rw-r-----", (await one.Node.CliAsync("ls", "-l", "/eos/dev/new/g")).Output);
+    }
+
+    [XRootDPeerFact]
+    public async Task What_was_answered_is_kept_when_the_program_dies_and_when_the_server_is_killed()
+    {
+        await RunAsync("""f = opened("died", O.NEW); must(f.write(b"kept"))""");
+        await Eventually.Is(() => CatAsync("died"), text => text == "kept", "the bytes are committed");
+
+        await RunAsync(
+            $"""f = opened("died", O.UPDATE); must(f.write(b" too", 4)); os.kill({one.Node.Pid}, signal.SIGSTOP)"""
+        );
+        await one.Node.KillAsync();
+        await one.Node.StartAsync();
+        await Eventually.Is(() => CatAsync("died"), text => text == "kept too", "the draft is committed");
+    }
+
+    [XRootDPeerFact]
+    public async Task An_update_stops_at_the_quota_of_the_owner()
+    {
+        await one.Node.CliAsync("mkdir", "/eos/dev/q");
+        await RunAsync("""must(opened("q/f", O.NEW).close())""");
+        await one.Node.CliAsync("chown", "2:2", "/eos/dev/q/f");
+        await one.Node.CliAsync("quota", "set", "-u", "2", "-v", "1000", "-p", "/eos/dev/q");
+        await one.Node.CliAsync("space", "quota", "default", "on");
+        await File.WriteAllTextAsync(_folder.Of("f"), "x");
+        await Eventually.Is(
+            () => Tools.TryCopyAsync("-f", _folder.Of("f"), Tools.Url("/eos/dev/q/of-nobody")),
+            copied => copied.Code != 0,
+            "the gateway knows the new quota node"
+        );
+
+        await RunAsync(
+            """
+            f = opened("q/f", O.UPDATE)
+            must(f.write(b"fits"))
+            assert "quota" in f.write(bytes(2000), 4)[0].message
+            assert "quota" in f.close()[0].message
+            """
+        );
+        Assert.Equal("fits", await CatAsync("q/f"));
+        Assert.Contains("OpenFailedQuota", (await one.Node.CliAsync("ns", "stat")).Output);
+    }
+
+    [XRootDFact]
+    public async Task Files_are_appended_to_an_archive()
+    {
+        foreach (var name in (string[])["a", "b"])
+        {
+            await File.WriteAllTextAsync(_folder.Of(name), $"text of {name}");
+            await Tools.CopyAsync("--zip-append", _folder.Of(name), Tools.Url("/eos/dev/all.zip"));
+        }
+
+        await Tools.CopyAsync(Tools.Url("/eos/dev/all.zip"), _folder.Of("all.zip"));
+        await ZipFile.ExtractToDirectoryAsync(_folder.Of("all.zip"), _folder.Of("out"));
+        Assert.Equal("text of a", await File.ReadAllTextAsync(_folder.Of("out/a")));
+        Assert.Equal("text of b", await File.ReadAllTextAsync(_folder.Of("out/b")));
+    }
+
+    [XRootDPeerFact]
+    public async Task Attributes_of_users_travel_with_a_copy()
+    {
+        await File.WriteAllTextAsync(_folder.Of("f"), "");
+        await RunAsync($"""os.setxattr("{_folder.Of("f")}", "user.run", b"7")""");
+
+        await Tools.CopyAsync("--xattr", _folder.Of("f"), Tools.Url("/eos/dev/tagged"));
+        await Tools.CopyAsync("--xattr", Tools.Url("/eos/dev/tagged"), Tools.Url("/eos/dev/tagged.copy"));
+        Assert.Contains("user.run=\"7\"", (await one.Node.CliAsync("attr", "ls", "/eos/dev/tagged.copy")).Output);
+    }
+
+    [Fact]
+    public async Task A_handle_of_dotnet_creates_its_file_follows_it_and_shares_it_with_another_writer()
+    {
+        await using var client = new EosClient(
+            ClusterLink.To([one.Node.Status.Remoting], one.Node.Keytab),
+            new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
+            TimeSpan.FromMinutes(2)
+        );
+        const string first = "/eos/dev/made/for/it",
+            second = "/eos/dev/made/moved";
+        await using (var file = await client.OpenAsync(first, OpenIntent.Create.WithParents().WithMode(0x180)))
+        {
+            await file.WriteAsync("b"u8.ToArray(), 1);
+            await file.SyncAsync();
+            await file.WriteAsync("a"u8.ToArray(), 0);
+            await using (var other = await client.OpenAsync(first, OpenIntent.Update))
+                await other.WriteAsync("c"u8.ToArray(), 2);
+            await client.RenameAsync(first, second);
+        }
+
+        var got = new MemoryStream();
+        await client.GetAsync(second, got);
+        Assert.Equal("abc"u8.ToArray(), got.ToArray());
+        Assert.Equal(0x180u, Assert.IsType<GatewayProtocol.FileInformation>(await client.InfoAsync(second)).File.Mode);
+        var taken = await Assert.ThrowsAsync<EosException>(() => client.OpenAsync(second, OpenIntent.Create));
+        Assert.Equal(Errno.Exists, taken.Why);
+    }
+
+    [Fact]
+    public async Task The_command_line_makes_what_is_missing_for_a_copy_and_for_a_lock()
+    {
+        await File.WriteAllTextAsync(_folder.Of("f"), "copied");
+        Assert.Equal(0, (await one.Node.CliAsync("cp", _folder.Of("f"), "/eos/dev/run/1/f")).Code);
+        Assert.Equal("copied", await CatAsync("run/1/f"));
+
+        Assert.Equal(0, (await one.Node.CliAsync("file", "touch", "-l", "/eos/dev/run/lock")).Code);
+        Assert.Contains("sys.app.lock", (await one.Node.CliAsync("attr", "ls", "/eos/dev/run/lock")).Output);
+    }
+
+    private async Task<string> CatAsync(string name) => (await one.Node.CliAsync("cat", $"/eos/dev/{name}")).Output;
+
+    /// <summary>The program ends without closing anything.</summary>
+    private async Task RunAsync(string program)
+    {
+        var text = $"{Prelude}{program}\nos._exit(0)";
+        var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", text, Tools.Url("/eos/dev/")]);
+        Assert.True(outcome.Code == 0, $"{outcome}");
+    }
+}

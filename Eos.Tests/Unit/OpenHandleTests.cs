@@ -1,0 +1,225 @@
+using System.Text;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Tests.Support;
+using Eos.Tests.Support.Files;
+using Eos.Tests.Support.Raft;
+using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>Files that stay open, with the gateway's operations and the directories' rules.</summary>
+public sealed class OpenHandleTests : IDisposable
+{
+    private const string Folder = "/eos/dev/d";
+    private const string Path = $"{Folder}/f";
+    private const uint User = 8;
+    private static readonly TimeSpan ResumeTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly SimServers _servers = new(new Chances(1));
+    private readonly OpenHandles _handles;
+    private string _capability = "";
+
+    public OpenHandleTests()
+    {
+        _handles = new OpenHandles(_servers.Parts, ResumeTimeout);
+        Eos.Must(h => new MakeDirectory(h, Folder, false, 0x1ff));
+    }
+
+    private NamespaceInMemory Eos => _servers.Eos;
+
+    private FileRecord Info => Assert.IsType<FileInformation>(Eos.Do(h => new Inform(h, Path))).File;
+
+    public void Dispose() => _servers.Dispose();
+
+    [Theory]
+    [InlineData("sys.acl", "u:8:rwx!u")]
+    [InlineData("sys.acl", "u:8:rwox")]
+    [InlineData("sys.forced.minsize", "3")]
+    public async Task Who_may_create_a_file_may_write_all_of_it(string key, string value)
+    {
+        Set(key, value);
+        var file = await CreateAsync("he");
+        Assert.Null(await file.SyncAsync());
+        await WriteAsync(file, 2, "llo");
+
+        Assert.Null(await file.CloseAsync());
+        Assert.Equal(("hello", User, 0x180u), (Stored(), Info.Owner.Uid, Info.Mode));
+    }
+
+    [Fact]
+    public async Task A_file_stays_open_for_days_and_has_the_time_of_its_last_write()
+    {
+        var file = await CreateAsync("a");
+        await _servers.PauseAsync(TimeSpan.FromDays(3));
+        await WriteAsync(file, 1, "b");
+        var written = Eos.Now;
+        await _servers.PauseAsync(TimeSpan.FromDays(3));
+
+        Assert.Null(await file.CloseAsync());
+        Assert.Equal(("ab", written), (Stored(), Info.Times.Modified));
+    }
+
+    [Fact]
+    public async Task An_open_that_writes_nothing_changes_nothing()
+    {
+        await (await CreateAsync("a")).CloseAsync();
+        var before = Info;
+
+        Assert.Null(await (await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle })).CloseAsync());
+        Assert.Equal((before.Open, before.Times), (Info.Open, Info.Times));
+    }
+
+    [Fact]
+    public async Task A_chmod_leaves_a_file_open_and_the_immutable_flag_ends_it()
+    {
+        var file = await CreateAsync("a");
+        Eos.Must(h => new ChangeMode(h, Folder, 0x1c0));
+        Assert.Null(await file.SyncAsync());
+        Set("sys.acl", "z:i");
+        await WriteAsync(file, 0, "b");
+
+        Assert.Equal(Errno.NotPermitted, (await file.CloseAsync())?.Why);
+        Assert.Equal("a", Stored());
+    }
+
+    [Fact]
+    public async Task What_is_replaced_keeps_its_bytes_until_the_first_commit_and_becomes_a_version()
+    {
+        Set("sys.versioning", "3");
+        await (await CreateAsync("old")).CloseAsync();
+        var file = await CreateAsync("new");
+        Assert.Equal("old", Stored());
+
+        Assert.Null(await file.CloseAsync());
+        Assert.Equal("new", Stored());
+        Assert.Equal("old", Stored($"{Folder}/.sys.v#.f/{Assert.Single(Eos.Ls($"{Folder}/.sys.v#.f"))}"));
+    }
+
+    [Fact]
+    public async Task A_checkpoint_counts_whole_or_not_at_all()
+    {
+        var file = await CreateAsync("a");
+        foreach (var (text, counts) in new[] { ("b", false), ("c", true) })
+        {
+            Assert.Null(await file.BeginCheckpointAsync());
+            await WriteAsync(file, file.Length, text);
+            Assert.Null(await file.EndCheckpointAsync(counts));
+        }
+        Assert.Null(await file.BeginCheckpointAsync());
+        await WriteAsync(file, 0, "d");
+        await _handles.LeaveAsync(file);
+
+        Assert.Equal("ac", Stored());
+    }
+
+    [Fact]
+    public async Task All_or_nothing_waits_for_its_client_and_then_leaves_nothing()
+    {
+        await _handles.LeaveAsync(await CreateAsync("a", Opening.HandleAllOrNothing));
+        await _handles.SweepAsync(_servers);
+        Assert.Single(_servers.Shelf.List());
+        await _servers.PauseAsync(2 * ResumeTimeout);
+        await _handles.SweepAsync(_servers);
+
+        Assert.Empty(_servers.Shelf.List());
+        Assert.Null(_servers.Read(Path));
+        Assert.Equal(Errno.InputOutput, (await _handles.OpenAsync(_capability, true, default)).Refusal?.Why);
+    }
+
+    [Fact]
+    public async Task What_could_not_be_committed_for_a_client_that_is_gone_is_committed_later()
+    {
+        var file = await CreateAsync("a");
+        _servers.Losing = 1;
+        await _handles.LeaveAsync(file);
+        Assert.Equal("", Stored());
+        _servers.Losing = 0;
+
+        await _handles.SweepAsync(_servers);
+        Assert.Equal("a", Stored());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_server_that_comes_back_does_not_undo_what_was_written_meanwhile(bool replaces)
+    {
+        await (await CreateAsync("old")).CloseAsync();
+        await OpenAndWriteAsync("dead");
+        await _servers.PauseAsync(TimeSpan.FromMinutes(1));
+        Assert.Null(await (await OpenAndWriteAsync("again")).CloseAsync());
+
+        await new OpenHandles(_servers.Parts, ResumeTimeout).SweepAsync(_servers);
+        Assert.Equal("again", Stored());
+        Assert.Empty(_servers.Shelf.List());
+
+        async Task<WriteHandle> OpenAndWriteAsync(string text)
+        {
+            if (replaces)
+                return await CreateAsync(text);
+            var file = await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle });
+            await WriteAsync(file, 0, text);
+            return file;
+        }
+    }
+
+    [Fact]
+    public async Task An_expired_capability_opens_nothing_and_no_door_asks_with_it()
+    {
+        await (await CreateAsync("a")).CloseAsync();
+        await _servers.PauseAsync(TimeSpan.FromDays(1));
+        Assert.Equal(Errno.KeyExpired, (await _handles.OpenAsync(_capability, false, default)).Refusal?.Why);
+
+        var ask = new Reopen(Eos.Head(), _capability, Info.Id, Eos.Now, null);
+        Assert.Equal(User, HandleHolder.Identify(ask, NamespaceInMemory.Key).Who.Uid);
+        var byDoor = ask with { Head = ask.Head with { Claim = ask.Head.Claim with { Door = "unix" } } };
+        Assert.NotNull(HandleHolder.Identify(byDoor, NamespaceInMemory.Key).Refusal);
+        Assert.NotNull(
+            HandleHolder.Identify(ask with { Capability = _capability + "x" }, NamespaceInMemory.Key).Refusal
+        );
+    }
+
+    [Fact]
+    public void A_client_and_a_user_leave_open_files_to_others()
+    {
+        var budget = new OpenFileBudget(8);
+        var first = budget.Take(1, "a", 4);
+        Assert.Contains("this client", Assert.Throws<EosException>(() => budget.Take(1, "a", 1)).Message);
+        budget.Take(1, "b", 2);
+        Assert.Contains("user 1", Assert.Throws<EosException>(() => budget.Take(1, "c", 1)).Message);
+        budget.Take(2, "d", 2);
+        Assert.Contains("this node", Assert.Throws<EosException>(() => budget.Take(3, "e", 1)).Message);
+
+        first.Dispose();
+        first.Dispose();
+        budget.Take(3, "e", 4);
+        Assert.Throws<EosException>(() => budget.Take(4, "f", 1));
+    }
+
+    private void Set(string key, string value) =>
+        Eos.Must(h => new ChangeAttributes(h, Folder, NoOptions.SetItem(key, value), "", false));
+
+    private string Stored(string path = Path) => Encoding.ASCII.GetString(_servers.Read(path)!);
+
+    private async Task<WriteHandle> CreateAsync(string text, Opening opening = Opening.Handle)
+    {
+        var file = await OpenAsync(h => new OpenWrite(h, Path, null, true, null) { Opening = opening, Mode = 0x180 });
+        await WriteAsync(file, 0, text);
+        return file;
+    }
+
+    private async Task<WriteHandle> OpenAsync(Func<Head, IRequest> open)
+    {
+        _capability = Assert.IsType<Redirect>(Eos.Do(open, User)).Capability;
+        var (handle, refusal) = await _handles.OpenAsync(_capability, isAgain: false, default);
+        Assert.Null(refusal);
+        return handle!;
+    }
+
+    private static async Task WriteAsync(WriteHandle file, long at, string text) =>
+        Assert.Null(await file.WriteAsync(at, Encoding.ASCII.GetBytes(text), default));
+}
