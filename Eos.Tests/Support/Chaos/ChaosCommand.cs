@@ -11,13 +11,22 @@ internal static class ChaosCommand
                ./eos chaos --namespace [KILLS]               kill -9 under a load of creates: how long does nothing happen, where?
                ./eos chaos --trees [ROUNDS [SEED]]           random commands while nodes are killed: does the namespace behave as its model?
                ./eos chaos --pause [SECONDS]                 SIGSTOP for long, then SIGCONT: how soon does the node serve again?
+               ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
+               ./eos chaos --sim --files [MINUTES]           open files on a simulated disk
                ./eos chaos --failover [KILLS [PRESET]]
                ./eos chaos --boot KEYS [ROUNDS]
         """;
 
     public static async Task<int> RunAsync(IReadOnlyList<string> words)
     {
+        if (words is ["--sim", "--files", ..] && MinutesOf(words.ElementAtOrDefault(2)) is { } simulated)
+            return await OpenFilesAsync(simulated);
+        if (words is ["--files", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } real)
+            return await FileChaos.RunAsync(
+                real,
+                int.TryParse(words.ElementAtOrDefault(2), out var given) ? given : Random.Shared.Next()
+            );
         if (words.Count > 0 && words[0] == "--sim")
             return Raft.SimChaos.Run([.. words.Skip(1)]);
         if (
@@ -100,6 +109,28 @@ internal static class ChaosCommand
                 : $"FAULT: {result.Fault}"
         );
         return result.Fault is null ? 0 : 1;
+    }
+
+    private static TimeSpan? MinutesOf(string? word) =>
+        double.TryParse(word ?? "2", CultureInfo.InvariantCulture, out var minutes) && minutes > 0
+            ? TimeSpan.FromMinutes(minutes)
+            : null;
+
+    private static async Task<int> OpenFilesAsync(TimeSpan time)
+    {
+        var seed = 0ul;
+        try
+        {
+            for (var end = DateTime.UtcNow + time; DateTime.UtcNow < end; )
+                await Files.OpenFilesFilm.ShowAsync(++seed);
+        }
+        catch (Xunit.Sdk.XunitException violation)
+        {
+            Console.WriteLine($"FAULT with seed {seed}: {violation}");
+            return 1;
+        }
+        Console.WriteLine($"{seed} seeds done, no violation");
+        return 0;
     }
 
     private static async Task<int> TreesAsync(int rounds, ulong seed)

@@ -1,0 +1,57 @@
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>`./eos chaos --files`: programs write by XRootD's library while nodes are killed and stopped.</summary>
+internal static class FileChaos
+{
+    public static async Task<int> RunAsync(TimeSpan time, int seed)
+    {
+        Console.WriteLine($"seed {seed}");
+        await using var nodes = await EosNodes.StartedAsync(3, "--set", "eos.fst.filesystems=2");
+        await nodes.CliAsync("mkdir", "/eos/dev/ec");
+        await nodes.CliAsync("attr", "set", "default=raid6", "/eos/dev/ec");
+        await nodes.CliAsync("attr", "set", "default=replica", "/eos/dev");
+        var script = Path.Combine(AppContext.BaseDirectory, "Support", "Chaos", "file-writers.py");
+        string[] words =
+        [
+            script,
+            $"{seed}",
+            $"root://{nodes[0].Status.Values["root"]}",
+            .. nodes.All.Select(n => n.Data),
+        ];
+        using var writers = Child.Start("/usr/bin/python3", words, []);
+        var said = writers.StandardOutput.ReadToEndAsync();
+        var complained = writers.StandardError.ReadToEndAsync();
+
+        var chance = new Random(seed);
+        for (var end = DateTime.UtcNow + time; DateTime.UtcNow < end; )
+        {
+            await LetPassAsync(TimeSpan.FromSeconds(chance.Next(5, 15)));
+            await HarmAsync(
+                nodes,
+                chance.Next(1, 3),
+                kills: chance.Next(4) > 0,
+                TimeSpan.FromSeconds(chance.Next(1, 6))
+            );
+        }
+        writers.StandardInput.Close();
+        await writers.WaitForExitAsync();
+        Console.Write(await said + await complained);
+        return writers.ExitCode;
+    }
+
+    /// <summary>How long a fault lasts is a part of the plan.</summary>
+    private static async Task LetPassAsync(TimeSpan time)
+    {
+        using var timer = new PeriodicTimer(time);
+        await timer.WaitForNextTickAsync();
+    }
+
+    /// <param name="node">Not the first: clients ask for names there.</param>
+    private static async Task HarmAsync(EosNodes nodes, int node, bool kills, TimeSpan pause)
+    {
+        Console.WriteLine($"{(kills ? "kill -9" : "SIGSTOP")} {nodes[node].Name} for {pause.TotalSeconds} s");
+        await (kills ? nodes[node].KillAsync() : nodes[node].PauseAsync());
+        await LetPassAsync(pause);
+        await (kills ? nodes.StartAsync(node) : nodes[node].ContinueAsync());
+    }
+}
