@@ -66,7 +66,7 @@ public sealed class DamagedReplicaTests(ReplicaNodes nodes) : IClassFixture<Repl
         await Client.CopyReplicaAsync(Path, bad, third, moves: true);
 
         await Eventually.Is(RecordAsync, f => !f.Content.Locations.Contains(bad), "the source is dropped");
-        Assert.True(IsGood(third, file));
+        await Eventually.True(() => IsGood(third, file), "the copy gets its name after the directory has accepted it");
     }
 
     private async Task<(FileId File, FsId Bad, FsId Good)> StoreAndDamageAsync(int damaged)
