@@ -56,8 +56,8 @@ public sealed class FileUpdater : IAsyncDisposable
 
     private bool IsHead => _here.Position == 0;
 
-    /// <summary>The others wait longer than the head, which knows who is silent and ends the update for all.</summary>
-    private TimeSpan Patience => IsHead ? _settings.ClientTimeout : _settings.ClientTimeout + _settings.PeerTimeout;
+    /// <summary>Only the head judges the client's pace, and ends the update for all.</summary>
+    private TimeSpan Patience => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
 
     internal static async Task<FileUpdater> OpenAsync(
         DataServerParts parts,
