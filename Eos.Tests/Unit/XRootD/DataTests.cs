@@ -101,19 +101,16 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_can_not_fill_the_memory_with_bytes_that_wait_for_others()
+    public async Task Bytes_that_wait_for_others_do_so_on_the_disk_in_any_amount()
     {
         await OpenAsync(ForNew, _port.ToWrite(13));
-        await OpenAsync(ForNew, _port.ToWrite(14));
         var piece = new byte[16 << 20];
-        for (var i = 0; i < 4; i++)
-            Assert.Equal(
-                RootAnswer.Ok,
-                (await _client.AskAsync(Write, At((uint)i % 2, 1 + i * piece.Length), piece)).Status
-            );
-        Assert.Equal(3008, (await _client.AskAsync(Write, At(0, 1L << 32), piece)).Number);
-        Assert.Equal(RootAnswer.Error, (await _client.AskAsync(Close, "00000000")).Status);
-        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(1, 1L << 32), piece)).Status);
+        for (var i = 5; i >= 0; i--)
+            Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 1 + i * piece.Length), piece)).Status);
+        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 0), [7])).Status);
+
+        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Close, "00000000")).Status);
+        Assert.Equal(1ul + (6 * 16 << 20), Assert.Single(_port.Gate.Committed).Size);
     }
 
     [Fact]
