@@ -44,7 +44,7 @@ internal sealed class ReopenOperation(Reopen request, VirtualIdentity who, Opera
     {
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
-            return end is Refused ? null : end;
+            return end is Refused { Why: Errno.NoEntry or Errno.NotADirectory } ? null : end;
         if (found.Entry is not FileEntry { File: var file } || file.Id != request.File)
             return null;
         if (file.Times.Modified > request.GoneSince && file.Times.Changed > request.GoneSince)

@@ -130,10 +130,16 @@ public sealed class OpenHandleTests : IDisposable
         Assert.Equal(Errno.InputOutput, (await _handles.OpenAsync(_capability, true, default)).Refusal?.Why);
     }
 
-    [Fact]
-    public async Task What_could_not_be_committed_for_a_client_that_is_gone_is_committed_later()
+    [Theory]
+    [InlineData(Errno.Communication)]
+    [InlineData(Errno.AccessDenied)]
+    [InlineData(Errno.NoEntry)]
+    [InlineData(Errno.Exists)]
+    [InlineData(Errno.NoSpace)]
+    public async Task What_a_server_refuses_for_a_client_that_is_gone_is_committed_later(Errno why)
     {
         var file = await CreateAsync("a");
+        _servers.Loss = why;
         _servers.Losing = 1;
         await _handles.LeaveAsync(file);
         Assert.Equal("", Stored());

@@ -31,6 +31,7 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
         for (var tries = 1; ; tries++)
         {
             var tried = clock.Now;
+            var turn = TimeSpan.Zero;
             try
             {
                 var size = draft.Basis.IsStored ? default(ulong?) : (ulong)draft.Length;
@@ -45,13 +46,12 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
             }
             catch (EosException failure) when (MayPass(failure.Why))
             {
-                var patience = failure.Why is Errno.Busy or Errno.Stale
-                    ? TurnPatience * parts.Patience
-                    : parts.Patience;
-                if (tries >= LeastTries && clock.Now - began > patience)
+                var hasMet = failure.Why is Errno.Busy or Errno.Stale;
+                turn = hasMet ? clock.Now - tried : TimeSpan.Zero;
+                if (tries >= LeastTries && clock.Now - began > (hasMet ? TurnPatience : 1) * parts.Patience)
                     throw new EosException(Errno.TryAgain, failure.Message);
             }
-            await parts.Pause(PauseAfter(tries, clock.Now - tried));
+            await parts.Pause(PauseAfter(tries, turn));
         }
     }
 
@@ -93,8 +93,17 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
         }
     }
 
-    /// <summary>Only the gateway says that a file is gone: a server lacks what another writer has changed.</summary>
-    private static Errno WhyOf(PeerFault fault) => fault.Why == Errno.NoEntry ? Errno.Stale : fault.Why;
+    /// <summary>
+    /// Only the gateway says that a file is gone or closed to its holder. A server may lack what another writer has
+    /// changed, or have the port that another one had.
+    /// </summary>
+    private static Errno WhyOf(PeerFault fault) =>
+        fault.Why switch
+        {
+            Errno.NoEntry or Errno.Exists => Errno.Stale, // the gateway is asked which it is
+            Errno.AccessDenied or Errno.NotPermitted or Errno.KeyExpired or Errno.NoDevice => Errno.TryAgain,
+            var why => why,
+        };
 
     private static bool MayPass(Errno why) =>
         why

@@ -36,6 +36,8 @@ internal static class FileChaos
         writers.StandardInput.Close();
         await writers.WaitForExitAsync();
         Console.Write(await said + await complained);
+        if (writers.ExitCode != 0)
+            Console.WriteLine(string.Join('\n', nodes.All.Select(node => $"{node.Name}:\n{node.Log}")));
         return writers.ExitCode;
     }
 

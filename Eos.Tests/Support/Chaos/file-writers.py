@@ -28,6 +28,13 @@ def read(path):
     return bytes(data) if status.ok else None
 
 
+def describe(path):
+    file = client.File()
+    status = file.open(f"{URL}/{path}")[0]
+    status, data = file.read() if status.ok else (status, None)
+    return f"{len(data)} other bytes" if status.ok else status.message.strip()
+
+
 def eventually(is_right):
     deadline = time.monotonic() + PATIENCE
     while not is_right():
@@ -75,7 +82,7 @@ def write(number, folder):
         data = possible[path][-1]
         rounds.append(is_answered)
         if is_answered and not eventually(lambda: read(path) == data):
-            faults.append(f"{path}: every call has succeeded, and it has other bytes")
+            faults.append(f"{path}: every call has succeeded, {len(data)} bytes; it reads: {describe(path)}")
         if not is_answered or chance.random() < 0.1:
             path, data = None, None
             time.sleep(0.2)

@@ -36,6 +36,9 @@ internal sealed class SimServers : IPeers, IFilesystemGate
     /// <summary>The chance of each request to a data server, and of each answer, to be lost.</summary>
     public double Losing { get; set; }
 
+    /// <summary>What the loss looks like.</summary>
+    public Errno Loss { get; set; } = Errno.Communication;
+
     public TimeSpan Patience => TimeSpan.FromSeconds(1);
 
     public FsId Id => new(99);
@@ -127,7 +130,7 @@ internal sealed class SimServers : IPeers, IFilesystemGate
     private void MayLose()
     {
         if (_chances.Of(Losing))
-            throw new PeerFault(Id, Errno.Communication, "the simulated link breaks");
+            throw new PeerFault(Id, Loss, "the simulated link breaks");
     }
 
     private static byte[] Apply(byte[] basis, ReadOnlySpan<byte> frames)
