@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Diagnostics;
+using Eos.Gateway;
 
 namespace Eos.Cli.Commands;
 
@@ -7,6 +9,11 @@ namespace Eos.Cli.Commands;
 /// </summary>
 internal static class NsCheckCommand
 {
+    private const string OfTotals = ": says that its tree has ";
+    private const int MostHeld = 100;
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
+
     public static Command Build(Session session)
     {
         var command = new Command(
@@ -19,14 +26,12 @@ internal static class NsCheckCommand
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var done = await session.Client.CheckNamespaceAsync(
-                    part =>
-                    {
-                        foreach (var text in part.Faults.Select(fault => fault.Text))
-                            session.Out.WriteLine(
-                                form == Form.Monitoring ? new Pairs().AddQuoted("difference", text).Line() : text
-                            );
-                    },
+                var done = await CheckAsync(
+                    session,
+                    text =>
+                        session.Out.WriteLine(
+                            form == Form.Monitoring ? new Pairs().AddQuoted("difference", text).Line() : text
+                        ),
                     cancel
                 );
                 var sums = new Pairs()
@@ -41,5 +46,36 @@ internal static class NsCheckCommand
             }
         );
         return command;
+    }
+
+    /// <summary>Totals of trees are some seconds late: while only a few of those differ, it looks again.</summary>
+    private static async Task<GatewayProtocol.TreeDone> CheckAsync(
+        Session session,
+        Action<string> print,
+        CancellationToken cancel
+    )
+    {
+        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(Pause, cancel))
+        {
+            var held = new List<string>();
+            var isFinal = false;
+            var done = await session.Client.CheckNamespaceAsync(
+                part =>
+                {
+                    held.AddRange(part.Faults.Select(fault => fault.Text));
+                    isFinal |=
+                        held.Count > MostHeld || !held.All(text => text.Contains(OfTotals, StringComparison.Ordinal));
+                    if (!isFinal)
+                        return;
+                    held.ForEach(print);
+                    held.Clear();
+                },
+                cancel
+            );
+            if (held.Count > 0 && clock.Elapsed < Patience)
+                continue;
+            held.ForEach(print);
+            return done;
+        }
     }
 }
