@@ -64,6 +64,7 @@ internal sealed class Incarnation(
     private volatile FrozenDictionary<FsId, EosFilesystem> _filesystems = FrozenDictionary<FsId, EosFilesystem>.Empty;
     private volatile EosClient? _client;
     private volatile EosClient? _forFiles;
+    private volatile bool _mayCommit;
     private volatile CapabilityKeys? _keys;
     private volatile RaftNodeProtocol.MemberStatus? _member;
     private volatile WrongClocks? _clocks;
@@ -131,6 +132,10 @@ internal sealed class Incarnation(
             }
             if (eos.Gateway is not null)
                 await NodeFilesystems.ServingAsync(system, eos, _filesystems.Keys, _ended.Token);
+            _mayCommit = true;
+            if (_filesystems.Count > 0)
+                await _doors!.WaitForRecoveryAsync(_ended.Token);
+            _ended.Token.ThrowIfCancellationRequested();
             _isServing = true;
             Become(Standing);
             _ = KeepKeysAsync();
@@ -205,7 +210,7 @@ internal sealed class Incarnation(
         var data = _roles.Contains(EosNode.Fst)
             ? new DataParts(id => _filesystems.GetValueOrDefault(id)?.Gate, () => DataKeys, SystemClock.Instance)
             {
-                Filesystems = () => _isServing ? _filesystems.Values.Select(filesystem => filesystem.Gate) : [],
+                Filesystems = () => _mayCommit ? _filesystems.Values.Select(filesystem => filesystem.Gate) : [],
                 Gateway = () => _forFiles ?? throw Starting(),
             }
             : null;

@@ -108,6 +108,10 @@ public sealed class HttpDoors : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="DraftKeeper.WaitForRecoveryAsync"/>
+    internal Task WaitForRecoveryAsync(CancellationToken cancel) =>
+        _drafts?.WaitForRecoveryAsync(cancel) ?? Task.CompletedTask;
+
     /// <summary>Closes the ports; transfers that run get a few seconds to end.</summary>
     public async ValueTask DisposeAsync()
     {

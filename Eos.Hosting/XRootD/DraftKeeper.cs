@@ -13,12 +13,14 @@ namespace Eos.Host.XRootD;
 internal sealed class DraftKeeper : IAsyncDisposable
 {
     private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>What is not committed by then when the node stops is committed when it starts.</summary>
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<Task, bool> _leaving = new();
     private readonly CancellationTokenSource _end = new();
+    private readonly TaskCompletionSource _swept = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ILogger _log;
 
     /// <param name="filesystems">Those of the node; none while it starts.</param>
@@ -30,6 +32,10 @@ internal sealed class DraftKeeper : IAsyncDisposable
     }
 
     public OpenHandles Handles { get; }
+
+    /// <summary>Returns when what the last run has left is committed, or that takes too long.</summary>
+    public async Task WaitForRecoveryAsync(CancellationToken cancel) =>
+        await _swept.Task.WaitAsync(StartPatience, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Nobody waits for the commit.</summary>
     public void Leave(WriteHandle handle)
@@ -57,6 +63,8 @@ internal sealed class DraftKeeper : IAsyncDisposable
             var gates = filesystems().ToArray();
             pause = gates.Length > 0 ? OpenHandles.SweepInterval : StartInterval;
             await Task.WhenAll(gates.Select(gate => LoggedAsync(() => Handles.SweepAsync(gate))));
+            if (gates.Length > 0)
+                _swept.TrySetResult();
         }
     }
 
