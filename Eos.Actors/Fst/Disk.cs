@@ -16,6 +16,8 @@ public interface IDisk
     /// </summary>
     ulong Headroom { get; set; }
 
+    internal IVolume Volume => LocalVolume.Instance;
+
     /// <summary>Checks that the mount is the filesystem that it should be; labels an empty one.</summary>
     /// <param name="labelled">It is known to have been labelled once: a mount without a label is then a disk that
     ///     is not mounted.</param>

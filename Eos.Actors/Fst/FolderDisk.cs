@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -34,6 +33,10 @@ public sealed partial class FolderDisk(string root) : IDisk
     private readonly Lock[] _records = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
     private ulong _headroom;
 
+    internal IVolume Volume { get; init; } = LocalVolume.Instance;
+
+    IVolume IDisk.Volume => Volume;
+
     /// <inheritdoc />
     public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
 
@@ -48,24 +51,13 @@ public sealed partial class FolderDisk(string root) : IDisk
     public string PathOf(FileId file) => Path.Combine(FolderOf(file), file.ToString());
 
     /// <inheritdoc />
-    public DiskSpace Space() =>
-        Guarded(() =>
-        {
-            if (OperatingSystem.IsLinux())
-            {
-                var (unit, blocks, available, inodes, inodesFree, _) = Posix.StatFilesystem(Root);
-                return new DiskSpace(unit * blocks, unit * available, inodes, inodesFree, BlockDevice.Busy(Root));
-            }
-
-            var drive = new DriveInfo(Root);
-            return new DiskSpace((ulong)drive.TotalSize, (ulong)drive.AvailableFreeSpace, 0, 0, TimeSpan.Zero);
-        });
+    public DiskSpace Space() => Guarded(() => Volume.Measure(Root));
 
     /// <inheritdoc />
     public IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         Guarded(() =>
         {
-            if (File.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open == open)
+            if (Volume.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open == open)
                 throw new DiskFault(Errno.Stale, $"file {file} is stored already");
             return BeginAnew(file, open, reserve, sum);
         });
@@ -77,9 +69,9 @@ public sealed partial class FolderDisk(string root) : IDisk
             if (IsUnsettled(file, open))
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
             var folder = FolderOf(file);
-            if (!_folders.ContainsKey(folder) || !Directory.Exists(folder))
+            if (!_folders.ContainsKey(folder) || !Volume.Exists(folder))
             {
-                StableStorage.CreateFolder(folder);
+                Volume.CreateFolder(folder);
                 _folders.TryAdd(folder, true);
             }
 
@@ -87,7 +79,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         });
 
     /// <inheritdoc />
-    public bool IsUnsettled(FileId file, OpenId open) => File.Exists(RecordPath(file, open));
+    public bool IsUnsettled(FileId file, OpenId open) => Guarded(() => Volume.Exists(RecordPath(file, open)));
 
     /// <inheritdoc />
     public void Keep(FileId file, OpenId open) =>
@@ -104,31 +96,31 @@ public sealed partial class FolderDisk(string root) : IDisk
     private void KeepUpload(FileId file, OpenId open)
     {
         var record = RecordPath(file, open);
-        if (!File.Exists(record))
+        if (!Volume.Exists(record))
         {
             if (ReadRecord(RecordPath(file))?.Open != open)
                 throw new DiskFault(Errno.NoEntry, $"no bytes of open {open} of file {file}");
             return;
         }
         // nobody takes the new bytes for what another open wrote
-        if (File.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open != open)
-            Remove(RecordPath(file));
+        if (Volume.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open != open)
+            Volume.Remove(RecordPath(file));
         var part = PartPath(file, open);
-        if (File.Exists(part))
-            File.Move(part, PathOf(file), overwrite: true);
-        File.Move(record, RecordPath(file), overwrite: true);
+        if (Volume.Exists(part))
+            Volume.Move(part, PathOf(file));
+        Volume.Move(record, RecordPath(file));
     }
 
     /// <inheritdoc />
     public void Discard(FileId file, OpenId open) =>
         Guarded(() =>
         {
-            if (!File.Exists(PathOf(file)))
-                Remove(PagesPath(file));
-            Remove(RoomPath(file, open));
-            Remove(PartPath(file, open));
-            Remove(RecordPath(file, open) + NewSuffix);
-            Remove(RecordPath(file, open));
+            if (!Volume.Exists(PathOf(file)))
+                Volume.Remove(PagesPath(file));
+            Volume.Remove(RoomPath(file, open));
+            Volume.Remove(PartPath(file, open));
+            Volume.Remove(RecordPath(file, open) + NewSuffix);
+            Volume.Remove(RecordPath(file, open));
             _updates.TryRemove((file, open), out _);
             return 0;
         });
@@ -142,32 +134,28 @@ public sealed partial class FolderDisk(string root) : IDisk
             var kept = 0;
             foreach (var ofFolder in files.GroupBy(FolderOf))
             {
-                if (!Directory.Exists(ofFolder.Key))
+                if (!Volume.Exists(ofFolder.Key))
                     continue;
                 // not kept, so that an open may have left something, whose name is not known
                 var never = new HashSet<string>(StringComparer.Ordinal);
                 foreach (var file in ofFolder)
                 {
-                    if (File.Exists(PathOf(file)))
+                    if (Volume.Exists(PathOf(file)))
                         kept++;
-                    if (!File.Exists(RecordPath(file)))
+                    if (!Volume.Exists(RecordPath(file)))
                         never.Add(file.ToString());
                     lock (LockOf(file))
                     {
-                        Remove(PagesPath(file));
-                        Remove(PathOf(file));
-                        Remove(RecordPath(file));
+                        Volume.Remove(PagesPath(file));
+                        Volume.Remove(PathOf(file));
+                        Volume.Remove(RecordPath(file));
                     }
                 }
 
                 if (never.Count > 0)
-                    foreach (
-                        var left in Directory
-                            .EnumerateFiles(ofFolder.Key)
-                            .Where(path => never.Contains(Path.GetFileName(path).Split('.')[0]))
-                    )
-                        Remove(left);
-                StableStorage.FlushFolder(ofFolder.Key);
+                    foreach (var left in FilesIn(ofFolder.Key).Where(name => never.Contains(name.Split('.')[0])))
+                        Volume.Remove(Path.Combine(ofFolder.Key, left));
+                Volume.SyncFolder(ofFolder.Key);
             }
 
             return kept;
@@ -181,7 +169,7 @@ public sealed partial class FolderDisk(string root) : IDisk
             {
                 if (ReadRecord(RecordPath(record.File))?.Open != record.Open)
                     throw new DiskFault(Errno.NoEntry, $"no kept bytes of open {record.Open} of file {record.File}");
-                StableStorage.WriteFile(RecordPath(record.File), ReplicaRecordWire.Write(record));
+                Volume.WriteFile(RecordPath(record.File), ReplicaRecordWire.Write(record));
             }
             return 0;
         });
@@ -191,9 +179,9 @@ public sealed partial class FolderDisk(string root) : IDisk
         Guarded(() =>
         {
             var aside = Path.Combine(Root, Orphans);
-            Directory.CreateDirectory(aside);
-            if (File.Exists(path))
-                File.Move(path, Path.Combine(aside, Path.GetFileName(path)), overwrite: true);
+            Volume.CreateFolder(aside);
+            if (Volume.Exists(path))
+                Volume.Move(path, Path.Combine(aside, Path.GetFileName(path)));
             return 0;
         });
 
@@ -236,7 +224,7 @@ public sealed partial class FolderDisk(string root) : IDisk
                 try
                 {
                     var missing = take();
-                    var free = Free();
+                    var free = Volume.FindRoom(Root).Free;
                     if (free < Headroom || free - Headroom < missing)
                         throw new DiskFault(Errno.NoSpace, $"no room for the file: {Root} keeps {Headroom} bytes free");
                 }
@@ -250,28 +238,19 @@ public sealed partial class FolderDisk(string root) : IDisk
             return 0;
         });
 
-    private Lock LockOfSpace() =>
-        Reserving.GetOrAdd(OperatingSystem.IsLinux() ? Posix.StatFilesystem(Root).Id : 0, _ => new Lock());
-
-    private ulong Free()
-    {
-        if (!OperatingSystem.IsLinux())
-            return (ulong)new DriveInfo(Root).AvailableFreeSpace;
-        var counts = Posix.StatFilesystem(Root);
-        return counts.Unit * counts.Available;
-    }
+    private Lock LockOfSpace() => Reserving.GetOrAdd(Volume.FindRoom(Root).Device, _ => new Lock());
 
     private StoredFile? TryOpen(string recordPath, string bytesPath, OpenId open)
     {
-        SafeFileHandle? handle = null;
-        SafeFileHandle? basis = null;
+        IVolumeFile? handle = null;
+        IVolumeFile? basis = null;
         try
         {
             handle = OpenToRead(bytesPath);
             if (ReadRecord(recordPath) is { } record && record.Open == open)
             {
                 basis = record.Update is null ? null : OpenToRead(PathOf(record.File));
-                var pages = new PageSums(PagesPath(record.File));
+                var pages = new PageSums(Volume, PagesPath(record.File));
                 var stored = new StoredFile(handle, basis, pages, record, () => IsThere(record.File, open));
                 handle = basis = null;
                 return stored;
@@ -294,49 +273,21 @@ public sealed partial class FolderDisk(string root) : IDisk
         return null;
     }
 
-    private static SafeFileHandle OpenToRead(string path) =>
-        File.OpenHandle(
-            path,
-            FileMode.Open,
-            FileAccess.Read,
-            FileShare.ReadWrite | FileShare.Delete,
-            FileOptions.SequentialScan
-        );
+    private IVolumeFile OpenToRead(string path) =>
+        Volume.Open(path, FileMode.Open, FileAccess.Read, options: FileOptions.SequentialScan);
+
+    private IEnumerable<string> FilesIn(string folder) =>
+        Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
 
     private bool IsThere(FileId file, OpenId open) =>
-        ReadRecord(RecordPath(file))?.Open == open || File.Exists(RecordPath(file, open));
+        ReadRecord(RecordPath(file))?.Open == open || Volume.Exists(RecordPath(file, open));
 
-    internal static ReplicaRecord? ReadRecord(string path)
-    {
-        try
-        {
-            return ReplicaRecordWire.Read(File.ReadAllBytes(path));
-        }
-        catch (FileNotFoundException)
-        {
-            return null;
-        }
-        catch (DirectoryNotFoundException)
-        {
-            return null;
-        }
-    }
+    private ReplicaRecord? ReadRecord(string path) =>
+        Volume.ReadFile(path) is { } bytes ? ReplicaRecordWire.Read(bytes) : null;
 
     /// <summary>The folder is synced with it, and so the name of the bytes is too.</summary>
     internal void WriteRecord(ReplicaRecord record) =>
-        StableStorage.WriteFile(RecordPath(record.File, record.Open), ReplicaRecordWire.Write(record));
-
-    internal static void Remove(string path)
-    {
-        try
-        {
-            File.Delete(path);
-        }
-        catch (DirectoryNotFoundException)
-        {
-            // what is not there needs no removing
-        }
-    }
+        Volume.WriteFile(RecordPath(record.File, record.Open), ReplicaRecordWire.Write(record));
 
     internal static T Guarded<T>(Func<T> work)
     {

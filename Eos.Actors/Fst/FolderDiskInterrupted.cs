@@ -1,5 +1,4 @@
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -15,12 +14,12 @@ public sealed partial class FolderDisk
     public IInterruptedUpload? TakeInterrupted(FileId file, OpenId open) =>
         Guarded(() =>
         {
-            using var note = ProgressNote.TryOpen(NotePath(file, open));
+            using var note = ProgressNote.TryOpen(Volume, NotePath(file, open));
             if (note is null)
                 return null;
 
             // Complete bytes may be committed: only their directory decides about them.
-            var isPartial = File.Exists(PartPath(file, open)) && !File.Exists(RecordPath(file, open));
+            var isPartial = Volume.Exists(PartPath(file, open)) && !Volume.Exists(RecordPath(file, open));
             var taken = isPartial && note.Read() is { } noted ? OpenInterrupted(PartPath(file, open), noted) : null;
             if (isPartial)
                 Discard(file, open);
@@ -31,11 +30,10 @@ public sealed partial class FolderDisk
     /// <inheritdoc />
     public void DropInterrupted(Instant since)
     {
-        var folder = new DirectoryInfo(NotesFolder);
-        foreach (var note in Guarded(() => folder.Exists ? folder.GetFiles() : []))
+        foreach (var name in Guarded(() => Volume.Exists(NotesFolder) ? FilesIn(NotesFolder).ToArray() : []))
         {
-            var written = Instant.Epoch + (note.LastWriteTimeUtc - DateTime.UnixEpoch);
-            if (written < since && TryParsePart(note.Name, out var upload))
+            var written = Guarded(() => Volume.ChangedAt(Path.Combine(NotesFolder, name)));
+            if (written < since && TryParsePart(name, out var upload))
                 TakeInterrupted(upload.File, upload.Open)?.Dispose();
         }
     }
@@ -43,15 +41,15 @@ public sealed partial class FolderDisk
     internal string NotePath(FileId file, OpenId open) =>
         Path.Combine(NotesFolder, Path.GetFileName(PartPath(file, open)));
 
-    private static InterruptedUpload OpenInterrupted(string path, UploadProgress noted)
+    private InterruptedUpload OpenInterrupted(string path, UploadProgress noted)
     {
         // Cutting the file also gives back the space that was reserved for the rest.
-        using (var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
-            RandomAccess.SetLength(file, Math.Min(noted.Length, RandomAccess.GetLength(file)));
+        using (var file = Volume.Open(path, FileMode.Open, FileAccess.Write))
+            file.SetLength(Math.Min(noted.Length, file.Length));
         return new InterruptedUpload(OpenToRead(path), noted);
     }
 
-    private sealed class InterruptedUpload(SafeFileHandle handle, UploadProgress noted) : IInterruptedUpload
+    private sealed class InterruptedUpload(IVolumeFile handle, UploadProgress noted) : IInterruptedUpload
     {
         public UploadProgress Noted => noted;
 
@@ -59,7 +57,7 @@ public sealed partial class FolderDisk
         {
             try
             {
-                return RandomAccess.Read(handle, into, offset);
+                return handle.Read(into, offset);
             }
             catch (Exception failure) when (DiskFault.Covers(failure))
             {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -19,7 +20,7 @@ public sealed partial class FolderDisk
     public void Attach(FsId id, string uuid, bool labelled) =>
         Guarded(() =>
         {
-            if (!Directory.Exists(Root))
+            if (!Volume.Exists(Root))
                 throw new DiskFault(
                     Errno.NoEntry,
                     $"{Root}: no such directory; the filesystem seems to be not mounted"
@@ -30,7 +31,7 @@ public sealed partial class FolderDisk
             if (foundId == wantedId && foundUuid == uuid)
             {
                 if (!labelled)
-                    StableStorage.FlushFolder(Root); // an earlier life may have ended before it did so
+                    Volume.SyncFolder(Root); // an earlier life may have ended before it did so
                 return 0;
             }
 
@@ -43,7 +44,7 @@ public sealed partial class FolderDisk
                     Errno.NoDevice,
                     $"{Root} has no label, but filesystem {id} was labelled before; it seems to be not mounted any more"
                 );
-            if (Directory.EnumerateFileSystemEntries(Root).Any(path => !NotContent.Contains(Path.GetFileName(path))))
+            if (Volume.List(Root).Any(entry => !NotContent.Contains(entry.Name)))
                 throw new DiskFault(
                     Errno.NotEmpty,
                     $"{Root} is not empty and has no complete label ({IdLabel}, {UuidLabel}); an empty folder is "
@@ -60,13 +61,13 @@ public sealed partial class FolderDisk
     {
         try
         {
-            StableStorage.WriteFile(Path.Combine(Root, UuidLabel), System.Text.Encoding.UTF8.GetBytes(uuid + "\n"));
-            StableStorage.WriteFile(Path.Combine(Root, IdLabel), System.Text.Encoding.UTF8.GetBytes(id + "\n"));
+            Volume.WriteFile(Path.Combine(Root, UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
+            Volume.WriteFile(Path.Combine(Root, IdLabel), Encoding.UTF8.GetBytes(id + "\n"));
         }
         catch
         {
-            Remove(Path.Combine(Root, UuidLabel));
-            Remove(Path.Combine(Root, IdLabel));
+            Volume.Remove(Path.Combine(Root, UuidLabel));
+            Volume.Remove(Path.Combine(Root, IdLabel));
             throw;
         }
     }
@@ -82,11 +83,8 @@ public sealed partial class FolderDisk
             )
         );
 
-    private string? ReadLabel(string name)
-    {
-        var path = Path.Combine(Root, name);
-        return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
-    }
+    private string? ReadLabel(string name) =>
+        Volume.ReadFile(Path.Combine(Root, name)) is { } bytes ? Encoding.UTF8.GetString(bytes).Trim() : null;
 
     private DiskFault Foreign(string found, string wanted) =>
         new(Errno.NoDevice, $"{Root} is labelled as {found}, but {wanted} is expected: this is another filesystem");

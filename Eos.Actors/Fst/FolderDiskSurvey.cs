@@ -10,9 +10,10 @@ public sealed partial class FolderDisk
     public IEnumerable<FoundFolder> Survey()
     {
         var folders = Guarded(() =>
-            Directory
-                .GetDirectories(Root)
-                .Where(path => IsHex(Path.GetFileName(path)))
+            Volume
+                .List(Root)
+                .Where(entry => entry.IsFolder && IsHex(entry.Name))
+                .Select(entry => Path.Combine(Root, entry.Name))
                 .Order(StringComparer.Ordinal)
                 .ToArray()
         );
@@ -26,9 +27,7 @@ public sealed partial class FolderDisk
         var complete = new List<ReplicaRecord>();
         var partial = new List<FstProtocol.Held>();
         var strange = new List<string>();
-        var names = Directory
-            .GetFiles(folder)
-            .Select(path => Path.GetFileName(path)!)
+        var names = FilesIn(folder)
             .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // they go with their bytes
             .Where(name => !name.EndsWith(RoomSuffix, StringComparison.Ordinal))
             .ToHashSet(StringComparer.Ordinal);
@@ -42,7 +41,7 @@ public sealed partial class FolderDisk
                 var ofOpen = !IsHex(stem);
                 if (ReadRecord(path) is { } record)
                     (ofOpen ? complete : kept).Add(record);
-                else if (File.Exists(path))
+                else if (Volume.Exists(path))
                     strange.Add(path);
             }
             else if (TryParsePart(name, out var held))
@@ -66,7 +65,7 @@ public sealed partial class FolderDisk
             }
         }
 
-        partial.RemoveAll(upload => File.Exists(NotePath(upload.File, upload.Open))); // their clients may come back
+        partial.RemoveAll(upload => Volume.Exists(NotePath(upload.File, upload.Open))); // their clients may come back
         return new FoundFolder(kept, complete, partial, strange);
     }
 

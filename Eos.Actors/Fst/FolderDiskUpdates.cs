@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -57,8 +56,8 @@ public sealed partial class FolderDisk
     /// <returns>Bytes that the file system can't hold, so that they have to be free.</returns>
     internal ulong HoldRoom(ReplicaRecord update, long held, int more)
     {
-        using var room = File.OpenHandle(RoomPath(update.File, update.Open), FileMode.OpenOrCreate, FileAccess.Write);
-        return OperatingSystem.IsLinux() && Posix.Reserve(room, held, more) ? 0 : (ulong)(held + more);
+        using var room = Volume.Open(RoomPath(update.File, update.Open), FileMode.OpenOrCreate, FileAccess.Write);
+        return room.Reserve(held, more) ? 0 : (ulong)(held + more);
     }
 
     private void KeepUpdate(ReplicaRecord record)
@@ -72,37 +71,34 @@ public sealed partial class FolderDisk
                 CopyChanges(record);
                 lock (LockOf(record.File))
                 {
-                    if (kept is not null && !File.Exists(RecordPath(record.File)))
+                    if (kept is not null && !Volume.Exists(RecordPath(record.File)))
                     {
-                        Remove(PagesPath(record.File));
+                        Volume.Remove(PagesPath(record.File));
                         throw new DiskFault(Errno.NoEntry, $"file {record.File} was deleted while it was updated");
                     }
-                    StableStorage.WriteFile(
-                        RecordPath(record.File),
-                        ReplicaRecordWire.Write(record with { Update = null })
-                    );
+                    Volume.WriteFile(RecordPath(record.File), ReplicaRecordWire.Write(record with { Update = null }));
                 }
             }
             // the other one alone is what an upload leaves that was cut off
-            Remove(RoomPath(record.File, record.Open));
-            Remove(RecordPath(record.File, record.Open));
-            Remove(PartPath(record.File, record.Open));
+            Volume.Remove(RoomPath(record.File, record.Open));
+            Volume.Remove(RecordPath(record.File, record.Open));
+            Volume.Remove(PartPath(record.File, record.Open));
             _updates.TryRemove((record.File, record.Open), out _);
         }
     }
 
     /// <summary>The space that was held passes to the file's bytes, before an upload can take it.</summary>
-    private void HandOverRoom(ReplicaRecord record, SafeFileHandle to)
+    private void HandOverRoom(ReplicaRecord record, IVolumeFile to)
     {
         var runs = record.Update!.Runs;
         var size = record.Blocks!.BlockSize;
         lock (LockOfSpace())
         {
-            Remove(RoomPath(record.File, record.Open));
-            for (var run = 0; run < runs.Length && OperatingSystem.IsLinux(); run += 2)
+            Volume.Remove(RoomPath(record.File, record.Open));
+            for (var run = 0; run < runs.Length; run += 2)
             {
                 var start = (long)runs[run] * size;
-                Posix.Reserve(to, start, Math.Min((long)runs[run + 1] * size, (long)record.Size - start));
+                to.Reserve(start, Math.Min((long)runs[run + 1] * size, (long)record.Size - start));
             }
         }
     }
@@ -112,24 +108,24 @@ public sealed partial class FolderDisk
         var path = PathOf(record.File);
         var update = record.Update!;
         using var from = OpenToRead(PartPath(record.File, record.Open));
-        using var to = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
-        using var pages = new PageSums(PagesPath(record.File));
+        using var to = Volume.Open(path, FileMode.Open, FileAccess.Write);
+        using var pages = new PageSums(Volume, PagesPath(record.File));
         var size = record.Blocks!.BlockSize;
         var buffer = ArrayPool<byte>.Shared.Rent(size);
         try
         {
-            if (RandomAccess.GetLength(to) > update.BasisEnd)
-                RandomAccess.SetLength(to, update.BasisEnd);
+            if (to.Length > update.BasisEnd)
+                to.SetLength(update.BasisEnd);
             HandOverRoom(record, to);
             foreach (var block in update.Written) // where nobody wrote, the file grows by zeros that take no room
                 if (Copy(from, to, block * size, buffer.AsSpan(0, size)) == BlockTable.UsualBlockSize)
                     pages.Add(block, buffer);
-            RandomAccess.SetLength(to, (long)record.Size);
-            StableStorage.FlushFile(to, path);
+            to.SetLength((long)record.Size);
+            to.Sync();
         }
         catch (IOException)
         {
-            StableStorage.Forget(path); // else the same bytes, written there again, may be lost without an error
+            Volume.Forget(path); // else the same bytes, written there again, may be lost without an error
             throw;
         }
         finally
@@ -139,14 +135,14 @@ public sealed partial class FolderDisk
     }
 
     /// <summary>Returns how many bytes there were; they stay in the buffer.</summary>
-    private static int Copy(SafeFileHandle from, SafeFileHandle to, long start, Span<byte> buffer)
+    private static int Copy(IVolumeFile from, IVolumeFile to, long start, Span<byte> buffer)
     {
         for (var at = 0; at < buffer.Length; )
         {
-            var read = RandomAccess.Read(from, buffer[at..], start + at);
+            var read = from.Read(buffer[at..], start + at);
             if (read == 0)
                 return at;
-            RandomAccess.Write(to, buffer.Slice(at, read), start + at);
+            to.Write(buffer.Slice(at, read), start + at);
             at += read;
         }
         return buffer.Length;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -16,8 +15,7 @@ internal sealed class FolderUpdate : IUpdate
     private readonly FolderDisk _disk;
     private readonly BlockTable _blocks;
     private readonly ReplicaRecord _record;
-    private readonly string _path;
-    private readonly SafeFileHandle _handle;
+    private readonly IVolumeFile _handle;
     private readonly SortedSet<long> _changed = [];
     private IStoredBytes _basis;
     private long _basisEnd;
@@ -36,18 +34,12 @@ internal sealed class FolderUpdate : IUpdate
         _basis = basis;
         _blocks = blocks;
         _record = record;
-        _path = path;
         Length = _basisEnd = basis.Length;
         try
         {
-            _handle = File.OpenHandle(
-                path,
-                FileMode.CreateNew,
-                FileAccess.ReadWrite,
-                FileShare.Read | FileShare.Delete
-            );
+            _handle = disk.Volume.Open(path, FileMode.CreateNew, FileAccess.ReadWrite);
         }
-        catch (IOException) when (File.Exists(path))
+        catch (IOException) when (disk.Volume.Exists(path))
         {
             throw new DiskFault(Errno.Busy, $"open {record.Open} is being written already");
         }
@@ -73,7 +65,7 @@ internal sealed class FolderUpdate : IUpdate
         var most = (int)Math.Min(into.Length, Math.Min((block + 1) * BlockSize, Length) - offset);
         if (!IsChanged(block))
             return ReadBasis(into[..most], offset);
-        var read = Guarded(() => RandomAccess.GetLength(_handle)) > offset ? ReadOwn(into[..most], offset) : 0;
+        var read = Guarded(() => _handle.Length) > offset ? ReadOwn(into[..most], offset) : 0;
         into[read..most].Clear(); // what nobody has written
         return most;
     }
@@ -130,8 +122,8 @@ internal sealed class FolderUpdate : IUpdate
             _basisEnd = Math.Min(_basisEnd, length);
             Guarded(() =>
             {
-                if (RandomAccess.GetLength(_handle) > length)
-                    RandomAccess.SetLength(_handle, length);
+                if (_handle.Length > length)
+                    _handle.SetLength(length);
                 return 0;
             });
         }
@@ -152,8 +144,8 @@ internal sealed class FolderUpdate : IUpdate
         _sums ??= ComputeSums();
         Guarded(() =>
         {
-            RandomAccess.SetLength(_handle, Length);
-            StableStorage.FlushFile(_handle, _path);
+            _handle.SetLength(Length);
+            _handle.Sync();
             _disk.WriteRecord(
                 record with
                 {
@@ -169,7 +161,7 @@ internal sealed class FolderUpdate : IUpdate
     public void Sync() =>
         Guarded(() =>
         {
-            StableStorage.FlushFile(_handle, _path);
+            _handle.Sync();
             return 0;
         });
 
@@ -316,7 +308,7 @@ internal sealed class FolderUpdate : IUpdate
     {
         try
         {
-            return RandomAccess.Read(_handle, into, offset);
+            return _handle.Read(into, offset);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
@@ -330,11 +322,7 @@ internal sealed class FolderUpdate : IUpdate
             throw Again();
         try
         {
-            RandomAccess.Write(_handle, bytes, offset);
-        }
-        catch (ArgumentOutOfRangeException tooLarge) // what .NET makes of EFBIG
-        {
-            throw _failure = new DiskFault(Errno.FileTooLarge, tooLarge.Message, tooLarge);
+            _handle.Write(bytes, offset);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {

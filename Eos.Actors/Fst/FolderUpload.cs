@@ -1,5 +1,4 @@
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -18,8 +17,7 @@ internal sealed class FolderUpload : IResumableUpload
     private readonly FolderDisk _disk;
     private readonly FileId _file;
     private readonly OpenId _open;
-    private readonly string _path;
-    private readonly SafeFileHandle _handle;
+    private readonly IVolumeFile _handle;
     private readonly BlockSummer _summer;
     private readonly PageSums _pages;
     private long _reserved;
@@ -32,17 +30,16 @@ internal sealed class FolderUpload : IResumableUpload
 
     public FolderUpload(FolderDisk disk, FileId file, OpenId open, string path, ulong reserve, ChecksumType sum)
     {
-        _pages = new PageSums(disk.PagesPath(file));
+        _pages = new PageSums(disk.Volume, disk.PagesPath(file));
         _summer = new BlockSummer(sum, _pages);
         _disk = disk;
         _file = file;
         _open = open;
-        _path = path;
         try
         {
-            _handle = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read | FileShare.Delete);
+            _handle = disk.Volume.Open(path, FileMode.CreateNew, FileAccess.Write);
         }
-        catch (IOException) when (File.Exists(path))
+        catch (IOException) when (disk.Volume.Exists(path))
         {
             throw new DiskFault(Errno.Busy, $"open {open} is being written already");
         }
@@ -67,19 +64,15 @@ internal sealed class FolderUpload : IResumableUpload
             var end = offset + bytes.Length;
             if (end > _reserved)
                 ReserveAhead(end);
-            RandomAccess.Write(_handle, bytes, offset);
+            _handle.Write(bytes, offset);
             if (offset != _written)
                 throw new InvalidOperationException($"byte {_written} comes next, not {offset}");
             _summer.Append(bytes);
             _written = end;
-            if (end - _writtenBack < WriteBackEvery || !OperatingSystem.IsLinux())
+            if (end - _writtenBack < WriteBackEvery)
                 return;
-            Posix.StartWriteBack(_handle, _writtenBack, end - _writtenBack);
+            _handle.StartWriteBack(_writtenBack, end - _writtenBack);
             _writtenBack = end;
-        }
-        catch (ArgumentOutOfRangeException tooLarge) // what .NET makes of EFBIG
-        {
-            throw _failure = new DiskFault(Errno.FileTooLarge, tooLarge.Message, tooLarge);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
@@ -87,12 +80,12 @@ internal sealed class FolderUpload : IResumableUpload
         }
     }
 
-    public void Sync() => Attempt(() => StableStorage.FlushFile(_handle, _path));
+    public void Sync() => Attempt(_handle.Sync);
 
     public UploadProgress Progress => new(_written, _summer.SoFar);
 
     public void NoteProgress() =>
-        Attempt(() => (_note ??= ProgressNote.Create(_disk.NotePath(_file, _open))).Write(Progress));
+        Attempt(() => (_note ??= ProgressNote.Create(_disk.Volume, _disk.NotePath(_file, _open))).Write(Progress));
 
     public void ForgetProgress() =>
         Attempt(() =>
@@ -111,8 +104,8 @@ internal sealed class FolderUpload : IResumableUpload
             _sums ??= _summer.Finish();
             // the length stays the same; what was reserved beyond it is given back
             if (_reserved > _written)
-                RandomAccess.SetLength(_handle, _written);
-            StableStorage.FlushFile(_handle, _path);
+                _handle.SetLength(_written);
+            _handle.Sync();
             _disk.WriteRecord(record with { Blocks = _sums.Value.Blocks });
             ForgetProgress();
             _stays = true;
@@ -137,13 +130,13 @@ internal sealed class FolderUpload : IResumableUpload
             () =>
             {
                 var more = end - _reserved;
-                var isTaken = more == 0 || (OperatingSystem.IsLinux() && Posix.Reserve(_handle, _reserved, more));
+                var isTaken = more == 0 || _handle.Reserve(_reserved, more);
                 _reserved = isTaken ? end : Math.Min(end, _written + MostAhead); // others may take the rest meanwhile
                 return isTaken ? 0 : (ulong)(end - _written);
             },
             () =>
             {
-                RandomAccess.SetLength(_handle, _written); // what is reserved beyond goes with it
+                _handle.SetLength(_written); // what is reserved beyond goes with it
                 _reserved = _written;
             }
         );

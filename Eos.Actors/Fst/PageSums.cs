@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -11,7 +10,7 @@ namespace Eos.Fst;
 /// Each full block has a row: its running crc32c at the end of each page. A row counts only if it ends with the
 /// block's checksum in the record. Otherwise the whole block is read, so the file needs no sync and may be missing.
 /// </remarks>
-internal sealed class PageSums(string path) : IDisposable
+internal sealed class PageSums(IVolume volume, string path) : IDisposable
 {
     public const int PageSize = 4096;
     public const int PagesOfBlock = BlockTable.UsualBlockSize / PageSize;
@@ -23,7 +22,7 @@ internal sealed class PageSums(string path) : IDisposable
     /// <summary>The ranges of a vector read are mostly in order.</summary>
     private const int RowsReadTogether = 32;
 
-    private SafeFileHandle? _handle;
+    private IVolumeFile? _handle;
     private uint[]? _rows;
     private long _group = -1;
     private bool _isUnusable;
@@ -44,8 +43,8 @@ internal sealed class PageSums(string path) : IDisposable
             return;
         try
         {
-            _handle ??= File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
-            RandomAccess.Write(_handle, MemoryMarshal.AsBytes(row), block * RowBytes);
+            _handle ??= volume.Open(path, FileMode.OpenOrCreate, FileAccess.Write);
+            _handle.Write(MemoryMarshal.AsBytes(row), block * RowBytes);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
@@ -83,9 +82,9 @@ internal sealed class PageSums(string path) : IDisposable
         _rows ??= new uint[RowsReadTogether * PagesOfBlock];
         if (group == _group)
             return _rows;
-        _handle ??= File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        _handle ??= volume.Open(path, FileMode.Open, FileAccess.Read);
         var bytes = MemoryMarshal.AsBytes(_rows.AsSpan());
-        bytes[RandomAccess.Read(_handle, bytes, group * bytes.Length)..].Clear();
+        bytes[_handle.Read(bytes, group * bytes.Length)..].Clear();
         _group = group;
         return _rows;
     }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -7,22 +6,28 @@ namespace Eos.Fst;
 /// The file with the <see cref="UploadProgress"/> of an upload. It is locked while it is open, so a note that can be
 /// opened belongs to no running upload.
 /// </summary>
-internal sealed class ProgressNote(string path, SafeFileHandle handle) : IDisposable
+internal sealed class ProgressNote(IVolume volume, string path, IVolumeFile handle) : IDisposable
 {
     private const int Size = sizeof(long) + sizeof(uint);
 
-    public static ProgressNote Create(string path)
+    public static ProgressNote Create(IVolume volume, string path)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        return new ProgressNote(path, File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.None));
+        var folder = Path.GetDirectoryName(path)!;
+        if (!volume.Exists(folder))
+            volume.CreateFolder(folder);
+        return new ProgressNote(volume, path, volume.Open(path, FileMode.Create, FileAccess.Write, isExclusive: true));
     }
 
     /// <summary>Null: it is missing, locked or unreadable.</summary>
-    public static ProgressNote? TryOpen(string path)
+    public static ProgressNote? TryOpen(IVolume volume, string path)
     {
         try
         {
-            return new ProgressNote(path, File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None));
+            return new ProgressNote(
+                volume,
+                path,
+                volume.Open(path, FileMode.Open, FileAccess.ReadWrite, isExclusive: true)
+            );
         }
         catch (IOException)
         {
@@ -35,14 +40,14 @@ internal sealed class ProgressNote(string path, SafeFileHandle handle) : IDispos
         Span<byte> bytes = stackalloc byte[Size];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, progress.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[sizeof(long)..], progress.Sum);
-        RandomAccess.Write(handle, bytes, 0);
+        handle.Write(bytes, 0);
     }
 
     /// <summary>Null: a power cut has torn it.</summary>
     public UploadProgress? Read()
     {
         Span<byte> bytes = stackalloc byte[Size];
-        if (RandomAccess.Read(handle, bytes, 0) < Size)
+        if (handle.Read(bytes, 0) < Size)
             return null;
         var length = BinaryPrimitives.ReadInt64LittleEndian(bytes);
         var sum = BinaryPrimitives.ReadUInt32LittleEndian(bytes[sizeof(long)..]);
@@ -52,7 +57,7 @@ internal sealed class ProgressNote(string path, SafeFileHandle handle) : IDispos
     public void Remove()
     {
         handle.Dispose();
-        FolderDisk.Remove(path);
+        volume.Remove(path);
     }
 
     public void Dispose() => handle.Dispose();

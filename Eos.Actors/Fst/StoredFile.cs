@@ -1,6 +1,5 @@
 using System.Buffers;
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
@@ -12,8 +11,8 @@ namespace Eos.Fst;
 /// <param name="basis">Has the blocks that an update did not change; null: all are in the first.</param>
 /// <param name="isStillThere">Whether the disk has these bytes yet: an update may have changed them meanwhile.</param>
 internal sealed class StoredFile(
-    SafeFileHandle handle,
-    SafeFileHandle? basis,
+    IVolumeFile handle,
+    IVolumeFile? basis,
     PageSums pages,
     ReplicaRecord record,
     Func<bool> isStillThere
@@ -24,7 +23,7 @@ internal sealed class StoredFile(
 
     public ReplicaRecord Record => record;
 
-    public long Length { get; } = RandomAccess.GetLength(handle);
+    public long Length { get; } = handle.Length;
 
     public int Read(Span<byte> into, long offset)
     {
@@ -61,11 +60,11 @@ internal sealed class StoredFile(
         try
         {
             if (basis is null)
-                return RandomAccess.Read(handle, into, offset);
+                return handle.Read(into, offset);
             var size = record.Blocks!.BlockSize;
             var block = offset / size;
             var most = (int)Math.Min(into.Length, ((block + 1) * size) - offset);
-            return RandomAccess.Read(record.Update!.Changes(block, size) ? handle : basis, into[..most], offset);
+            return (record.Update!.Changes(block, size) ? handle : basis).Read(into[..most], offset);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {

@@ -1,27 +1,20 @@
 using Eos.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
 /// <summary>Drafts in the folder <c>.eosdrafts</c> of a mount.</summary>
 internal sealed class FolderShelf(IDisk disk) : IDraftShelf
 {
-    private const string BootFile = "/proc/sys/kernel/random/boot_id";
-
-    /// <summary>Where the system does not say, each start of the process counts as one of the machine.</summary>
-    private static readonly Guid ThisBoot = File.Exists(BootFile)
-        ? Guid.Parse(File.ReadAllText(BootFile))
-        : OpSource.Fresh().Next().Client;
-
+    private readonly IVolume _volume = disk.Volume;
     private readonly string _folder = Path.Combine(disk.Root, ".eosdrafts");
 
-    public Guid Boot => ThisBoot;
+    public Guid Boot => _volume.Boot;
 
     public ulong Room
     {
         get
         {
-            var free = Guarded(() => (ulong)new DriveInfo(disk.Root).AvailableFreeSpace);
+            var free = Guarded(() => _volume.FindRoom(disk.Root).Free);
             return free - Math.Min(free, disk.Headroom);
         }
     }
@@ -29,22 +22,18 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
     public IDraftFile Create(string name) =>
         Guarded(() =>
         {
-            Directory.CreateDirectory(_folder);
+            if (!_volume.Exists(_folder))
+                _volume.CreateFolder(_folder);
             return Open(name, FileMode.Create);
         });
 
     public IDraftFile? Open(string name) =>
-        File.Exists(Path.Combine(_folder, name)) ? Guarded(() => Open(name, FileMode.Open)) : null;
+        Guarded(() => _volume.Exists(PathOf(name)) ? Open(name, FileMode.Open) : null);
 
     public IReadOnlyList<(string Name, Instant Changed)> List() =>
         Guarded<(string, Instant)[]>(() =>
-            new DirectoryInfo(_folder) is { Exists: true } folder
-                ?
-                [
-                    .. folder
-                        .GetFiles()
-                        .Select(f => (f.Name, Instant.Epoch + (f.LastWriteTimeUtc - DateTime.UnixEpoch))),
-                ]
+            _volume.Exists(_folder)
+                ? [.. _volume.List(_folder).Select(file => (file.Name, _volume.ChangedAt(PathOf(file.Name))))]
                 : []
         );
 
@@ -52,12 +41,7 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
     {
         try
         {
-            Guarded(() =>
-                File.SetLastWriteTimeUtc(
-                    Path.Combine(_folder, name),
-                    SystemClock.Instance.Now.ToDateTimeOffset().UtcDateTime
-                )
-            );
+            Guarded(() => _volume.Touch(PathOf(name)));
         }
         catch (DiskFault closed) when (closed.Why == Errno.NoEntry)
         {
@@ -65,10 +49,11 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
         }
     }
 
-    public void Remove(string name) => Guarded(() => File.Delete(Path.Combine(_folder, name)));
+    public void Remove(string name) => Guarded(() => _volume.Remove(PathOf(name)));
 
-    private OpenDraft Open(string name, FileMode mode) =>
-        new(File.OpenHandle(Path.Combine(_folder, name), mode, FileAccess.ReadWrite, FileShare.ReadWrite));
+    private string PathOf(string name) => Path.Combine(_folder, name);
+
+    private OpenDraft Open(string name, FileMode mode) => new(_volume.Open(PathOf(name), mode, FileAccess.ReadWrite));
 
     private static void Guarded(Action call) =>
         Guarded(() =>
@@ -89,13 +74,13 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
         }
     }
 
-    private sealed class OpenDraft(SafeFileHandle file) : IDraftFile
+    private sealed class OpenDraft(IVolumeFile file) : IDraftFile
     {
         public bool TryRead(Span<byte> into, long at)
         {
             try
             {
-                for (int read; !into.IsEmpty && (read = RandomAccess.Read(file, into, at)) > 0; at += read)
+                for (int read; !into.IsEmpty && (read = file.Read(into, at)) > 0; at += read)
                     into = into[read..];
                 return into.IsEmpty;
             }
@@ -106,9 +91,9 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
         }
 
         public void Write(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> body, long at) =>
-            Guarded(() => RandomAccess.Write(file, [head, body], at));
+            Guarded(() => file.Write([head, body], at));
 
-        public void Cut(long length) => Guarded(() => RandomAccess.SetLength(file, length));
+        public void Cut(long length) => Guarded(() => file.SetLength(length));
 
         public void Dispose() => file.Dispose();
     }

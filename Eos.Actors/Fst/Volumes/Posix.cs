@@ -57,11 +57,22 @@ internal static partial class Posix
         return (words[1], words[2], words[4], words[5], words[6], words[8]);
     }
 
+    /// <summary>Unlike <see cref="File.Exists"/>, it does not take a failure of the disk for a no.</summary>
+    public static bool Exists(string path)
+    {
+        if (access(path, 0) == 0)
+            return true;
+        return (Errno)Marshal.GetLastPInvokeError() is Errno.NoEntry or Errno.NotADirectory ? false : throw Fault(path);
+    }
+
     private static DiskFault Fault(string path)
     {
         var error = (Errno)Marshal.GetLastPInvokeError();
         return new DiskFault(error, $"{path}: {error.Text()}");
     }
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int access(string path, int mode);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fallocate(SafeFileHandle handle, int mode, long offset, long length);

@@ -1,0 +1,146 @@
+using System.IO.Enumeration;
+using Eos.Kernel;
+using Microsoft.Win32.SafeHandles;
+
+namespace Eos.Fst;
+
+/// <summary>The files of this machine.</summary>
+internal sealed class LocalVolume : IVolume
+{
+    private const string BootFile = "/proc/sys/kernel/random/boot_id";
+
+    private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
+
+    private LocalVolume() { }
+
+    public static LocalVolume Instance { get; } = new();
+
+    /// <summary>Where the system does not say, each start of the process counts as one of the machine.</summary>
+    public Guid Boot { get; } =
+        File.Exists(BootFile) ? Guid.Parse(File.ReadAllText(BootFile)) : OpSource.Fresh().Next().Client;
+
+    public IVolumeFile Open(string path, FileMode mode, FileAccess access, bool isExclusive, FileOptions options)
+    {
+        var share = isExclusive ? FileShare.None : FileShare.ReadWrite | FileShare.Delete;
+        return new LocalFile(File.OpenHandle(path, mode, access, share, options), path);
+    }
+
+    public bool Exists(string path) => OperatingSystem.IsLinux() ? Posix.Exists(path) : Path.Exists(path);
+
+    public IEnumerable<(string Name, bool IsFolder)> List(string folder) =>
+        new FileSystemEnumerable<(string, bool)>(
+            folder,
+            (ref entry) => (entry.FileName.ToString(), entry.IsDirectory),
+            Everything
+        );
+
+    public byte[]? ReadFile(string path)
+    {
+        try
+        {
+            return File.ReadAllBytes(path);
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    public void WriteFile(string path, ReadOnlySpan<byte> bytes) => StableStorage.WriteFile(path, bytes);
+
+    public void Move(string from, string to) => File.Move(from, to, overwrite: true);
+
+    public void Remove(string path)
+    {
+        try
+        {
+            File.Delete(path);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // what is not there needs no removing
+        }
+    }
+
+    public void CreateFolder(string path) => StableStorage.CreateFolder(path);
+
+    public void SyncFolder(string path) => StableStorage.FlushFolder(path);
+
+    public void Forget(string path) => StableStorage.Forget(path);
+
+    public Instant ChangedAt(string path) =>
+        File.GetLastWriteTimeUtc(path) - DateTime.UnixEpoch is { Ticks: > 0 } age ? Instant.Epoch + age : Instant.Epoch;
+
+    public void Touch(string path) =>
+        File.SetLastWriteTimeUtc(path, SystemClock.Instance.Now.ToDateTimeOffset().UtcDateTime);
+
+    public DiskSpace Measure(string root)
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            var (unit, blocks, available, inodes, inodesFree, _) = Posix.StatFilesystem(root);
+            return new DiskSpace(unit * blocks, unit * available, inodes, inodesFree, BlockDevice.Busy(root));
+        }
+
+        var drive = new DriveInfo(root);
+        return new DiskSpace((ulong)drive.TotalSize, (ulong)drive.AvailableFreeSpace, 0, 0, TimeSpan.Zero);
+    }
+
+    public (ulong Free, ulong Device) FindRoom(string root)
+    {
+        if (!OperatingSystem.IsLinux())
+            return ((ulong)new DriveInfo(root).AvailableFreeSpace, 0);
+        var counts = Posix.StatFilesystem(root);
+        return (counts.Unit * counts.Available, counts.Id);
+    }
+
+    private sealed class LocalFile(SafeFileHandle handle, string path) : IVolumeFile
+    {
+        public long Length => RandomAccess.GetLength(handle);
+
+        public int Read(Span<byte> into, long at) => RandomAccess.Read(handle, into, at);
+
+        public void Write(ReadOnlySpan<byte> bytes, long at)
+        {
+            try
+            {
+                RandomAccess.Write(handle, bytes, at);
+            }
+            catch (ArgumentOutOfRangeException failure)
+            {
+                throw TooLarge(failure);
+            }
+        }
+
+        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at) =>
+            RandomAccess.Write(handle, pieces, at);
+
+        public void SetLength(long length)
+        {
+            try
+            {
+                RandomAccess.SetLength(handle, length);
+            }
+            catch (ArgumentOutOfRangeException failure)
+            {
+                throw TooLarge(failure);
+            }
+        }
+
+        public void Sync() => StableStorage.FlushFile(handle, path);
+
+        public bool Reserve(long at, long length) => OperatingSystem.IsLinux() && Posix.Reserve(handle, at, length);
+
+        public void StartWriteBack(long at, long length)
+        {
+            if (OperatingSystem.IsLinux())
+                Posix.StartWriteBack(handle, at, length);
+        }
+
+        public void Dispose() => handle.Dispose();
+
+        /// <param name="failure">What .NET makes of EFBIG.</param>
+        private static DiskFault TooLarge(ArgumentOutOfRangeException failure) =>
+            new(Errno.FileTooLarge, "the disk's file system takes no file of this size", failure);
+    }
+}
