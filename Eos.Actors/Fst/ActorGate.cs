@@ -43,14 +43,8 @@ public sealed class ActorGate(
     /// that and the bytes are kept.
     /// </summary>
     /// <param name="replaces">The place that it takes over, if one is lost.</param>
-    public async Task AttachAsync(TransferId transfer, ReplicaRecord record, FsId? replaces)
-    {
-        if (
-            await AskAsync(new Finish(transfer, record) { Replaces = replaces }, commitTimeout, CancellationToken.None)
-            is NotStored refused
-        )
-            throw new EosException(refused.Refusal.Why, refused.Refusal.Text);
-    }
+    public Task AttachAsync(TransferId transfer, ReplicaRecord record, FsId? replaces) =>
+        CommitAsync(new Finish(transfer, record) { Replaces = replaces });
 
     public async Task HoldAsync(TransferId transfer, ReplicaRecord record)
     {

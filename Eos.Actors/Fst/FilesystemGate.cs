@@ -32,6 +32,11 @@ public interface IFilesystemGate
     /// </remarks>
     Task CommitAsync(FilesystemProtocol.Finish upload);
 
+    /// <summary>The same for a replica that was made from others.</summary>
+    /// <param name="replaces">The place that it takes over, if one is lost.</param>
+    internal Task AttachAsync(TransferId transfer, ReplicaRecord record, FsId? replaces) =>
+        CommitAsync(new FilesystemProtocol.Finish(transfer, record) { Replaces = replaces });
+
     /// <summary>
     /// The bytes are complete on stable storage, and another filesystem, the head, commits for all: they wait for
     /// <see cref="Settle"/>.

@@ -32,8 +32,7 @@ internal sealed class ChainLink : IAsyncDisposable
             new PipeOptions(
                 pauseWriterThreshold: BlocksAhead * settings.BlockSize,
                 resumeWriterThreshold: BlocksAhead / 2 * settings.BlockSize,
-                minimumSegmentSize: settings.BlockSize,
-                useSynchronizationContext: false
+                minimumSegmentSize: settings.BlockSize
             )
         );
         _answer = RunAsync(peers, next, size, modified);
@@ -110,7 +109,7 @@ internal sealed class ChainLink : IAsyncDisposable
         _isClosed = true;
         await _broken.CancelAsync();
         await _pipe.Writer.CompleteAsync();
-        await ((Task)_answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _answer.WhenEndedAsync();
         _broken.Dispose();
     }
 

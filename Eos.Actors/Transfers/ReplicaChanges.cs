@@ -76,7 +76,7 @@ internal sealed class ReplicaChanges : IFileChanges
         catch
         {
             foreach (var answer in answers)
-                await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await answer.WhenEndedAsync();
             _gate.Disk.Discard(record.File, record.Open);
             throw;
         }

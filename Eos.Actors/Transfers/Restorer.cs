@@ -53,7 +53,7 @@ public enum RestoreTask
 /// Compares replicas of one filesystem with what they must be, and makes them from replicas of others. Failures that
 /// may happen are <see cref="EosException"/>.
 /// </summary>
-internal sealed class Restorer(ActorGate gate, IPeers peers)
+internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 {
     private const int BlockSize = 256 << 10;
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);

@@ -8,7 +8,7 @@ namespace Eos.Transfers;
 /// Makes a stripe of a file on this filesystem: copied, if the place that it takes over still has it, else computed
 /// from others, part by part. Where the whole file passes by, its checksum is compared before anything is kept.
 /// </summary>
-internal sealed class StripeMaker(ActorGate gate, IPeers peers)
+internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
 {
     /// <summary>Bytes of each stripe that are in memory at a time.</summary>
     private const int PartSize = 4 * StripeGeometry.CellSize;

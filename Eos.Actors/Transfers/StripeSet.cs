@@ -193,7 +193,7 @@ internal sealed class StripeSet : IDisposable
     /// <summary>Nobody waits for it any more; a read that is cancelled closes its source itself.</summary>
     private static async Task CloseAsync(Task<Answer> late)
     {
-        await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await late.WhenEndedAsync();
         if (late.IsCompletedSuccessfully)
             (await late).Source.Dispose();
     }
