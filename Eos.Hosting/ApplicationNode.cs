@@ -30,6 +30,7 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ended = new();
     private volatile FrozenDictionary<FsId, EosFilesystem> _filesystems = FrozenDictionary<FsId, EosFilesystem>.Empty;
+    private volatile EosClient? _forFiles;
     private volatile string _state = "starting";
 
     /// <summary>
@@ -75,7 +76,11 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
             settings = settings with { Bind = "0.0.0.0" };
 
         var keys = new CapabilityKeys(key, null);
-        var data = new DataParts(id => _filesystems.GetValueOrDefault(id)?.Gate, () => keys, SystemClock.Instance);
+        var data = new DataParts(id => _filesystems.GetValueOrDefault(id)?.Gate, () => keys, SystemClock.Instance)
+        {
+            Filesystems = () => _filesystems.Values.Select(filesystem => filesystem.Gate),
+            Gateway = () => _forFiles ?? throw new EosException(Errno.TryAgain, "the node is starting"),
+        };
         var doors = await HttpDoors.StartAsync(
             settings,
             null,
@@ -123,6 +128,7 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
         RefuseOtherStores();
 
         var eos = EosNode.Start(system, Roles, () => key, name: _name);
+        _forFiles = DataServerLink.Connect(system, eos, new Settings(_config, "eos.http").Duration("gateway-timeout"));
         _filesystems = NodeFilesystems.Start(system, eos, settings, _name, folder, port, rootPort: 0);
         await NodeFilesystems.ServingAsync(system, eos, _filesystems.Keys, _ended.Token);
         _state = "up";

@@ -10,6 +10,7 @@ public static class ClientMessages
     [
         .. GatewayWire.Manifests,
         .. GatewayEntryWire.Manifests,
+        .. HandleProtocol.Manifests,
         .. GatewayOwnershipWire.Manifests,
         .. AdminWire.Manifests,
         .. GatewayWire.TreeManifests,

@@ -34,6 +34,12 @@ public static partial class FstProtocol
     /// <summary>Query key between data servers: `keep` or `drop` what the place holds of the open.</summary>
     public const string SettleQuery = "eos.settle";
 
+    /// <summary>Query key of a HEAD: the length that was answered to the file's open writers is wanted.</summary>
+    internal const string AnsweredQuery = "eos.answered";
+
+    /// <summary>The capability by which the client holds a file that it has just created.</summary>
+    internal const string HandleHeader = "X-Eos-Handle";
+
     /// <summary>What the bytes of a replica overrule. Append only.</summary>
     [Flags]
     public enum Correction

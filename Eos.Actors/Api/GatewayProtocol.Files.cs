@@ -104,27 +104,6 @@ public static partial class GatewayProtocol
         HandleAllOrNothing = 2,
     }
 
-    /// <summary>
-    /// A data server asks in the name of the holder of an open file. Answered <see cref="Redirect"/>; ENOENT: the file
-    /// is gone.
-    /// </summary>
-    /// <param name="Capability">By which the handle was opened. It may have expired.</param>
-    /// <param name="Modified">Of the changes that are to be committed; null: the file is only to be read.</param>
-    /// <param name="NewSize">Of the file that is stored whole if that number has none; null: none is.</param>
-    internal sealed record Reopen(Head Head, string Capability, FileId File, Instant? Modified, ulong? NewSize)
-        : IRequest
-    {
-        /// <summary>
-        /// The client is gone since then, and its changes are not to undo what others have done: EEXIST. Null: it is
-        /// there.
-        /// </summary>
-        public Instant? GoneSince { get; init; }
-
-        string IRequest.Command => "Reopen";
-
-        ImmutableArray<(string Key, string Text)> IRequest.Subject => [("fid", File.ToString())];
-    }
-
     // queries
 
     /// <summary>Wants to read a file. Answered <see cref="Redirect"/>.</summary>
@@ -153,6 +132,9 @@ public static partial class GatewayProtocol
     /// <summary>Answered <see cref="Status"/>.</summary>
     public sealed record Stat(Head Head, string Path) : ILook, IPathRequest
     {
+        /// <summary>The length is that of what readers get, without what was answered to open writers.</summary>
+        internal bool IsOfStored { get; init; }
+
         string IRequest.Command => "Stat";
     }
 

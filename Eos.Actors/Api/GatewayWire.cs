@@ -157,27 +157,6 @@ public static partial class GatewayWire
                 },
                 r => new OpenUpdate(HeadOf(r), r.Text(2)) { Opening = (Opening)r.UInt(3) }
             ),
-            Request<Reopen>(
-                "gw.reopen",
-                (m, w) =>
-                {
-                    w.Text(2, m.Capability);
-                    w.UInt(3, m.File.Value);
-                    w.Optional(4, (ulong?)m.Modified?.Nanoseconds);
-                    w.Optional(5, m.NewSize);
-                    w.Optional(6, (ulong?)m.GoneSince?.Nanoseconds);
-                },
-                r => new Reopen(
-                    HeadOf(r),
-                    r.Text(2),
-                    new FileId(r.UInt(3)),
-                    r.Optional(4) is { } at ? new Instant((long)at) : null,
-                    r.Optional(5)
-                )
-                {
-                    GoneSince = r.Optional(6) is { } since ? new Instant((long)since) : null,
-                }
-            ),
             Request<OpenRead>(
                 "gw.open-read",
                 (m, w) =>
@@ -198,7 +177,15 @@ public static partial class GatewayWire
                 },
                 r => new List(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4))
             ),
-            Request<Stat>("gw.stat", (m, w) => w.Text(2, m.Path), r => new Stat(HeadOf(r), r.Text(2))),
+            Request<Stat>(
+                "gw.stat",
+                (m, w) =>
+                {
+                    w.Text(2, m.Path);
+                    w.Flag(3, m.IsOfStored);
+                },
+                r => new Stat(HeadOf(r), r.Text(2)) { IsOfStored = r.Flag(3) }
+            ),
             Request<Inform>("gw.inform", (m, w) => w.Text(2, m.Path), r => new Inform(HeadOf(r), r.Text(2))),
             Request<ListFilesystems>("gw.fs", (_, _) => { }, r => new ListFilesystems(HeadOf(r))),
             Request<ListNodes>("gw.nodes", (_, _) => { }, r => new ListNodes(HeadOf(r))),

@@ -12,7 +12,7 @@ internal sealed class ChangeStream
     /// <summary>Held while a change, or what keeps the connection, is written.</summary>
     private readonly SemaphoreSlim _writing = new(1);
     private readonly Pipe _changes = new();
-    private readonly Task _sent;
+    private readonly Task<string?> _sent;
     private bool _isComplete;
 
     public ChangeStream(Transfer transfer, Gateway.GatewayProtocol.Redirect redirect)
@@ -38,8 +38,9 @@ internal sealed class ChangeStream
         }
     }
 
-    /// <summary>Returns when all changes count.</summary>
-    public async Task CommitAsync(CancellationToken cancel)
+    /// <summary>Returns when all changes count; of a new file, with the capability by which it is held.</summary>
+    /// <exception cref="TransferFault">The server has refused them, or is gone.</exception>
+    public async Task<string?> CommitAsync(CancellationToken cancel)
     {
         await WriteAsync(
             _ =>
@@ -49,7 +50,7 @@ internal sealed class ChangeStream
             },
             cancel
         );
-        await _sent.WaitAsync(cancel);
+        return await _sent.WaitAsync(cancel);
     }
 
     /// <summary>A server gives up a client that is silent: between changes it gets some of no bytes.</summary>
@@ -59,11 +60,11 @@ internal sealed class ChangeStream
             await WriteAsync(to => UpdateFrames.WriteAsync(to, 0, default, default), default);
     }
 
-    private async Task SendAsync(Transfer transfer, Gateway.GatewayProtocol.Redirect redirect)
+    private async Task<string?> SendAsync(Transfer transfer, Gateway.GatewayProtocol.Redirect redirect)
     {
         try
         {
-            await transfer.PatchAsync(redirect, _changes.Reader.AsStream(leaveOpen: true), CancellationToken.None);
+            return await transfer.PatchAsync(redirect, _changes.Reader.AsStream(leaveOpen: true), default);
         }
         finally
         {

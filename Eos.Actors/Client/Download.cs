@@ -10,12 +10,12 @@ namespace Eos.Client;
 /// checksum in the end; if it has not, because the replica that broke off had given wrong bytes, it is fetched anew, if
 /// the target can be set back.
 /// </summary>
+/// <param name="ask">Asks where to read, but for these filesystems.</param>
 internal sealed class Download(
-    EosClient client,
+    Func<ImmutableArray<FsId>, Task<Redirect>> ask,
     Transfer transfer,
     Suspects suspects,
-    TransferSettings settings,
-    ImmutableSortedDictionary<string, string> options
+    TransferSettings settings
 )
 {
     private readonly HashSet<FsId> _bad = [];
@@ -40,7 +40,7 @@ internal sealed class Download(
         {
             for (var left = settings.Tries - 1; ; left--)
             {
-                if (await OpenAsync(path, left, last, cancel) is not { } redirect)
+                if (await OpenAsync(path, left, last) is not { } redirect)
                 {
                     await pause.WaitAsync(cancel);
                     continue;
@@ -82,12 +82,12 @@ internal sealed class Download(
     }
 
     /// <summary>Null: nobody is left who was not avoided; those who were get another chance.</summary>
-    private async Task<Redirect?> OpenAsync(string path, int left, TransferFault? last, CancellationToken cancel)
+    private async Task<Redirect?> OpenAsync(string path, int left, TransferFault? last)
     {
         var avoided = suspects.Now;
         try
         {
-            var redirect = await client.OpenReadAsync(path, [.. avoided.Union(_bad)], options, cancel);
+            var redirect = await ask([.. avoided.Union(_bad)]);
             if (_open is { } open && open != redirect.Open && _done > 0)
                 throw new EosException(Errno.TryAgain, $"{path} was replaced while it was read");
             if (_open is null)

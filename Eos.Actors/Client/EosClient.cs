@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
@@ -90,6 +89,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     public async Task<Entry> StatAsync(string path, CancellationToken cancel = default) =>
         (await AskAsync<Status>(head => new Stat(head, path), cancel)).Entry;
 
+    /// <summary>The same with the length that a reader gets: without what open writers have not committed.</summary>
+    internal async Task<Entry> StatStoredAsync(string path, CancellationToken cancel) =>
+        (await AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, cancel)).Entry;
+
     /// <summary>The whole record: a <see cref="FileInformation"/> or a <see cref="DirectoryInformation"/>.</summary>
     public Task<IFinal> InfoAsync(string path, CancellationToken cancel = default) =>
         AskAsync<IFinal>(head => new Inform(head, path), cancel);
@@ -155,18 +158,6 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal Task<Redirect> OpenUpdateAsync(string path, Opening opening, CancellationToken cancel) =>
         AskAsync<Redirect>(head => new OpenUpdate(head, path) { Opening = opening }, cancel);
 
-    /// <inheritdoc cref="ReopenFile"/>
-    internal async Task<string> ReopenAsync(Reopening ask, CancellationToken cancel) =>
-        (
-            await AskAsync<Redirect>(
-                head => new Reopen(head, ask.Capability, ask.File, ask.Modified, ask.NewSize)
-                {
-                    GoneSince = ask.GoneSince,
-                },
-                cancel
-            )
-        ).Capability;
-
     /// <summary>Opens a file that is there, to read and change it at any offset.</summary>
     public OpenedFile Open(string path) => new(this, _transfer.Value, path, link.Transfer.Replay);
 
@@ -217,13 +208,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         ImmutableSortedDictionary<string, string>? options = null,
         CancellationToken cancel = default
     ) =>
-        new Download(this, _transfer.Value, _suspects.Value, link.Transfer, options ?? NoOptions).RunAsync(
-            path,
-            target,
-            range,
-            progress,
-            cancel
-        );
+        DownloadBy(excluded => OpenReadAsync(path, excluded, options, cancel))
+            .RunAsync(path, target, range, progress, cancel);
 
     public Task<Filesystems> FilesystemsAsync(CancellationToken cancel = default) =>
         AskAsync<Filesystems>(head => new ListFilesystems(head), cancel);
@@ -290,9 +276,13 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         await link.DisposeAsync();
     }
 
+    /// <param name="open">Asks where to read, but for these filesystems.</param>
+    internal Download DownloadBy(Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
+        new(open, _transfer.Value, _suspects.Value, link.Transfer);
+
     private ValueTask<Claim> ProveAsync(CancellationToken cancel) => link.ProveAsync(Prove(claim), cancel);
 
-    private async Task<T> AskAsync<T>(Func<Head, IRequest> request, CancellationToken cancel)
+    internal async Task<T> AskAsync<T>(Func<Head, IRequest> request, CancellationToken cancel)
         where T : IFinal
     {
         var lane = Operations.Begin();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Kernel;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
@@ -17,13 +18,13 @@ public sealed class OpenedFile : IAsyncDisposable
     private readonly EosClient _client;
     private readonly Transfer _transfer;
     private readonly long _mostReplayed;
-    private string _path;
+    private readonly string _path;
 
-    /// <summary>Null: it is not known yet.</summary>
-    private FileId? _file;
+    /// <summary>The capability by which gateways find the file; null: it is not known, or not stored, yet.</summary>
+    private string? _held;
 
-    /// <summary>A new file before its first sync, and how it is stored.</summary>
-    private (FileStream Bytes, PutOptions Options)? _whole;
+    /// <summary>How a new file is stored at its first sync; null: it is stored.</summary>
+    private PutOptions? _whole;
     private ChangeStream? _changes;
 
     /// <summary>The changes since the last sync, to be sent again; null: they are too many.</summary>
@@ -45,11 +46,11 @@ public sealed class OpenedFile : IAsyncDisposable
         await SyncAsync(cancel);
         if (into.IsEmpty)
             return 0;
-        await FindAsync(cancel);
         var target = new MemoryStream(into.Length);
+        var range = new ByteRange(offset, offset + into.Length - 1);
         try
         {
-            await _client.GetAsync(_path, target, new ByteRange(offset, offset + into.Length - 1), cancel: cancel);
+            await _client.DownloadBy(OpenReadAsync).RunAsync(_path, target, range, null, cancel);
         }
         catch (EosException beyond) when (beyond.Why == Errno.Invalid && target.Length == 0)
         {
@@ -57,90 +58,81 @@ public sealed class OpenedFile : IAsyncDisposable
         }
         target.GetBuffer().AsSpan(0, (int)target.Length).CopyTo(into.Span);
         return (int)target.Length;
+
+        Task<Redirect> OpenReadAsync(ImmutableArray<FsId> excluded) =>
+            _held is { } held
+                ? _client.ReadHeldAsync(held, excluded, cancel)
+                : _client.OpenReadAsync(_path, excluded, null, cancel);
     }
 
     /// <summary>Writes at the offset. What is skipped behind the end is zero.</summary>
-    public async Task WriteAsync(ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancel = default)
-    {
-        if (_whole is var (whole, _))
-            await RandomAccess.WriteAsync(whole.SafeFileHandle, bytes, offset, cancel);
-        else
-            await ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), bytes.Length, cancel);
-    }
+    public Task WriteAsync(ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancel = default) =>
+        ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), bytes.Length, cancel);
 
     /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
-    public async Task SetLengthAsync(long length, CancellationToken cancel = default)
-    {
-        if (_whole is var (whole, _))
-            whole.SetLength(length);
-        else
-            await ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), 0, cancel);
-    }
+    public Task SetLengthAsync(long length, CancellationToken cancel = default) =>
+        ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), 0, cancel);
 
     /// <summary>Returns when all changes are on stable storage, and everybody reads them.</summary>
     public async Task SyncAsync(CancellationToken cancel = default)
     {
-        if (_whole is var (whole, options))
-        {
-            whole.Position = 0;
-            _file = (await _client.PutAsync(_path, whole, options, cancel: cancel)).File;
-            _whole = null;
-            await whole.DisposeAsync();
-        }
         if (_changes is not { } changes)
             return;
         var replay = _replay;
         (_changes, _replay) = (null, new MemoryStream());
+        ImmutableArray<FsId> failed = [];
         for (var tries = 1; ; tries++)
         {
+            var mayTryAgain = replay is not null && tries < MostTries;
             try
             {
                 if (tries > 1)
                 {
-                    changes = await BeginAsync(cancel);
+                    changes = await BeginAsync(failed, cancel);
                     await changes.WriteAsync(to => to.WriteAsync(replay!.ToArray(), cancel), cancel);
                 }
-                await changes.CommitAsync(cancel);
+                _held = await changes.CommitAsync(cancel) ?? _held;
+                _whole = null;
                 return;
             }
-            catch (EosException failure) when (MayPass(failure.Why) && replay is not null && tries < MostTries)
+            catch (TransferFault fault)
             {
-                await Task.Delay(
-                    FirstPause * (1 << tries) * (0.5 + ((uint)HashCode.Combine(this, tries) % 100 / 100.0)),
-                    cancel
-                );
+                if (!mayTryAgain || !MayPass(fault.Why))
+                    throw fault.ForCaller();
+                failed = fault.Why is Errno.Communication or Errno.TimedOut ? [fault.Fs] : [];
             }
+            catch (EosException taken) when (taken.Why == Errno.Exists)
+            {
+                throw new EosException(Errno.Communication, $"{taken.Message}; it may be this file: its server failed");
+            }
+            catch (EosException refusal) when (mayTryAgain && refusal.Why != Errno.Stale && MayPass(refusal.Why))
+            {
+                failed = [];
+            }
+            var spread = 0.5 + ((uint)HashCode.Combine(this, tries) % 100 / 100.0);
+            await Task.Delay(FirstPause * (1 << tries) * spread, cancel);
         }
     }
 
     /// <summary>Syncs first. What fails then is thrown: who wants to know before calls that.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        using (_whole?.Bytes)
-            await SyncAsync();
-    }
+    public async ValueTask DisposeAsync() => await SyncAsync();
 
     /// <summary>Asks now what can be refused now.</summary>
     internal async Task BeginAsync(OpenIntent intent, CancellationToken cancel)
     {
         if (!intent.IsWhole)
         {
-            _file = (await _client.OpenUpdateAsync(_path, Opening.Handle, cancel)).File;
+            await HoldAsync(cancel);
             return;
         }
-        var parent = _path[..Math.Max(1, _path.LastIndexOf('/'))];
         if (intent.MakesParents)
-            await _client.MakeDirectoryAsync(parent, parents: true, cancel: cancel);
-        else
-            await _client.StatAsync(parent, cancel);
-        if (!intent.Overwrites && await LookAsync(cancel) is not null)
-            throw new EosException(Errno.Exists, $"{_path}: file exists");
-        var temporary = File.Create(
-            System.IO.Path.GetTempFileName(),
-            0,
-            FileOptions.DeleteOnClose | FileOptions.Asynchronous
-        );
-        _whole = (temporary, new PutOptions(Overwrite: intent.Overwrites) { Mode = intent.Mode });
+            await _client.MakeDirectoryAsync(_path[..Math.Max(1, _path.LastIndexOf('/'))], true, cancel: cancel);
+        _whole = new PutOptions(Overwrite: intent.Overwrites)
+        {
+            Mode = intent.Mode,
+            Opening = Opening.HandleAllOrNothing,
+        };
+        _changes = await BeginAsync([], cancel);
     }
 
     private static bool MayPass(Errno why) =>
@@ -148,7 +140,7 @@ public sealed class OpenedFile : IAsyncDisposable
 
     private async Task ChangeAsync(Func<Stream, ValueTask> write, int bytes, CancellationToken cancel)
     {
-        _changes ??= await BeginAsync(cancel);
+        _changes ??= await BeginAsync([], cancel);
         if (_replay?.Length + bytes <= _mostReplayed)
             await write(_replay!);
         else
@@ -158,34 +150,15 @@ public sealed class OpenedFile : IAsyncDisposable
             await SyncAsync(cancel); // throws why
     }
 
-    private async Task<ChangeStream> BeginAsync(CancellationToken cancel)
-    {
-        await FindAsync(cancel);
-        var redirect = await _client.OpenUpdateAsync(_path, cancel);
-        return (_file ??= redirect.File) == redirect.File
-            ? new ChangeStream(_transfer, redirect)
-            : throw new EosException(Errno.Stale, $"{_path}: is another file by now");
-    }
+    /// <param name="failed">Filesystems that a new file is not to go to.</param>
+    private async Task<ChangeStream> BeginAsync(ImmutableArray<FsId> failed, CancellationToken cancel) =>
+        new(
+            _transfer,
+            _whole is { } whole
+                ? await _client.OpenWriteAsync(_path, whole, failed, cancel)
+                : await _client.UpdateHeldAsync(await HoldAsync(cancel), cancel)
+        );
 
-    /// <summary>A file that has its name no more is asked for by its number.</summary>
-    private async Task FindAsync(CancellationToken cancel)
-    {
-        if (_file is not { } file)
-            return;
-        var there = await LookAsync(cancel);
-        if (there is null || (there.Kind == EntryKind.File && there.Id != file.Value))
-            _path = $"fxid:{file}";
-    }
-
-    private async Task<Entry?> LookAsync(CancellationToken cancel)
-    {
-        try
-        {
-            return await _client.StatAsync(_path, cancel);
-        }
-        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory)
-        {
-            return null;
-        }
-    }
+    private async Task<string> HoldAsync(CancellationToken cancel) =>
+        _held ??= (await _client.OpenUpdateAsync(_path, Opening.Handle, cancel)).Capability;
 }

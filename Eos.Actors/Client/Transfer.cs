@@ -34,22 +34,17 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         return new Stored(redirect.File, (ulong)content.Sent, DigestOf(response));
     }
 
-    /// <summary>Makes changes to a file that is there; see <see cref="Transfers.UpdateFrames"/>.</summary>
-    public async Task PatchAsync(GatewayProtocol.Redirect redirect, Stream changes, CancellationToken cancel)
+    /// <summary>Makes changes to a file; see <see cref="Transfers.UpdateFrames"/>.</summary>
+    /// <returns>Of a new file: the capability by which it is held from now on.</returns>
+    public async Task<string?> PatchAsync(GatewayProtocol.Redirect redirect, Stream changes, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var content = new PumpContent(changes, null, null, settings.Patience, limit);
         content.Headers.ContentType = new MediaTypeHeaderValue(Transfers.UpdateFrames.MediaType);
         using var request = new HttpRequestMessage(HttpMethod.Patch, redirect.Url) { Content = content };
         request.Headers.ExpectContinue = true;
-        try
-        {
-            using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
-        }
-        catch (TransferFault fault)
-        {
-            throw fault.ForCaller();
-        }
+        using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
+        return response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
     }
 
     /// <summary>The answer's header; the body is read by <see cref="PumpAsync"/>.</summary>

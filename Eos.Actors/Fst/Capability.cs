@@ -55,8 +55,11 @@ public sealed record Capability(
     /// <summary>The largest size that the quota of the file's owner leaves; null: any.</summary>
     internal ulong? Allowed { get; init; }
 
-    /// <summary>A write: it opens a handle, which asks the gateway anew for each commit; null: one transfer.</summary>
+    /// <summary>A write of a client, whom the gateway judges again at each commit; null: of a server.</summary>
     internal HandleTerms? Handle { get; init; }
+
+    /// <summary>A write anywhere, into a draft; else the bytes go straight to their places.</summary>
+    internal bool HasDraft => Handle is { IsDirect: false };
 
     /// <summary>A write of a file that is there already, and stays what it was unless this is accepted.</summary>
     public bool ChangesFile => Updates is not null || IsConversion;
@@ -77,6 +80,7 @@ public sealed record Capability(
             Operation = CapabilityOperation.Read,
             Open = Updates!.Value,
             Updates = null,
+            Handle = null,
             Generation = Generation - 1,
         };
 
@@ -106,7 +110,11 @@ public sealed record Capability(
 /// <param name="Holder">Who has it open, and what was asked for. Only gateways read it.</param>
 /// <param name="IsAllOrNothing">What is not committed goes when the client is gone.</param>
 /// <param name="IsNew">The name was free.</param>
-internal sealed record HandleTerms(string Holder, bool IsAllOrNothing, bool IsNew);
+internal sealed record HandleTerms(string Holder, bool IsAllOrNothing, bool IsNew)
+{
+    /// <summary>The directory has stored the open, and the bytes go to their places as they come.</summary>
+    public bool IsDirect { get; init; }
+}
 
 /// <summary>A filesystem that has, or is to have, the bytes, and the data port by which it is reached.</summary>
 public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)

@@ -67,8 +67,9 @@ internal static class CapabilityWire
             w.Text(1, h.Holder);
             w.Flag(2, h.IsAllOrNothing);
             w.Flag(3, h.IsNew);
+            w.Flag(4, h.IsDirect);
         },
-        r => new HandleTerms(r.Text(1), r.Flag(2), r.Flag(3))
+        r => new HandleTerms(r.Text(1), r.Flag(2), r.Flag(3)) { IsDirect = r.Flag(4) }
     );
 
     /// <remarks>Field 6 was the filesystems without the addresses of their ports.</remarks>

@@ -180,7 +180,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private void StartRequest(IRequest request, IActorRef client)
     {
         var begun = _parts.Clock.Now;
-        var (who, refusal) = request is Reopen again
+        var (who, refusal) = request is HandleProtocol.IForHolder again
             ? HandleHolder.Identify(again, _parts.Keys())
             : Identify(request.Head.Claim);
         if (refusal is not null)

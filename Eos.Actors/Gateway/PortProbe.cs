@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Net.Sockets;
 using Eos.Fst;
 using Eos.Kernel;
@@ -15,7 +16,10 @@ namespace Eos.Gateway;
 /// </param>
 public sealed class PortProbe(TimeSpan patience) : IDisposable
 {
+    private static readonly TimeSpan LengthPatience = TimeSpan.FromSeconds(3);
+
     private readonly HttpClient _http = new(DirectHttp.Handler(patience)) { Timeout = patience };
+    private readonly HttpClient _lengths = new(DirectHttp.Handler(patience)) { Timeout = LengthPatience };
     private readonly ConcurrentDictionary<(string Host, int Port), Probe> _latest = new();
     private readonly Lock _gate = new();
 
@@ -27,7 +31,32 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         return [.. places.Where((_, i) => refuses[i]).Select(place => place.Fs)];
     }
 
-    public void Dispose() => _http.Dispose();
+    /// <summary>The length that the port has answered to open writers of the file; null: it does not say.</summary>
+    internal async Task<ulong?> AnsweredLengthAsync(ReplicaPlace place, string capability)
+    {
+        var query = $"{FstProtocol.CapabilityQuery}={capability}&{FstProtocol.AnsweredQuery}=1";
+        try
+        {
+            var url = HttpUrl.Build(place.Host, place.Port, "/", query);
+            using var request = new HttpRequestMessage(HttpMethod.Head, url);
+            using var answer = await _lengths.SendAsync(request).ConfigureAwait(false);
+            return
+                answer.Headers.TryGetValues(FstProtocol.SizeHeader, out var sizes)
+                && ulong.TryParse(sizes.First(), CultureInfo.InvariantCulture, out var length)
+                ? length
+                : null;
+        }
+        catch (Exception silent) when (silent is HttpRequestException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _lengths.Dispose();
+    }
 
     private Probe ProbeOf(string host, int port)
     {

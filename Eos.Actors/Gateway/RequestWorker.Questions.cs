@@ -127,6 +127,17 @@ internal sealed partial class RequestWorker : IOperationContext
         return asked.Refusing;
     }
 
+    async Task<ulong?> IOperationContext.AskAnsweredLengthAsync(ReplicaPlace place, string capability)
+    {
+        if (_parts.Ports is not { } ports)
+            return null;
+        var run = _run;
+        _ = ports
+            .AnsweredLengthAsync(place, capability)
+            .PipeTo(Self, success: length => new GatewaySignals.LengthAsked(run, length));
+        return (await ReceiveAsync<GatewaySignals.LengthAsked>(asked => asked.Question == run)).Length;
+    }
+
     public void Order(ImmutableArray<FstProtocol.IOrder> orders)
     {
         foreach (var order in orders)

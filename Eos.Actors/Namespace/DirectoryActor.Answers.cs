@@ -13,11 +13,16 @@ public sealed partial class DirectoryActor
     /// </summary>
     private readonly Dictionary<ulong, List<(IActorRef Asker, object? Reply, object? Unknown)>> _afterHandover = [];
 
+    /// <summary>Null: none was ever named.</summary>
+    private OpenWriters? _writers;
+
     /// <param name="unknown">What is said instead once the node's session has run out; null: nothing.</param>
     private void Answer(IActorRef asker, object? reply, object? unknown)
     {
         if (reply is null)
             return;
+        if (reply is Found found && (found.Writer is not null || _writers is not null))
+            reply = (_writers ??= new OpenWriters()).Exchange(found, _parts.Clock.Now);
         var answer = _parts.Holds() ? reply : unknown;
         if (answer is not null)
             asker.Tell(answer);

@@ -63,6 +63,20 @@ public static partial class DirectoryProtocol
         internal ImmutableArray<FsId> LeftBehind(ImmutableArray<FsId> stored) => [.. Locations.Except(stored)];
     }
 
+    /// <summary>
+    /// The transfer of an open still runs: the open does not expire. Answered <see cref="Done"/>; EPERM: the caller
+    /// may commit no more.
+    /// </summary>
+    internal sealed record RenewOpen(DirectoryId Directory, Call Call, OpenId Open) : ICommand
+    {
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
+            directory.Opens.TryGetValue(Open, out var open) ? [open.Name] : [];
+
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenRules.Renew(directory, this, facts);
+    }
+
     public sealed record RemoveFile(DirectoryId Directory, Call Call, string Name) : IFileCommand
     {
         /// <summary>ENOTEMPTY if the file has versions.</summary>
@@ -122,6 +136,16 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Open.Name);
 
         IRememberedReply? IEvent.ReplyOf(DirectoryId directory) => new FileOpened(directory, Stamp.Op, Open);
+    }
+
+    internal sealed record OpenRenewed(Stamp Stamp, OpenId Open, Instant Expires) : IRepeatableEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory.Opens.TryGetValue(Open, out var open)
+                ? directory.WithOpen(open with { Expires = Expires })
+                : directory;
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
     public sealed record FileCommitted(

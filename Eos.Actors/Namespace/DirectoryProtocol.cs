@@ -100,6 +100,9 @@ public static partial class DirectoryProtocol
     /// <param name="Earlier">An operation that may have been done here before.</param>
     public sealed record Lookup(DirectoryId Directory, OpId Op, string Name, OpId? Earlier) : IQuery
     {
+        /// <summary>Says that open writers have uncommitted bytes of the file there; null: says nothing.</summary>
+        internal FsId? Writer { get; init; }
+
         /// <summary>Whoever holds the name itself, and has come again, does not wait.</summary>
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) =>
             directory.Prepared.TryGetValue(Name, out var held) && held.Op == Earlier ? [] : [Name];
@@ -158,6 +161,9 @@ public static partial class DirectoryProtocol
     {
         /// <summary>Of the whole tree, as far as the directory has heard.</summary>
         public TreeCounts Tree { get; init; }
+
+        /// <summary>Where open writers of the file have lately had uncommitted bytes; null: nowhere.</summary>
+        internal FsId? Writer { get; init; }
     }
 
     public sealed record Page(

@@ -137,6 +137,15 @@ public static class DirectoryStore
                     Next = r.OptionalPart(13, EntryShapes.Open),
                 }
             ),
+            Event<OpenRenewed>(
+                "dir.e.open-renewed",
+                (m, w) =>
+                {
+                    w.Value(2, KernelShapes.Open, m.Open);
+                    w.UInt(3, (ulong)m.Expires.Nanoseconds);
+                },
+                r => new OpenRenewed(At(r), r.Part(2, KernelShapes.Open), new Instant((long)r.UInt(3)))
+            ),
             Event<OpensEnded>(
                 "dir.e.opens-ended",
                 (m, w) => w.Parts(2, KernelShapes.Open, m.Opens),

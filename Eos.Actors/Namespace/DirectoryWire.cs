@@ -76,6 +76,11 @@ public static class DirectoryWire
                 },
                 r => new OpenFile(To(r), CallOf(r), r.Text(3), r.Flag(4), r.Part(5, Plan))
             ),
+            Command<RenewOpen>(
+                "dir.renew-open",
+                (m, w) => w.Value(3, KernelShapes.Open, m.Open),
+                r => new RenewOpen(To(r), CallOf(r), r.Part(3, KernelShapes.Open))
+            ),
             Command<RemoveFile>(
                 "dir.remove-file",
                 (m, w) =>
@@ -134,8 +139,12 @@ public static class DirectoryWire
                     w.Text(3, m.Name);
                     if (m.Earlier is { } op)
                         w.Value(4, KernelShapes.Op, op);
+                    w.Optional(5, m.Writer?.Value);
                 },
                 r => new Lookup(To(r), OpOf(r), r.Text(3), r.OptionalValue(4, KernelShapes.Op))
+                {
+                    Writer = r.Optional(5) is { } fs ? new FsId((uint)fs) : null,
+                }
             ),
             Query<Condense>("dir.condense", (_, _) => { }, r => new Condense(To(r), OpOf(r))),
             Query<Peek>(
@@ -198,6 +207,7 @@ public static class DirectoryWire
                     w.Part(5, Entry, m.Entry);
                     w.Part(6, Remembered, m.Earlier);
                     w.Value(7, Tree, m.Tree);
+                    w.Optional(8, m.Writer?.Value);
                 },
                 r => new Found(
                     To(r),
@@ -209,6 +219,7 @@ public static class DirectoryWire
                 )
                 {
                     Tree = r.Part(7, Tree),
+                    Writer = r.Optional(8) is { } fs ? new FsId((uint)fs) : null,
                 }
             ),
             Reply<Page>(

@@ -19,6 +19,7 @@ public static class LookupRules
         )
         {
             Tree = s.TreeCounts,
+            Writer = q.Writer,
         };
     }
 

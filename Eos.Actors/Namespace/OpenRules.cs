@@ -65,6 +65,21 @@ public static class OpenRules
         return c.Plan.Locations.IsEmpty ? new Refusal(Errno.NoSpace, "no filesystem for the file") : null;
     }
 
+    /// <summary>Stores a later end only when half of the open's time has passed.</summary>
+    internal static Decision Renew(DirectoryState s, RenewOpen c, Facts facts)
+    {
+        if (!s.Opens.TryGetValue(c.Open, out var open) || open.Expires <= facts.Now)
+            return c.Refuse(Errno.Busy, "the open has ended");
+        var file = (s.Entries.Find(open.Name) as FileEntry)?.File;
+        if (AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, file) is { } refusal)
+            return c.Refuse(refusal);
+        var done = new Done(c.Directory, c.Call.Op);
+        var life = facts.Settings.OpenExpiry;
+        return open.Expires - facts.Now > life / 2
+            ? Decision.Answer(done)
+            : Decision.Accept(new OpenRenewed(new Stamp(c.Call.Op, 0, facts.Now), c.Open, facts.Now + life), done);
+    }
+
     /// <summary>Accepted once, for the open that is current for its name; a repetition is told the same.</summary>
     public static Decision CommitFile(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {

@@ -20,7 +20,7 @@ public partial class DirectoryClient
             ? LearnLinkAsync(link)
             : Task.CompletedTask;
 
-    private async Task LearnLinkAsync(string link)
+    private protected async Task LearnLinkAsync(string link)
     {
         var attributes = await ReadLinkedAsync(link);
         _caller = Caller with

@@ -13,6 +13,9 @@ public partial class DirectoryClient
     protected sealed record FoundFile(EosPath Path, DirectoryId Parent, FileEntry Entry) : FoundEntry(Path)
     {
         public FileRecord Record => Entry.File;
+
+        /// <inheritdoc cref="DirectoryProtocol.Found.Writer"/>
+        internal FsId? Writer { get; init; }
     }
 
     /// <param name="Tree">What is in it and below.</param>
@@ -41,7 +44,7 @@ public partial class DirectoryClient
             else if (there.Entry is FileEntry file && !real.IsRoot)
                 return path.MustBeDirectory
                     ? Refuse(Errno.NotADirectory, $"{path}: is not a directory")
-                    : new FoundFile(real, there.Directory, file);
+                    : new FoundFile(real, there.Directory, file) { Writer = there.Writer };
         }
 
         var ((place, reply), end) = await AskAtAsync(path, AskFor);

@@ -31,6 +31,9 @@ public static class GatewaySignals
     /// <summary>The filesystems whose data ports refuse connections.</summary>
     internal sealed record PortsAsked(ImmutableArray<FsId> Refusing);
 
+    /// <summary>What a data port has said to that question.</summary>
+    internal sealed record LengthAsked(OpId Question, ulong? Length);
+
     /// <summary>
     /// A worker has answered: its operation, its command's name, how long it took, and why it was refused.
     /// </summary>

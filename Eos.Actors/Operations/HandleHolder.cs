@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
@@ -47,13 +48,17 @@ internal sealed record HandleHolder(VirtualIdentity Who)
 
     public string Write() => Base64Url.EncodeToString(Shape.Encode(this));
 
+    /// <summary>The terms of a client's upload or update whose bytes go straight to their places.</summary>
+    public static HandleTerms Direct(VirtualIdentity who) =>
+        new(new HandleHolder(who).Write(), IsAllOrNothing: true, IsNew: false) { IsDirect = true };
+
     public static HandleHolder Read(HandleTerms terms) => Shape.Decode(Base64Url.DecodeFromChars(terms.Holder));
 
     /// <summary>
     /// For whom a data server asks. What comes through a door is refused: there an expired capability counts for
     /// nothing.
     /// </summary>
-    public static Mapped Identify(Reopen request, CapabilityKey key)
+    public static Mapped Identify(HandleProtocol.IForHolder request, CapabilityKey key)
     {
         var claim = request.Head.Claim;
         var opened = SignedCapability.Open(request.Capability, new CapabilityKeys(key, null), Instant.Epoch);

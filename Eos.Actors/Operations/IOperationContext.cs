@@ -74,6 +74,11 @@ public interface IOperationContext
     /// <returns>The filesystems whose ports refuse connections.</returns>
     Task<ImmutableArray<FsId>> FindRefusingAsync(ImmutableArray<ReplicaPlace> places);
 
+    /// <summary>Asks a data port for the length that it has answered to the open writers of a file.</summary>
+    /// <returns>Null: it does not say.</returns>
+    internal Task<ulong?> AskAnsweredLengthAsync(ReplicaPlace place, string capability) =>
+        Task.FromResult<ulong?>(null);
+
     /// <summary>Gives orders to filesystems. They are not answered.</summary>
     void Order(ImmutableArray<FstProtocol.IOrder> orders);
 

@@ -17,8 +17,13 @@ namespace Eos.Operations;
 public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
+    /// <summary>The file is open already; null: it is found by its path, and rights are judged.</summary>
+    internal HeldFile? Held { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
+        if (Held is { } held)
+            return await OpenAsync(held.Path, held.Found, RequestOptions.None);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -28,14 +33,19 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var ((_, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
-        if (AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied)
-            return Refuse(denied, path);
+        return AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied
+            ? Refuse(denied, path)
+            : await OpenAsync(path, found, options);
+    }
+
+    private async Task<IFinal> OpenAsync(EosPath path, DirectoryProtocol.Found found, RequestOptions options)
+    {
         if (found.Entry is ChildEntry or FileEntry { File.IsLink: true })
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
         if (found.Entry is not FileEntry file)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
-        if (LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now) is { } held)
-            return Refuse(held, path);
+        if (LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now) is { } locked)
+            return Refuse(locked, path);
 
         var holders = Holders(file.File, options);
         while (!holders.IsEmpty && await HasLostAsync([holders[0]]))

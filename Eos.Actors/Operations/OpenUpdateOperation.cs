@@ -49,7 +49,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (AgainstUpdating(file) is { } against)
             return Refuse(against, path);
-        var isLook = Held is { Modified: null };
+        var isLook = Held is { IsLook: true };
         var places = await ArrangeAsync(file);
         if (await AgainstPlacesAsync(path, real, file.Content, places.Length, isLook) is { } tooFew)
             return tooFew;
@@ -67,8 +67,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         };
         if (isLook)
             return RedirectTo(capability.ToReadBasis());
-        if (request.Opening == Opening.Transfer)
+        if (Held is { Modified: not null })
             return await StoreOpenAsync(path, real, file, capability);
+        if (request.Opening == Opening.Transfer)
+            return await StoreOpenAsync(path, real, file, capability with { Handle = HandleHolder.Direct(Writer) });
         var isAllOrNothing = request.Opening == Opening.HandleAllOrNothing;
         var terms = new HandleTerms(new HandleHolder(Who).Write(), isAllOrNothing, IsNew: false);
         return RedirectTo(capability with { Handle = terms });
@@ -128,7 +130,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     private async Task<bool> ReplaceLostAsync(EosPath file)
     {
         var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true) { Excluded = [.. Lost] };
-        var answer = await new AdjustOperation(adjust, ReopenOperation.Finder, Facts).RunAsync(Context);
+        var answer = await new AdjustOperation(adjust, HeldFileOperation.Finder, Facts).RunAsync(Context);
         return answer is Arranged { Work.IsEmpty: false };
     }
 

@@ -17,8 +17,11 @@ namespace Eos.Operations;
 public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
-    /// <summary>When the bytes were written, unless the client says a time; null: when they come.</summary>
+    /// <summary>When the bytes of a draft were written; null: a client sends them.</summary>
     internal Instant? Modified { get; init; }
+
+    /// <summary>The filesystems that take the bytes, without room reserved for them; empty: any with room.</summary>
+    internal ImmutableArray<FsId> InPlace { get; init; } = [];
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -94,11 +97,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
         && ((choice.Stripes > 1 && Facts.IsLearning) || JustLost.Any());
 
-    /// <summary>Null: no handle is asked for. A size or a checksum that is announced can only be met by all.</summary>
+    /// <summary>Null: a draft is committed. A size or a checksum that is announced can only be met by all.</summary>
     private async Task<HandleTerms?> AgreeAsync(EosPath path, RequestOptions options)
     {
         if (request.Opening == Opening.Transfer)
-            return null;
+            return Modified is null ? HandleHolder.Direct(Who) : null;
         var replaced =
             request.Overwrite && await LookAtAsync(path) is ({ Found.Entry: FileEntry there }, null)
                 ? there.File.Id
@@ -158,6 +161,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         );
         if ((bad ?? OtherSum(options, choice)) is { } refusal)
             return (choice, [], refusal);
+        if (!InPlace.IsEmpty)
+            return (choice, InPlace, InPlace.Any(Lost.Contains) ? new(Errno.NoSpace, "no room for the file") : null);
         var size = Math.Max(request.Size ?? 0, choice.Booking);
         var wanted = PlacementRequest.For(choice.Space, choice.Layout, size, Facts.Turn) with
         {
@@ -197,6 +202,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 Errno.NetworkUnreachable,
                 $"{path}: a filesystem that was chosen is not known any more"
             );
+        var hasDraft = handle is { IsDirect: false };
         var capability = new Capability(
             CapabilityOperation.Write,
             opened.Open.Id,
@@ -207,10 +213,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             new CapabilityContent(
                 plan.Layout,
                 new Checksum(plan.Layout.Checksum, options.Checksum),
-                plan.Size,
-                handle is null ? 0 : SizeRules.Smallest(directory.Attributes),
+                InPlace.IsEmpty ? plan.Size : null,
+                hasDraft ? SizeRules.Smallest(directory.Attributes) : 0,
                 Math.Min(Facts.Settings.MaxFileSize, SizeRules.Largest(directory.Attributes)),
-                Math.Max(plan.Size ?? 0, choice.Booking)
+                InPlace.IsEmpty ? Math.Max(plan.Size ?? 0, choice.Booking) : 0
             ),
             new CapabilityGrant(Who.Uid, Who.Gid, Facts.Now + Facts.Settings.CapabilityLife)
         )
@@ -218,7 +224,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Pace = Pace(choice.Space, directory.Attributes, options, writes: true),
             Modified = options.Modified ?? Modified,
             Handle = handle,
-            Allowed = handle is null ? null : plan.Limit,
+            Allowed = hasDraft ? plan.Limit : null,
         };
         return new Redirect(
             Op,

@@ -54,6 +54,9 @@ public sealed class FileUpdater : IAsyncDisposable
     /// <summary>Bytes that were written so far, some perhaps several times.</summary>
     public long Received { get; private set; }
 
+    /// <summary>Of the open that is committed next.</summary>
+    internal Capability Capability => _here.Capability;
+
     private bool IsHead => _here.Position == 0;
 
     /// <summary>Only the head judges the client's pace, and ends the update for all.</summary>
@@ -93,7 +96,7 @@ public sealed class FileUpdater : IAsyncDisposable
     public async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
         using var bytes = new PatientReader(source, Patience, cancel);
-        return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, this, cancel));
+        return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, StoreAsync, CutAsync, cancel));
     }
 
     /// <summary>Reads what the file will be; 0 only at its end.</summary>
@@ -138,7 +141,7 @@ public sealed class FileUpdater : IAsyncDisposable
             _commit.Settle(Settlement.Drop);
     }
 
-    internal async Task StoreAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel)
+    private async Task StoreAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
         CheckSize((ulong)at + (ulong)bytes.Length);
         _isChanged = true;
@@ -152,7 +155,7 @@ public sealed class FileUpdater : IAsyncDisposable
         await _pacer.WentAsync(bytes.Length, cancel);
     }
 
-    internal async Task CutAsync(long length, CancellationToken cancel)
+    private async Task CutAsync(long length, CancellationToken cancel)
     {
         CheckSize((ulong)length);
         _isChanged = true;

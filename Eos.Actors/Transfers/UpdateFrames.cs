@@ -35,7 +35,12 @@ public static class UpdateFrames
         to.WriteAsync(LengthHeader(length), cancel);
 
     /// <summary>Makes all changes of a stream. EINVAL: it ends in the middle of one, or is none.</summary>
-    internal static async Task ApplyAsync(PatientReader from, FileUpdater to, CancellationToken cancel)
+    internal static async Task ApplyAsync(
+        PatientReader from,
+        Func<long, ReadOnlySequence<byte>, CancellationToken, Task> write,
+        Func<long, CancellationToken, Task> setLength,
+        CancellationToken cancel
+    )
     {
         var offset = 0L;
         var left = 0;
@@ -50,7 +55,7 @@ public static class UpdateFrames
                     if (left > 0)
                     {
                         var piece = bytes.Slice(0, Math.Min(left, bytes.Length));
-                        await to.StoreAsync(offset, piece, cancel);
+                        await write(offset, piece, cancel);
                         offset += piece.Length;
                         left -= (int)piece.Length;
                         bytes = bytes.Slice(piece.Length);
@@ -61,7 +66,7 @@ public static class UpdateFrames
                     bytes = bytes.Slice(HeaderSize);
                     if (left != NewLength)
                         continue;
-                    await to.CutAsync(offset, cancel);
+                    await setLength(offset, cancel);
                     left = 0;
                 }
             }

@@ -15,6 +15,9 @@ internal sealed class ConnectionBudget(long most, ConnectionBudget? within = nul
     /// <summary>Refused connections that stay open to be told why. Further ones are closed at once.</summary>
     public const int MostRefusals = 16;
 
+    /// <summary>The memory that a connection takes, without its files.</summary>
+    private const long BytesOfOne = 64 << 10;
+
     /// <summary>How long a refused connection stays open.</summary>
     public static readonly TimeSpan RefusalTime = TimeSpan.FromSeconds(3);
 
@@ -23,8 +26,9 @@ internal sealed class ConnectionBudget(long most, ConnectionBudget? within = nul
     private long _total;
     private int _refusals;
 
-    /// <summary>For all ports of the process. Files, and links to other nodes, need the rest of the limit.</summary>
-    public static ConnectionBudget OfProcess { get; } = new((ProcessLimits.OpenFiles / 3) - MostRefusals);
+    /// <summary>For all ports of the process. Files, and links to other nodes, need the rest of the limits.</summary>
+    public static ConnectionBudget OfProcess { get; } =
+        new(Math.Min((ProcessLimits.OpenFiles / 3) - MostRefusals, ProcessLimits.Memory / 8 / BytesOfOne));
 
     /// <summary>A user who has proved who it is; null: the caller is known by its address only.</summary>
     public static string? NameOf(ClientIdentity identity) =>

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Eos.Client;
+using Eos.Host.Callers;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -13,9 +13,17 @@ namespace Eos.Host.Http;
 /// <summary>
 /// The data port: who holds a valid capability moves the bytes that it names; everybody else is answered 403.
 /// </summary>
-internal sealed class DataDoor(DataServer server, IClock clock, HttpMeter meter, ILogger log)
+/// <param name="buffers">Bytes that a transfer keeps in memory at most.</param>
+internal sealed class DataDoor(
+    DataServer server,
+    HandleServer handles,
+    long buffers,
+    IClock clock,
+    HttpMeter meter,
+    ILogger log
+)
 {
-    private readonly UploadDoor _uploads = new(server);
+    private readonly UploadDoor _uploads = new(handles);
     private readonly DownloadDoor _downloads = new(server, clock);
 
     public async Task RunAsync(HttpContext http)
@@ -56,15 +64,45 @@ internal sealed class DataDoor(DataServer server, IClock clock, HttpMeter meter,
         var admitted = server.Admit(request.Query[FstProtocol.CapabilityQuery].ToString(), operation, place);
         if (admitted.Value is not { } admission)
             return admitted.Refusal;
+        if (request.Query.ContainsKey(FstProtocol.SettleQuery) && operation == CapabilityOperation.Write)
+        {
+            UploadDoor.Settle(http, admission);
+            return null;
+        }
+        if (request.Query.ContainsKey(FstProtocol.AnsweredQuery) && operation == CapabilityOperation.Read)
+        {
+            var length = handles.AnsweredLength(admission.Grant.Capability.File);
+            http.Response.Headers[FstProtocol.SizeHeader] = length.ToString(CultureInfo.InvariantCulture);
+            return null;
+        }
+
+        using var share = TakeShare(http, admission.Grant, isOfPlace: place is not null);
         if (operation == CapabilityOperation.Read)
             return await _downloads.RunAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
         // a place behind the head gets its bytes at the client's pace, which the head judges
         if (admission.Grant.Position > 0)
             http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
-        if (!request.Query.ContainsKey(FstProtocol.SettleQuery))
-            return await _uploads.RunAsync(http, admission);
-        UploadDoor.Settle(http, admission);
-        return null;
+        return await _uploads.RunAsync(http, admission.Grant);
+    }
+
+    /// <summary>Null: another server asks, for a file that counts there.</summary>
+    /// <exception cref="EosException">EAGAIN: too many files are open.</exception>
+    private IDisposable? TakeShare(HttpContext http, ChainGrant grant, bool isOfPlace)
+    {
+        var capability = grant.Capability;
+        var isRead = capability.Operation == CapabilityOperation.Read;
+        if (isRead ? isOfPlace : grant.Position > 0 || capability.Handle is null)
+            return null;
+        var length = isRead ? (long?)capability.Content.Size : http.Request.ContentLength;
+        var client = CallerProof.HostOf(http.Connection.RemoteIpAddress!);
+        try
+        {
+            return OpenFileBudget.OfProcess.Take(capability, client, Math.Min(length ?? buffers, buffers));
+        }
+        catch (EosException tooMany)
+        {
+            throw new EosException(Errno.TryAgain, tooMany.Message);
+        }
     }
 
     /// <summary>The place in the chain that the request names; null: it names none.</summary>
@@ -93,20 +131,4 @@ internal sealed class DataDoor(DataServer server, IClock clock, HttpMeter meter,
         };
 
     private static TransferRefusal ClientIsGone { get; } = new(Errno.TimedOut, "the client is gone");
-}
-
-/// <summary>What the data port needs of its node.</summary>
-/// <param name="Find">The gate of a filesystem of this node; null for others.</param>
-/// <param name="Keys">The keys that capabilities are signed with, now.</param>
-public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<CapabilityKeys> Keys, IClock Clock)
-{
-    /// <summary>All filesystems of this node; none while it starts.</summary>
-    internal Func<IEnumerable<IFilesystemGate>> Filesystems { get; init; } = () => [];
-
-    /// <summary>How open files reach a gateway.</summary>
-    internal Func<EosClient> Gateway { get; init; } =
-        () => throw new EosException(Errno.NotSupported, "this data server reaches no gateway");
-
-    internal DataServerParts With(IPeers peers, ILogger log) =>
-        new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
 }

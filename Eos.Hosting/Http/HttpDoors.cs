@@ -27,7 +27,6 @@ public sealed class HttpDoors : IAsyncDisposable
     private const long PipeBlocks = 4;
     private const int LeastThreads = 32;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan CommitPatience = TimeSpan.FromSeconds(8);
     private readonly HttpMeter _meter = new();
     private readonly PrometheusExporter _exporter = new();
     private readonly List<WebApplication> _servers = [];
@@ -35,7 +34,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private readonly StalledReaders _stalled;
     private PeerPort? _peers;
     private WaitingFiles? _waiting;
-    private DraftKeeper? _drafts;
+    private HandleKeeper? _handles;
 
     private HttpDoors(TimeSpan clientTimeout) => _stalled = new StalledReaders(clientTimeout);
 
@@ -108,9 +107,9 @@ public sealed class HttpDoors : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc cref="DraftKeeper.WaitForRecoveryAsync"/>
+    /// <inheritdoc cref="HandleKeeper.WaitForRecoveryAsync"/>
     internal Task WaitForRecoveryAsync(CancellationToken cancel) =>
-        _drafts?.WaitForRecoveryAsync(cancel) ?? Task.CompletedTask;
+        _handles?.WaitForRecoveryAsync(cancel) ?? Task.CompletedTask;
 
     /// <summary>Closes the ports; transfers that run get a few seconds to end.</summary>
     public async ValueTask DisposeAsync()
@@ -125,8 +124,8 @@ public sealed class HttpDoors : IAsyncDisposable
         await _stalled.DisposeAsync();
         if (_waiting is not null)
             await _waiting.DisposeAsync();
-        if (_drafts is not null)
-            await _drafts.DisposeAsync();
+        if (_handles is not null)
+            await _handles.DisposeAsync();
         _peers?.Dispose();
         _exporter.Dispose();
         _meter.Dispose();
@@ -224,7 +223,9 @@ public sealed class HttpDoors : IAsyncDisposable
         );
         var parts = data.With(_peers = new PeerPort(settings.PeerTimeout), server.Logger);
         var files = new DataServer(parts, settings.Transfers);
-        var door = new DataDoor(files, data.Clock, _meter, server.Logger);
+        var handleParts = data.ForHandles(parts, settings.Transfers);
+        var handles = _handles = new HandleKeeper(handleParts, data.Filesystems, root?.ResumeTimeout ?? TimeSpan.Zero);
+        var door = new DataDoor(files, handles.Server, BufferSizeOf(settings), data.Clock, _meter, server.Logger);
         server.Run(http =>
             http.Request.Path.Value switch
             {
@@ -238,7 +239,7 @@ public sealed class HttpDoors : IAsyncDisposable
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),
                 settings.Connections,
-                ForFiles(RootLogOf(server), settings, root, data, parts)
+                ForFiles(RootLogOf(server), settings, root, data, files, handles)
             );
         return port;
     }
@@ -248,19 +249,10 @@ public sealed class HttpDoors : IAsyncDisposable
         HttpSettings settings,
         RootSettings root,
         DataParts data,
-        DataServerParts parts
+        DataServer files,
+        HandleKeeper handles
     )
     {
-        var files = new DataServer(parts, settings.Transfers);
-        var handles = new HandleParts(
-            parts,
-            settings.Transfers,
-            (ask, cancel) => data.Gateway().ReopenAsync(ask, cancel),
-            Task.Delay,
-            CommitPatience
-        );
-        var drafts = _drafts = new DraftKeeper(new OpenHandles(handles, root.ResumeTimeout), data.Filesystems, log);
-        var budget = OpenFileBudget.ForProcess();
         var waiting = _waiting = new WaitingFiles(root.ResumeTimeout);
         var grants = new CopyGrants();
         return new RootPort(
@@ -272,13 +264,12 @@ public sealed class HttpDoors : IAsyncDisposable
                 session,
                 files,
                 waiting,
-                drafts,
-                budget,
+                handles,
+                OpenFileBudget.OfProcess,
                 data.Gateway,
                 grants,
                 root.MaxFiles,
-                settings.PeerTimeout,
-                data.Clock
+                settings.PeerTimeout
             ),
             log
         )
@@ -286,6 +277,8 @@ public sealed class HttpDoors : IAsyncDisposable
             Authorities = new SourceAuthorities(settings.Tls?.Authorities ?? ""),
         };
     }
+
+    private static long BufferSizeOf(HttpSettings settings) => Math.Max(1 << 20, PipeBlocks * settings.BlockSize);
 
     private Task MetricsAsync(HttpContext http)
     {
@@ -315,8 +308,8 @@ public sealed class HttpDoors : IAsyncDisposable
                 kestrel.AllowHostHeaderOverride = true; // a whole URL in the request line counts (RFC 9112, 3.2.2)
                 kestrel.Limits.MaxRequestBodySize = null;
                 kestrel.Limits.MaxRequestLineSize = 32 * 1024;
-                kestrel.Limits.MaxRequestBufferSize = Math.Max(1 << 20, PipeBlocks * settings.BlockSize);
-                kestrel.Limits.MaxResponseBufferSize = Math.Max(1 << 20, PipeBlocks * settings.BlockSize);
+                kestrel.Limits.MaxRequestBufferSize = BufferSizeOf(settings);
+                kestrel.Limits.MaxResponseBufferSize = BufferSizeOf(settings);
                 var rate = settings.MinRate > 0 ? new MinDataRate(settings.MinRate, TimeSpan.FromSeconds(5)) : null;
                 kestrel.Limits.MinRequestBodyDataRate = rate;
                 kestrel.Limits.MinResponseDataRate = rate;

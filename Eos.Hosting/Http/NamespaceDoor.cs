@@ -126,7 +126,7 @@ internal sealed class NamespaceDoor(Func<EosClient> client, CallerResolver calle
     {
         try
         {
-            return (await client.StatAsync(path, http.RequestAborted)).Size > 0;
+            return (await client.StatStoredAsync(path, http.RequestAborted)).Size > 0;
         }
         catch (EosException missing) when (missing.Why == Errno.NoEntry)
         {
@@ -173,7 +173,7 @@ internal sealed class NamespaceDoor(Func<EosClient> client, CallerResolver calle
         var client = ClientOf(http);
         if (Preconditions.AreAsked(http.Request))
         {
-            var directory = await client.StatAsync(path, http.RequestAborted);
+            var directory = await client.StatStoredAsync(path, http.RequestAborted);
             if (Preconditions.IsNotModified(http, RepresentationOf(directory)))
                 return;
         }
@@ -205,7 +205,7 @@ internal sealed class NamespaceDoor(Func<EosClient> client, CallerResolver calle
 
     private async Task HeadAsync(HttpContext http, string path)
     {
-        var entry = await ClientOf(http).StatAsync(path, http.RequestAborted);
+        var entry = await ClientOf(http).StatStoredAsync(path, http.RequestAborted);
         var response = http.Response;
         var modified = entry.Attributes.Times.Modified;
         if (entry.Kind == GatewayProtocol.EntryKind.Directory)
@@ -272,7 +272,7 @@ internal sealed class NamespaceDoor(Func<EosClient> client, CallerResolver calle
         var entry = default(GatewayProtocol.Entry);
         try
         {
-            entry = await client.StatAsync(path, http.RequestAborted);
+            entry = await client.StatStoredAsync(path, http.RequestAborted);
         }
         catch (EosException refusal) when (refusal.Why == Errno.NoEntry)
         {

@@ -39,7 +39,7 @@ internal sealed class UpdateChecks : IDisposable
     /// <summary>Compares, after the last byte. What is said of the file counts only when no part is missing.</summary>
     /// <returns>Why the file could not be read; null: all is as announced.</returns>
     /// <exception cref="EosException">EINVAL: it is not.</exception>
-    public async Task<TransferRefusal?> CompareAsync(FileUpdater file, CancellationToken cancel)
+    public async Task<TransferRefusal?> CompareAsync(FileHandle file, CancellationToken cancel)
     {
         var body = _bodySums.Finish();
         _ofBody.Compare(0, type => body[type], _capability);
@@ -58,7 +58,7 @@ internal sealed class UpdateChecks : IDisposable
     public void Dispose() => _bodySums.Dispose();
 
     private static async Task<TransferRefusal?> ReadAllAsync(
-        FileUpdater file,
+        FileHandle file,
         ChecksumSet sums,
         CancellationToken cancel
     )

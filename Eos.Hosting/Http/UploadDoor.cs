@@ -7,54 +7,45 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>PUT at the data port: the request as an upload of the data server, its outcome as an answer.</summary>
-internal sealed class UploadDoor(DataServer server)
+/// <summary>PUT and PATCH at the data port: each request opens a file, writes its body, and closes it.</summary>
+internal sealed class UploadDoor(HandleServer handles)
 {
     /// <summary>Null: it is answered.</summary>
-    public async Task<TransferRefusal?> RunAsync(HttpContext http, Admission to)
-    {
-        if (to.Grant.Capability.Updates is not null)
-            return await UpdateAsync(http, to);
-        UploadHeaders.CheckIsWhole(http.Request);
-        var checks = to.Grant.TakesStripe
-            ? new UploadChecks((ulong?)http.Request.ContentLength, []) // what the client has said is of the file
-            : UploadHeaders.Read(http.Request, to.Grant.Capability);
-        var opened = await server.OpenWriteAsync(to, checks, ModifiedOf(http.Request), http.RequestAborted);
-        if (opened.Refusal is not null)
-            return opened.Refusal;
-        await using (var writer = opened.Value!)
-        {
-            if (await writer.ReceiveAsync(http.Request.BodyReader, http.RequestAborted) is { } broken)
-                return broken;
-            var closed = await writer.CloseAsync(http.RequestAborted);
-            if (closed.Refusal is not null)
-                return closed.Refusal;
-            Answer(http.Response, closed.Value!, StatusCodes.Status201Created);
-        }
-        return null;
-    }
-
-    /// <summary>The body changes a file that is there.</summary>
-    private async Task<TransferRefusal?> UpdateAsync(HttpContext http, Admission to)
+    public async Task<TransferRefusal?> RunAsync(HttpContext http, ChainGrant to)
     {
         var request = http.Request;
-        using var checks = new UpdateChecks(request, to.Grant.Capability);
-        var opened = await server.OpenUpdateAsync(to, ModifiedOf(request), http.RequestAborted);
-        if (opened.Refusal is not null)
-            return opened.Refusal;
-        await using var file = opened.Value!;
-        if (await ReceiveAsync(http, checks.Body, file) is { } broken)
-            return broken;
-        if (await checks.CompareAsync(file, http.RequestAborted) is { } unread)
-            return unread;
-        var closed = await file.CloseAsync(http.RequestAborted);
-        if (closed.Refusal is not null)
-            return closed.Refusal;
-        Answer(http.Response, closed.Value!, StatusCodes.Status204NoContent);
-        return null;
+        var isUpload = to.Capability is { Updates: null, HasDraft: false };
+        if (isUpload)
+            UploadHeaders.CheckIsWhole(request);
+        using var changes = isUpload ? null : new UpdateChecks(request, to.Capability);
+        var open = new HandleRequest(to.Text)
+        {
+            Place = to.Position,
+            Modified = ModifiedOf(request),
+            Checks = grant =>
+                grant.TakesStripe
+                    ? new UploadChecks((ulong?)request.ContentLength, []) // what the client has said is of the file
+                    : UploadHeaders.Read(request, grant.Capability),
+        };
+        var (file, refusal) = await handles.OpenAsync(open, http.RequestAborted);
+        if (file is null)
+            return refusal;
+        try
+        {
+            refusal = changes is null
+                ? (await file.ReceiveAsync(0, request.BodyReader, http.RequestAborted)).Refusal
+                : await ChangeAsync(http, changes.Body, file) ?? await changes.CompareAsync(file, http.RequestAborted);
+            if ((refusal ??= await file.CloseAsync(http.RequestAborted)) is null)
+                Answer(http.Response, file, isUpload ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
+            return refusal;
+        }
+        finally
+        {
+            await file.AbandonAsync();
+        }
     }
 
-    private static async Task<TransferRefusal?> ReceiveAsync(HttpContext http, PipeReader body, FileUpdater file)
+    private static async Task<TransferRefusal?> ChangeAsync(HttpContext http, PipeReader body, FileHandle file)
     {
         var request = http.Request;
         if (request.ContentType == UpdateFrames.MediaType)
@@ -65,11 +56,10 @@ internal sealed class UploadDoor(DataServer server)
                 "neither Content-Range nor X-Update-Range says where the bytes go"
             );
         var at = range.OffsetIn(file.Length);
-        if (await file.ReceiveAsync(at, body, http.RequestAborted) is { } broken)
-            return broken;
-        return range.Last is { } last && last + 1 - at != file.Received
-            ? new TransferRefusal(Errno.Invalid, $"{last + 1 - at} bytes were announced, {file.Received} came")
-            : null;
+        var (received, broken) = await file.ReceiveAsync(at, body, http.RequestAborted);
+        return broken is null && range.Last is { } last && last + 1 - at != received
+            ? new TransferRefusal(Errno.Invalid, $"{last + 1 - at} bytes were announced, {received} came")
+            : broken;
     }
 
     /// <summary>POST of the head: what became of the upload.</summary>
@@ -81,11 +71,15 @@ internal sealed class UploadDoor(DataServer server)
         http.Response.ContentLength = 0;
     }
 
-    private static void Answer(HttpResponse response, ReplicaRecord stored, int status)
+    private static void Answer(HttpResponse response, FileHandle file, int status)
     {
-        FileHeaders.Write(response, stored.File, stored.Checksum, stored.Modified);
-        response.Headers["X-Eos-File-Id"] = stored.File.Value.ToString(CultureInfo.InvariantCulture);
-        response.Headers[FstProtocol.SizeHeader] = stored.Size.ToString(CultureInfo.InvariantCulture);
+        if (file.Stored is { } stored)
+            FileHeaders.Write(response, stored.File, stored.Checksum, stored.Modified);
+        if (file is WriteHandle draft)
+            response.Headers[FstProtocol.HandleHeader] = draft.HeldAs;
+        var size = file.Stored?.Size ?? (ulong)file.Length;
+        response.Headers["X-Eos-File-Id"] = file.File.Value.ToString(CultureInfo.InvariantCulture);
+        response.Headers[FstProtocol.SizeHeader] = size.ToString(CultureInfo.InvariantCulture);
         response.StatusCode = status;
         if (status != StatusCodes.Status204NoContent)
             response.ContentLength = 0;

@@ -21,7 +21,7 @@ internal static class Checkpoints
 
     public static async Task<Reply> AnswerAsync(Request request, ServedFile file, CancellationToken cancel)
     {
-        if (file is not HandleFile { Handle: var handle })
+        if (file is not WrittenFile { Handle: WriteHandle handle })
             return Reply.Error(
                 RootError.Unsupported,
                 "checkpoints are for files that are open without an announced size"

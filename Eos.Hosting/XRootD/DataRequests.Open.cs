@@ -23,7 +23,7 @@ internal sealed partial class DataRequests
         if (_files.Count >= mostFiles)
             return Reply.Error(RootError.NoMemory, $"a client may have {mostFiles} files open");
         var capability = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
-        var share = budget.Take(capability?.Grant.Uid ?? 0, this, DescriptorsOf(capability));
+        var share = budget.Take(capability, this);
         var reply = default(Reply);
         try
         {
@@ -43,12 +43,6 @@ internal sealed partial class DataRequests
                 share.Dispose();
         }
     }
-
-    /// <summary>Readers of stripes, and writers, have connections to the other places.</summary>
-    private static int DescriptorsOf(Capability? capability) =>
-        capability is null or { Operation: CapabilityOperation.Read, Content.Layout.IsCoded: false }
-            ? 1
-            : capability.Places.Length + 1;
 
     private async Task<Reply> OpenToReadAsync(
         RootPath path,
@@ -82,41 +76,30 @@ internal sealed partial class DataRequests
     {
         var order = CopyOrder.Find(path, session);
         var text = path.Value(FstProtocol.CapabilityQuery);
-        if (SignedCapability.Peek(text) is { Handle: not null } terms)
-        {
-            var isAgain = IsReopening(options) && path.FirstOptions != OpenOptions.None;
-            var (handle, why) = await drafts.Handles.OpenAsync(text, isAgain, cancel);
-            if (handle is not null)
-                return GiveHandle(new HandleFile(handle, drafts) { Order = order }, terms, path, options, share);
-            return why!.Why == Errno.TryAgain && isAgain ? Reply.Wait(StartingSeconds, why.Text) : Refused(why);
-        }
-        var admitted = server.Admit(text, CapabilityOperation.Write, null);
-        if (admitted.Value is not { } to)
-            return Refused(admitted.Refusal!);
-        var capability = to.Grant.Capability;
-        var opened = await FindOrBeginAsync(to, path, options, cancel);
-        if (opened.Value is { } file)
+        var (file, refusal) = await FindOrBeginAsync(text, path, options, cancel);
+        var capability = SignedCapability.Peek(text);
+        if (file is not null)
         {
             file.Order = order;
-            return GiveHandle(file, capability, path, options, share);
+            return GiveHandle(file, capability!, path, options, share);
         }
 
-        var refusal = opened.Refusal!;
-        if (!IsReopening(options))
-            return Refused(refusal);
-        if (refusal.Failed is not null || refusal.Why == Errno.Busy)
+        if (!IsReopening(options) || capability is null)
+            return Refused(refusal!);
+        if (!capability.HasDraft && (refusal!.Failed is not null || refusal.Why == Errno.Busy))
             return OpenFile.SendBack(path, capability.File, refusal, session.Manager) ?? Refused(refusal);
-        return refusal.Why == Errno.TryAgain ? Reply.Wait(StartingSeconds, refusal.Text) : Refused(refusal);
+        var mayWait = refusal!.Why == Errno.TryAgain && (!capability.HasDraft || HasChanged(path, options));
+        return mayWait ? Reply.Wait(StartingSeconds, refusal.Text) : Refused(refusal);
     }
 
     private async Task<TransferOutcome<ServedFile>> FindOrBeginAsync(
-        Admission to,
+        string capability,
         RootPath path,
         OpenOptions options,
         CancellationToken cancel
     )
     {
-        if (waiting.Take(to.Grant.Capability.Open) is { } before)
+        if (waiting.Take(capability) is { } before)
         {
             if ((options & OpenOptions.Fresh) == 0)
             {
@@ -125,48 +108,15 @@ internal sealed partial class DataRequests
             }
             await before.EndAsync();
         }
-        return to.Grant.Capability.Updates is null
-            ? await BeginUploadAsync(to, path, IsReopening(options), cancel)
-            : await BeginUpdateAsync(to, path, options, cancel);
-    }
-
-    private async Task<TransferOutcome<ServedFile>> BeginUploadAsync(
-        Admission to,
-        RootPath path,
-        bool isReopening,
-        CancellationToken cancel
-    )
-    {
-        var capability = to.Grant.Capability;
-        var checks = UploadChecks.Read(capability, path.Value, [], null);
-        var upload = isReopening
-            ? await server.ResumeWriteAsync(to, checks, cancel)
-            : await server.OpenWriteAsync(to, checks, null, cancel);
-        if (upload.Value is not { } writer)
-            return new(null, upload.Refusal);
-        var early = new EarlyBytes(to.Gate.Drafts, capability.Open);
-        var file = new UploadedFile(writer, capability.File, clock.Now, AnnouncedIn(path), early)
+        var request = new HandleRequest(capability)
         {
-            IsReopened = isReopening,
+            Checks = grant => UploadChecks.Read(grant.Capability, path.Value, [], null),
+            Announced = long.TryParse(path.AnnouncedLength, NumberStyles.None, null, out var length) ? length : null,
+            IsReopening = IsReopening(options),
+            HasChanged = HasChanged(path, options),
         };
-        return new(file, null);
-    }
-
-    private async Task<TransferOutcome<ServedFile>> BeginUpdateAsync(
-        Admission to,
-        RootPath path,
-        OpenOptions options,
-        CancellationToken cancel
-    )
-    {
-        // The client would go on, and its close would commit only the later part of its changes.
-        if (IsReopening(options) && path.FirstOptions != OpenOptions.None)
-            return new(null, new TransferRefusal(Errno.InputOutput, "changes since the last sync are lost"));
-
-        var update = await server.OpenUpdateAsync(to, null, cancel);
-        if (update.Value is not { } updater)
-            return new(null, update.Refusal);
-        return new(new UpdatedFile(updater, to.Grant.Capability.File, clock.Now, AnnouncedIn(path)), null);
+        var (handle, refusal) = await handles.Server.OpenAsync(request, cancel);
+        return new(handle is null ? null : new WrittenFile(handle, handles), refusal);
     }
 
     private Reply GiveHandle(
@@ -177,7 +127,7 @@ internal sealed partial class DataRequests
         IDisposable share
     )
     {
-        var open = new OpenFile(file, capability.Open, path) { Attributes = new OpenAttributes(gateway, capability) };
+        var open = new OpenFile(file, path) { Attributes = new OpenAttributes(gateway, capability) };
         open.File.Share?.Dispose(); // of its earlier connection
         open.File.Share = share;
         var handle = (uint)Interlocked.Increment(ref _lastHandle);
@@ -187,6 +137,6 @@ internal sealed partial class DataRequests
 
     private static bool IsReopening(OpenOptions options) => (options & OpenOptions.FirstOnly) == 0;
 
-    private static long? AnnouncedIn(RootPath path) =>
-        long.TryParse(path.AnnouncedLength, NumberStyles.None, null, out var length) ? length : null;
+    private static bool HasChanged(RootPath path, OpenOptions options) =>
+        IsReopening(options) && path.FirstOptions != OpenOptions.None;
 }

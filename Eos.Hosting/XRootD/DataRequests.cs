@@ -14,13 +14,12 @@ internal sealed partial class DataRequests(
     RootSession session,
     DataServer server,
     WaitingFiles waiting,
-    DraftKeeper drafts,
+    HandleKeeper handles,
     OpenFileBudget budget,
     Func<EosClient> gateway,
     CopyGrants grants,
     int mostFiles,
-    TimeSpan patience,
-    IClock clock
+    TimeSpan patience
 ) : IRootRequests
 {
     /// <summary>What is read or written at once; a block of the disk, which stays in the processor's cache.</summary>
@@ -69,7 +68,7 @@ internal sealed partial class DataRequests(
     {
         foreach (var handle in _files.Keys)
             if (_files.TryRemove(handle, out var open))
-                await waiting.AddAsync(open.Open, open.File);
+                await waiting.AddAsync(open.Path.Value(FstProtocol.CapabilityQuery), open.File);
     }
 
     private static Reply Stat(ServedFile file) => Reply.Text(StatText.Of(file));
@@ -141,17 +140,18 @@ internal sealed partial class DataRequests(
     private async Task<Reply> TruncateByPathAsync(Request request, CancellationToken cancel)
     {
         var path = RootPath.Parse(request.Text);
-        var admitted = server.Admit(path.Value(FstProtocol.CapabilityQuery), CapabilityOperation.Write, null);
-        if (admitted.Value is not { } admission)
-            return Refused(admitted.Refusal!);
-        var opened = await server.OpenUpdateAsync(admission, null, cancel);
-        if (opened.Value is not { } updater)
-            return Refused(opened.Refusal!);
-        await using (updater)
+        var length = LengthIn(request);
+        var (file, why) = await handles.Server.OpenAsync(new(path.Value(FstProtocol.CapabilityQuery)), cancel);
+        if (file is null)
+            return Refused(why!);
+        try
         {
-            var refusal = await updater.SetLengthAsync(LengthIn(request), cancel)
-                ?? (await updater.CloseAsync(cancel)).Refusal;
+            var refusal = await file.SetLengthAsync(length, cancel) ?? await file.CloseAsync(cancel);
             return refusal is null ? Reply.Done : Refused(refusal);
+        }
+        finally
+        {
+            await file.AbandonAsync();
         }
     }
 

@@ -7,7 +7,7 @@ namespace Eos.Host.XRootD;
 
 /// <summary>A file that a client has open at the data port.</summary>
 /// <param name="Path">As the client has asked for it here.</param>
-internal sealed record OpenFile(ServedFile File, OpenId Open, RootPath Path)
+internal sealed record OpenFile(ServedFile File, RootPath Path)
 {
     private Reply? _back;
 

@@ -48,8 +48,7 @@ internal abstract class ServedFile : IAsyncDisposable
     }
 
     /// <summary>Reads at the offset; 0 only at the end.</summary>
-    public virtual Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        Task.FromResult(new TransferOutcome<int>(0, new TransferRefusal(Errno.NotSupported, "it is open for writing")));
+    public abstract Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);
 
     /// <summary>One write of so many bytes is about to come in runs. Null: nothing is known against it.</summary>
     public virtual Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
@@ -82,10 +81,6 @@ internal abstract class ServedFile : IAsyncDisposable
     public virtual void Resume() { }
 
     /// <summary>A write is about to be answered: the client will not send it again. Null: it may be.</summary>
-    /// <remarks>
-    /// A client whose connection breaks after its last write takes the file for stored, because the end of a
-    /// connection closes files. So the last bytes of an announced length are committed here.
-    /// </remarks>
     public virtual Task<TransferRefusal?> PrepareAnswerAsync() => Task.FromResult<TransferRefusal?>(null);
 
     /// <summary>The server stops: keeps what its next run can go on with. The file is disposed afterwards.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
@@ -11,27 +10,27 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
 {
     private const int Most = 1000;
 
-    private readonly ConcurrentDictionary<OpenId, ServedFile> _files = new();
+    private readonly ConcurrentDictionary<string, ServedFile> _files = new();
     private readonly CancellationTokenSource _end = new();
 
     /// <summary>Keeps the file for a while, unless it can't wait or too many do.</summary>
-    public async ValueTask AddAsync(OpenId open, ServedFile file)
+    public async ValueTask AddAsync(string capability, ServedFile file)
     {
-        if (!file.CanWait || file.Order is not null || _files.Count >= Most || !_files.TryAdd(open, file))
+        if (!file.CanWait || file.Order is not null || _files.Count >= Most || !_files.TryAdd(capability, file))
             await file.EndAsync();
         else
-            _ = DropLaterAsync(open, file);
+            _ = DropLaterAsync(capability, file);
     }
 
     /// <summary>The file that waits for the holder of that capability; null: none.</summary>
-    public ServedFile? Take(OpenId open) => _files.TryRemove(open, out var file) ? file : null;
+    public ServedFile? Take(string capability) => _files.TryRemove(capability, out var file) ? file : null;
 
     /// <summary>The server stops.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var open in _files.Keys)
+        foreach (var capability in _files.Keys)
         {
-            if (Take(open) is not { } file)
+            if (Take(capability) is not { } file)
                 continue;
             await file.SuspendAsync();
             await file.EndAsync();
@@ -39,10 +38,10 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
         await _end.CancelAsync();
     }
 
-    private async Task DropLaterAsync(OpenId open, ServedFile file)
+    private async Task DropLaterAsync(string capability, ServedFile file)
     {
         await Task.Delay(patience, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_files.TryRemove(new KeyValuePair<OpenId, ServedFile>(open, file)))
+        if (_files.TryRemove(new KeyValuePair<string, ServedFile>(capability, file)))
             await file.EndAsync();
     }
 }

@@ -42,12 +42,18 @@ public sealed class EmbeddingExample
         var cluster = Akka.Cluster.Cluster.Get(system);
         cluster.Join(cluster.SelfAddress); // a cluster of one
 
-        // Eos: directories and gateway, then the data port, then a filesystem that uses it
+        // Eos: directories and gateway, a client, the data port, and a filesystem that uses it
         var key = new CapabilityKey(1, [.. new byte[32]]);
         var eos = EosNode.Start(system, cluster.SelfRoles, () => key);
+        var caller = new GatewayProtocol.Claim(0, 0, "root", "localhost", "example");
+        await using var client = EosNode.Connect(system, eos, caller, TimeSpan.FromSeconds(60));
         IFilesystemGate? gate = null;
         var settings = HttpSettings.From(new Eos.Kernel.Settings(config, "eos.http"));
-        var data = new DataParts(_ => gate, () => new CapabilityKeys(key, null), SystemClock.Instance);
+        var data = new DataParts(_ => gate, () => new CapabilityKeys(key, null), SystemClock.Instance)
+        {
+            Gateway = () => client,
+            Filesystems = () => gate is null ? [] : [gate],
+        };
         await using var doors = await HttpDoors.StartAsync(
             settings,
             null,
@@ -71,9 +77,7 @@ public sealed class EmbeddingExample
             .StartFilesystem(system, eos, identity, FstProtocol.ConfigStatus.ReadWrite, new FolderDisk(disk))
             .Gate;
 
-        // a client in this process; clients elsewhere use the same class
-        var caller = new GatewayProtocol.Claim(0, 0, "root", "localhost", "example");
-        await using var client = EosNode.Connect(system, eos, caller, TimeSpan.FromSeconds(60));
+        // clients in other processes use the same class
         await client.MakeDirectoryAsync("/eos/dev/letters/2026", parents: true);
         await Eventually.Is(
             () => client.FilesystemsAsync(),

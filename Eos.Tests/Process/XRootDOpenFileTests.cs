@@ -1,7 +1,4 @@
 using System.IO.Compression;
-using Eos.Client;
-using Eos.Gateway;
-using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -120,33 +117,20 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
         Assert.Contains("user.run=\"7\"", (await one.Node.CliAsync("attr", "ls", "/eos/dev/tagged.copy")).Output);
     }
 
-    [Fact]
-    public async Task A_handle_of_dotnet_creates_its_file_follows_it_and_shares_it_with_another_writer()
-    {
-        await using var client = new EosClient(
-            ClusterLink.To([one.Node.Status.Remoting], one.Node.Keytab),
-            new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
-            TimeSpan.FromMinutes(2)
+    [XRootDPeerFact]
+    public async Task Stat_of_a_path_tells_the_length_that_was_answered_to_an_open_writer() =>
+        await RunAsync(
+            """
+            def size(): return must(names.stat("/eos/dev/growing")).size
+            file = opened("growing", O.NEW)
+            for length in (3, 6, 9):
+                must(file.write(b"abc", length - 3))
+                assert size() == length, size()
+            must(file.truncate(4))
+            must(file.close())
+            assert size() == 4, size()
+            """
         );
-        const string first = "/eos/dev/made/for/it",
-            second = "/eos/dev/made/moved";
-        await using (var file = await client.OpenAsync(first, OpenIntent.Create.WithParents().WithMode(0x180)))
-        {
-            await file.WriteAsync("b"u8.ToArray(), 1);
-            await file.SyncAsync();
-            await file.WriteAsync("a"u8.ToArray(), 0);
-            await using (var other = await client.OpenAsync(first, OpenIntent.Update))
-                await other.WriteAsync("c"u8.ToArray(), 2);
-            await client.RenameAsync(first, second);
-        }
-
-        var got = new MemoryStream();
-        await client.GetAsync(second, got);
-        Assert.Equal("abc"u8.ToArray(), got.ToArray());
-        Assert.Equal(0x180u, Assert.IsType<GatewayProtocol.FileInformation>(await client.InfoAsync(second)).File.Mode);
-        var taken = await Assert.ThrowsAsync<EosException>(() => client.OpenAsync(second, OpenIntent.Create));
-        Assert.Equal(Errno.Exists, taken.Why);
-    }
 
     [Fact]
     public async Task The_command_line_makes_what_is_missing_for_a_copy_and_for_a_lock()

@@ -25,6 +25,21 @@ public class DirectoryRulesTests
     }
 
     [Fact]
+    public void An_open_that_is_renewed_outlasts_its_expiry_and_is_stored_again_only_at_half_of_it()
+    {
+        var open = _dir.Open("f", 1);
+        Assert.Empty(_dir.Tell(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id)).Events);
+        for (var i = 0; i < 4; i++)
+        {
+            _dir.Now += DirectoryModel.Settings.OpenExpiry * 0.6;
+            _dir.Ask<Done>(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id));
+        }
+
+        _dir.Ask<FstProtocol.Committed>(_dir.CommitOf(open));
+        Assert.Equal(Errno.Busy, _dir.Ask<Refused>(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id)).Why);
+    }
+
+    [Fact]
     public void Only_the_latest_open_of_a_name_is_committed()
     {
         var first = _dir.Open("f", 1);

@@ -180,7 +180,7 @@ public sealed class OpenHandleTests : IDisposable
         await _servers.PauseAsync(TimeSpan.FromDays(1));
         Assert.Equal(Errno.KeyExpired, (await _handles.OpenAsync(_capability, false, default)).Refusal?.Why);
 
-        var ask = new Reopen(Eos.Head(), _capability, Info.Id, Eos.Now, null);
+        var ask = new HandleProtocol.Reopen(Eos.Head(), _capability, Info.Id, Eos.Now, null);
         Assert.Equal(User, HandleHolder.Identify(ask, NamespaceInMemory.Key).Who.Uid);
         var byDoor = ask with { Head = ask.Head with { Claim = ask.Head.Claim with { Door = "unix" } } };
         Assert.NotNull(HandleHolder.Identify(byDoor, NamespaceInMemory.Key).Refusal);
@@ -192,18 +192,30 @@ public sealed class OpenHandleTests : IDisposable
     [Fact]
     public void A_client_and_a_user_leave_open_files_to_others()
     {
-        var budget = new OpenFileBudget(8);
-        var first = budget.Take(1, "a", 4);
-        Assert.Contains("this client", Assert.Throws<EosException>(() => budget.Take(1, "a", 1)).Message);
-        budget.Take(1, "b", 2);
-        Assert.Contains("user 1", Assert.Throws<EosException>(() => budget.Take(1, "c", 1)).Message);
-        budget.Take(2, "d", 2);
-        Assert.Contains("this node", Assert.Throws<EosException>(() => budget.Take(3, "e", 1)).Message);
+        var budget = new OpenFileBudget(8, 1 << 30);
+        var first = budget.Take(1, "a", 4, 0);
+        Assert.Contains("this client", Assert.Throws<EosException>(() => budget.Take(1, "a", 1, 0)).Message);
+        budget.Take(1, "b", 2, 0);
+        Assert.Contains("user 1", Assert.Throws<EosException>(() => budget.Take(1, "c", 1, 0)).Message);
+        budget.Take(2, "d", 2, 0);
+        Assert.Contains("this node", Assert.Throws<EosException>(() => budget.Take(3, "e", 1, 0)).Message);
 
         first.Dispose();
         first.Dispose();
-        budget.Take(3, "e", 4);
-        Assert.Throws<EosException>(() => budget.Take(4, "f", 1));
+        budget.Take(3, "e", 4, 0);
+        Assert.Throws<EosException>(() => budget.Take(4, "f", 1, 0));
+    }
+
+    [Fact]
+    public void Open_files_share_the_memory_too()
+    {
+        var budget = new OpenFileBudget(1000, 8 << 20);
+        var first = budget.Take(1, "a", 1, 4 << 20);
+        Assert.Contains("4 MiB of memory", Assert.Throws<EosException>(() => budget.Take(1, "a", 1, 1)).Message);
+        budget.Take(2, "b", 1, 4 << 20);
+        Assert.Contains("this node", Assert.Throws<EosException>(() => budget.Take(3, "c", 1, 1)).Message);
+        first.Dispose();
+        budget.Take(3, "c", 1, 1);
     }
 
     private void Set(string key, string value) =>

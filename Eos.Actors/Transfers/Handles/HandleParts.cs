@@ -12,7 +12,14 @@ internal sealed record HandleParts(
     ReopenFile Reopen,
     Func<TimeSpan, Task> Pause,
     TimeSpan Patience
-);
+)
+{
+    public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
+}
+
+/// <summary>Tells a gateway that a file is still open.</summary>
+/// <exception cref="EosException">EPERM: its holder may commit no more.</exception>
+internal delegate Task RenewFile(string capability, FileId file, CancellationToken cancel);
 
 /// <summary>Asks a gateway for a capability for the newest generation of an open file.</summary>
 /// <exception cref="EosException">ENOENT: the file is gone.</exception>
@@ -25,6 +32,9 @@ internal sealed record Reopening(string Capability, FileId File, Instant? Modifi
 {
     /// <summary>The client is gone since then; null: it asks for the commit itself.</summary>
     public Instant? GoneSince { get; init; }
+
+    /// <summary>A whole file goes to the filesystems of the open, which reserve no room for it.</summary>
+    public bool IsInPlace { get; init; }
 
     public static ChainGrant GrantOf(string answer) => new(SignedCapability.Peek(answer)!, answer, 0);
 }

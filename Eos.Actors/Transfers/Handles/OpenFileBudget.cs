@@ -1,43 +1,75 @@
+using Eos.Fst;
 using Eos.Kernel;
+using Eos.Layouts;
 
 namespace Eos.Transfers;
 
 /// <summary>
-/// The descriptors that open files of one node may take: a third of those of the process. A user gets three quarters
-/// of them and a client half, so that others are served. Safe for concurrent use.
+/// The descriptors and the memory that the open files of one node may take, at all its ports. A user gets three
+/// quarters of each and a client half, so that others are served. Safe for concurrent use.
 /// </summary>
-internal sealed class OpenFileBudget(long most)
+internal sealed class OpenFileBudget(long mostDescriptors, long mostBytes)
 {
-    private readonly Dictionary<object, long> _taken = [];
+    /// <summary>What is kept of any open file.</summary>
+    private const long LeastBytes = 32 << 10;
 
-    public static OpenFileBudget ForProcess() => new(ProcessLimits.OpenFiles / 3);
+    /// <summary>Cells of each stripe that are in memory at once.</summary>
+    private const long CellsAtOnce = 8;
+
+    private readonly Dictionary<object, (long Descriptors, long Bytes)> _taken = [];
+
+    /// <summary>A third of the descriptors of the process, and a quarter of its memory.</summary>
+    public static OpenFileBudget OfProcess { get; } = new(ProcessLimits.OpenFiles / 3, ProcessLimits.Memory / 4);
 
     /// <summary>What is taken is given back when the result is disposed.</summary>
+    /// <param name="capability">Of the open; null: it is none, and will be refused.</param>
+    /// <param name="buffers">Bytes that the port keeps for the file.</param>
     /// <exception cref="EosException">ENOMEM, as XRootD says it.</exception>
-    public IDisposable Take(uint uid, object client, int descriptors)
+    public IDisposable Take(Capability? capability, object client, long buffers = 0)
     {
-        (object Key, long Most, string Who)[] shares =
+        // readers of stripes, and writers, have connections to the other places
+        var isAlone = capability is null or { Operation: CapabilityOperation.Read, Content.Layout.IsCoded: false };
+        var links = isAlone ? 0 : capability!.Places.Length;
+        var cells = capability is { Content.Layout.IsCoded: true, HasDraft: false } ? links * CellsAtOnce : 0;
+        var bytes = LeastBytes + buffers + (cells * StripeGeometry.CellSize);
+        return Take(capability?.Grant.Uid ?? 0, client, links + 1, bytes);
+    }
+
+    /// <inheritdoc cref="Take(Capability?, object, long)"/>
+    public IDisposable Take(uint uid, object client, int descriptors, long bytes)
+    {
+        (object Key, double Part, string Who)[] shares =
         [
-            (client, most / 2, "this client"),
-            (uid, most * 3 / 4, $"user {uid}"),
-            (this, most, "this node"),
+            (client, 0.5, "this client"),
+            (uid, 0.75, $"user {uid}"),
+            (this, 1, "this node"),
         ];
         lock (_taken)
         {
-            foreach (var (key, limit, who) in shares)
-                if (_taken.GetValueOrDefault(key) + descriptors > limit)
-                    throw new EosException(Errno.OutOfMemory, $"too many open files: {who} may have {limit}");
-            Add([client, uid, this], descriptors);
+            foreach (var (key, part, who) in shares)
+            {
+                var taken = _taken.GetValueOrDefault(key);
+                if (taken.Descriptors + descriptors > mostDescriptors * part)
+                    throw TooMany($"{who} may have {(long)(mostDescriptors * part)}");
+                if (taken.Bytes + bytes > mostBytes * part)
+                    throw TooMany($"those of {who} may take {(long)(mostBytes * part) >> 20} MiB of memory");
+            }
+            Add([client, uid, this], descriptors, bytes);
         }
-        return new Share(() => Add([client, uid, this], -descriptors));
+        return new Share(() => Add([client, uid, this], -descriptors, -bytes));
     }
 
-    private void Add(object[] keys, int descriptors)
+    private static EosException TooMany(string why) => new(Errno.OutOfMemory, $"too many open files: {why}");
+
+    private void Add(object[] keys, int descriptors, long bytes)
     {
         lock (_taken)
             foreach (var key in keys)
-                if ((_taken[key] = _taken.GetValueOrDefault(key) + descriptors) == 0)
+            {
+                var taken = _taken.GetValueOrDefault(key);
+                if ((_taken[key] = (taken.Descriptors + descriptors, taken.Bytes + bytes)) == default)
                     _taken.Remove(key);
+            }
     }
 
     private sealed class Share(Action giveBack) : IDisposable

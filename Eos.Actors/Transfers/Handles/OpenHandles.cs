@@ -19,8 +19,8 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     /// <summary>Drafts that somebody works with.</summary>
     private readonly ConcurrentDictionary<string, bool> _taken = new();
 
-    /// <summary>Those that clients have open, by their file at the open.</summary>
-    private readonly Dictionary<FileId, List<WriteHandle>> _writers = [];
+    /// <summary>Those that clients have open. One that replaces a file has its number only after a commit.</summary>
+    private readonly HashSet<WriteHandle> _writers = [];
 
     /// <summary>Drafts that wait with nothing to commit, and their last change.</summary>
     private readonly ConcurrentDictionary<string, Instant> _settled = new();
@@ -30,13 +30,18 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     public Task<TransferOutcome<WriteHandle>> OpenAsync(string capability, bool isAgain, CancellationToken cancel) =>
         TransferStep.Run(FindOrBeginAsync(capability, isAgain, cancel));
 
-    /// <summary>The length with what was answered to other writers, which all come to this server.</summary>
-    public long LengthOf(WriteHandle handle)
+    /// <summary>Where the uncommitted bytes of the file's writers end, which all come to this server; 0: none.</summary>
+    public long AnsweredLength(FileId file)
     {
         lock (_writers)
-            return (_writers.GetValueOrDefault(handle.File) ?? []).Aggregate(handle.Length, (length, other) =>
-                Math.Max(length, other.AnsweredEnd)
-            );
+            return _writers.Max(writer => writer.File == file ? writer.AnsweredEnd : default(long?)) ?? 0;
+    }
+
+    /// <summary>Of the handles whose files are longer than what is committed.</summary>
+    public List<HandleLease> LeasesOfLonger()
+    {
+        lock (_writers)
+            return [.. _writers.Where(writer => writer.IsLonger).Select(writer => writer.Lease)];
     }
 
     /// <summary>Commits what clients that are gone were answered, and removes what has waited long enough.</summary>
@@ -90,7 +95,7 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
 
         try
         {
-            await handle.BeginAsync(new ChainGrant(capability, text, 0), cancel);
+            await handle.BeginAsync(cancel);
             return handle;
         }
         catch
@@ -102,17 +107,15 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
 
     private WriteHandle Enter(IFilesystemGate gate, Draft draft, string name)
     {
-        var file = draft.Basis.File;
         var handle = new WriteHandle(parts, gate, draft, Ended);
         lock (_writers)
-            _writers[file] = [.. _writers.GetValueOrDefault(file) ?? [], handle];
+            _writers.Add(handle);
         return handle;
 
         void Ended(WriteHandle ended)
         {
             lock (_writers)
-                if (_writers[file].Remove(ended) && _writers[file].Count == 0)
-                    _writers.Remove(file);
+                _writers.Remove(ended);
             Release(name);
         }
     }

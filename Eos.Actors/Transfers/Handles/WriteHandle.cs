@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -8,7 +9,7 @@ namespace Eos.Transfers;
 /// before they are answered, and from there into the file at a sync, at the close, or when the client is gone. A
 /// failure is final. Not thread-safe.
 /// </summary>
-internal sealed class WriteHandle
+internal sealed class WriteHandle : FileHandle
 {
     /// <summary>More ranges than these are committed without being asked: they take memory.</summary>
     private const int ManyExtents = 1 << 16;
@@ -27,6 +28,7 @@ internal sealed class WriteHandle
     private Capability _capability;
     private TransferRefusal? _failure;
     private bool _isOver;
+    private bool _wasLonger;
 
     /// <param name="ended">Is called when it has let go of the draft.</param>
     public WriteHandle(HandleParts parts, IFilesystemGate gate, Draft draft, Action<WriteHandle> ended)
@@ -37,16 +39,26 @@ internal sealed class WriteHandle
         _ended = ended;
         _reader = new DraftReader(parts, gate, draft);
         _capability = SignedCapability.Peek(draft.Capability)!;
+        Lease = new HandleLease(parts, () => (_capability, File));
     }
 
-    public FileId File => _draft.Basis.File;
+    public override FileId File => _draft.Basis.File;
 
-    public long Length => _draft.Length;
+    public override long Length => _draft.Length;
+
+    /// <summary>Through it the file's directory knows where `stat` hears the answered length.</summary>
+    public HandleLease Lease { get; }
+
+    /// <summary>Others are to see a greater length than the committed one; any thread may ask.</summary>
+    public bool IsLonger => _draft.Basis.IsStored && AnsweredEnd > _draft.Basis.Length;
+
+    /// <summary>By which the client finds the file again at a gateway, once it is stored.</summary>
+    public string HeldAs => Sign(_capability with { File = File });
 
     /// <summary>Where the changes end that are not committed; any thread may ask.</summary>
     public long AnsweredEnd => IsChanged && !IsAllOrNothing ? Length : 0;
 
-    public Instant Modified => _capability.Modified ?? _draft.Modified;
+    public override Instant Modified => _capability.Modified ?? _draft.Modified;
 
     /// <summary>The changes since the last commit count only if the client commits them.</summary>
     public bool IsAllOrNothing => _capability.Handle!.IsAllOrNothing || HasCheckpoint;
@@ -64,7 +76,7 @@ internal sealed class WriteHandle
         _draft.Basis.IsStored || (!IsAllOrNothing && (ulong)Length >= _capability.Content.MinSize);
 
     /// <summary>A new name shows an empty file at once. Who loses a race for it asks anew.</summary>
-    public async Task BeginAsync(ChainGrant opened, CancellationToken cancel)
+    public async Task BeginAsync(CancellationToken cancel)
     {
         if (_draft.Basis.IsStored)
             return;
@@ -75,7 +87,8 @@ internal sealed class WriteHandle
         }
         try
         {
-            await new DraftCommit(_parts, _draft, _capability).StoreAsync(opened);
+            var empty = _capability with { Handle = null };
+            await new DraftCommit(_parts, _draft, _capability).StoreAsync(new ChainGrant(empty, Sign(empty), 0));
         }
         catch (EosException)
         {
@@ -83,21 +96,51 @@ internal sealed class WriteHandle
         }
     }
 
-    /// <summary>So many bytes are about to come in pieces: a refusal now leaves none of them. Null: they may.</summary>
-    public async Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
+    public override async Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
         _failure ??= await TransferStep.Run(AdmitAsync((ulong)at + (ulong)length, length, cancel));
 
-    public async Task<TransferRefusal?> WriteAsync(long at, ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
-        await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => _draft.Write(bytes, at, now));
+    public override async Task<TransferRefusal?> WriteAsync(
+        long at,
+        ReadOnlyMemory<byte> bytes,
+        CancellationToken cancel
+    ) => await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => _draft.Write(bytes, at, now));
 
-    public async Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
+    public override async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
+    {
+        using var changes = new PatientReader(source, _parts.Settings.ClientTimeout, cancel);
+        var applied = UpdateFrames.ApplyAsync(
+            changes,
+            async (at, bytes, _) =>
+            {
+                foreach (var piece in bytes)
+                {
+                    Check(piece.IsEmpty ? null : await WriteAsync(at, piece, cancel));
+                    at += piece.Length;
+                }
+            },
+            async (length, _) => Check(await SetLengthAsync(length, cancel)),
+            cancel
+        );
+        var refusal = await TransferStep.Run(applied);
+        return _failure ??= refusal;
+
+        static void Check(TransferRefusal? refusal)
+        {
+            if (refusal is not null)
+                throw new EosException(refusal.Why, refusal.Text);
+        }
+    }
+
+    public override async Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
         await ExpectAsync(length, 0, cancel) ?? await ChangeAsync(now => _draft.SetLength(length, now));
 
-    /// <summary>Reads at the offset; 0 only at the end.</summary>
-    public Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
+    public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         (_capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal
             ? Task.FromResult(new TransferOutcome<int>(0, refusal))
             : TransferStep.Run(_reader.ReadAsync(into, at, cancel));
+
+    /// <summary>Once begun, a commit goes on also when its client is gone.</summary>
+    public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => SyncAsync();
 
     /// <summary>Null: the changes are in the file, on stable storage.</summary>
     public async Task<TransferRefusal?> SyncAsync() =>
@@ -128,6 +171,9 @@ internal sealed class WriteHandle
         });
     }
 
+    /// <inheritdoc cref="SyncAsync(CancellationToken)"/>
+    public override Task<TransferRefusal?> CloseAsync(CancellationToken cancel) => CloseAsync();
+
     /// <summary>Null: all that was answered is in the file. After a refused write, what came before it is.</summary>
     public async Task<TransferRefusal?> CloseAsync()
     {
@@ -141,8 +187,7 @@ internal sealed class WriteHandle
         return _failure;
     }
 
-    /// <summary>The file is given up, with all since the last commit.</summary>
-    public Task AbandonAsync() => EndAsync(keepsDraft: false);
+    public override Task AbandonAsync() => EndAsync(keepsDraft: false);
 
     /// <summary>
     /// The client is gone. Its draft stays, for it may come back; so do changes that can't be committed now.
@@ -185,6 +230,11 @@ internal sealed class WriteHandle
             var isLarge = _draft.Extents.Count >= ManyExtents || _draft.Bytes >= Math.Max(ManyBytes, LargeForStripes);
             if (isLarge && _draft.Basis.IsStored && !IsAllOrNothing)
                 await CommitAsync();
+            if (IsLonger && (!_wasLonger || Lease.Age > 2 * OpenHandles.SweepInterval))
+            {
+                _wasLonger = true;
+                await Lease.RenewAsync();
+            }
         });
 
     /// <summary>A commit of stripes may read all of the file: its drafts grow with it.</summary>
@@ -202,6 +252,8 @@ internal sealed class WriteHandle
 
         static async Task RunAsync(Func<Task> step) => await step();
     }
+
+    private string Sign(Capability capability) => SignedCapability.Sign(capability, _parts.Server.Keys().Current);
 
     private Task CommitAsync() => CommitAsync(goneSince: null);
 

@@ -117,7 +117,10 @@ internal sealed class SimServers : IPeers, IFilesystemGate
     {
         var holder = SignedCapability.Peek(ask.Capability)!.Grant.Uid;
         return Eos.Do(
-            h => new Reopen(h, ask.Capability, ask.File, ask.Modified, ask.NewSize) { GoneSince = ask.GoneSince },
+            h => new HandleProtocol.Reopen(h, ask.Capability, ask.File, ask.Modified, ask.NewSize)
+            {
+                GoneSince = ask.GoneSince,
+            },
             holder
         ) switch
         {

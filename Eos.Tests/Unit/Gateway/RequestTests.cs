@@ -47,8 +47,8 @@ public class RequestTests
         Assert.Equal(
             "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Convert DropStripe FileInfo Find "
                 + "ListFilesystems ListGroups ListNodes ListSpaces Ls Mkdir NsMaster NsStat OpenRead OpenUpdate "
-                + "OpenWrite Rename "
-                + "RenameWithSymlink Reopen Rm RmDir RmTree SetLayout Stat Symlink Tag Touch VerifyStripe Version",
+                + "OpenWrite Rename RenameWithSymlink RenewOpen Reopen "
+                + "Rm RmDir RmTree SetLayout Stat Symlink Tag Touch VerifyStripe Version",
             string.Join(' ', names)
         );
     }

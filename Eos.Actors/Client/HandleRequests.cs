@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>What data servers and holders ask a gateway about open files; see <see cref="HandleProtocol"/>.</summary>
+internal static class HandleRequests
+{
+    /// <inheritdoc cref="ReopenFile"/>
+    public static async Task<string> ReopenAsync(this EosClient client, Reopening ask, CancellationToken cancel) =>
+        (
+            await client.AskAsync<Redirect>(
+                head => new HandleProtocol.Reopen(head, ask.Capability, ask.File, ask.Modified, ask.NewSize)
+                {
+                    GoneSince = ask.GoneSince,
+                    IsInPlace = ask.IsInPlace,
+                },
+                cancel
+            )
+        ).Capability;
+
+    /// <inheritdoc cref="RenewFile"/>
+    public static Task RenewAsync(this EosClient client, string capability, FileId file, CancellationToken cancel) =>
+        client.AskAsync<Done>(head => new HandleProtocol.Renew(head, capability, file), cancel);
+
+    public static Task<Redirect> UpdateHeldAsync(this EosClient client, string capability, CancellationToken cancel) =>
+        client.AskAsync<Redirect>(head => new HandleProtocol.UpdateHeld(head, capability), cancel);
+
+    public static Task<Redirect> ReadHeldAsync(
+        this EosClient client,
+        string capability,
+        ImmutableArray<FsId> excluded,
+        CancellationToken cancel
+    ) => client.AskAsync<Redirect>(head => new HandleProtocol.ReadHeld(head, capability, excluded), cancel);
+}

@@ -1,0 +1,71 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Finds an open file by its number, wherever it was renamed to. The way there is gone as root: the holder went it
+/// when he opened the file.
+/// </summary>
+/// <param name="opened">The capability by which the file was opened.</param>
+internal abstract class HeldFileOperation(Head head, Capability opened, OperationFacts facts)
+    : Operation(head, Finder, facts)
+{
+    public static VirtualIdentity Finder { get; } = new(Caller.Root, "root", "localhost", Proof.ClusterKey);
+
+    protected Capability Opened => opened;
+
+    protected EosPath Named => EosPath.Parse(opened.Path).Path!;
+
+    protected Refused Gone => Refuse(Errno.NoEntry, $"{Named}: the file was removed or replaced while it was open");
+
+    /// <returns>What <paramref name="use"/> makes of the file and its real path; null: the file is gone.</returns>
+    protected async Task<IFinal?> WithFileAsync(FileId file, Func<EosPath, DirectoryProtocol.Found, Task<IFinal>> use)
+    {
+        if (await TryAsync(Named) is { } answer)
+            return answer;
+        if (await FindPathAsync(file) is not { } moved || IsRemoved(moved))
+            return null;
+        return await TryAsync(moved) ?? new Unknown(Op, $"{Named}: it is being renamed");
+
+        async Task<IFinal?> TryAsync(EosPath path)
+        {
+            var ((real, found), end) = await LookAtAsync(path, follow: true);
+            if (end is not null)
+                return end is Refused { Why: Errno.NoEntry or Errno.NotADirectory } ? null : end;
+            return found.Entry is FileEntry there && there.File.Id == file ? await use(real, found) : null;
+        }
+    }
+
+    /// <summary>Opens the newest generation to change it, or to read it.</summary>
+    protected Task<IFinal> UpdateAsync(HeldFile held) =>
+        new OpenUpdateOperation(new OpenUpdate(Head, held.Path.ToString()), Finder, Facts) { Held = held }.RunAsync(
+            Context
+        );
+
+    protected Head Head { get; } = head;
+
+    /// <summary>A version, or in a recycle bin: those keep the bytes that they had.</summary>
+    private bool IsRemoved(EosPath path) =>
+        path.Names.Any(HiddenNames.IsVersions) || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
+
+    private async Task<EosPath?> FindPathAsync(FileId file) =>
+        await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is { Name.Length: > 0 } spot
+            ? await AscendAsync(spot.Directory, new([spot.Name]))
+            : null;
+}
+
+/// <summary>An open file as it was found again.</summary>
+/// <param name="Head">The filesystem that is to take the bytes; null: any.</param>
+internal sealed record HeldFile(VirtualIdentity Holder, EosPath Path, DirectoryProtocol.Found Found, FsId? Head)
+{
+    /// <summary>It is only to be read.</summary>
+    public bool IsLook { get; init; }
+
+    /// <summary>Of the changes in a draft; null: the holder sends them himself.</summary>
+    public Instant? Modified { get; init; }
+}

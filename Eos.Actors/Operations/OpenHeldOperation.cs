@@ -1,0 +1,43 @@
+using System.Security.Cryptography;
+using System.Text;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Opens one transfer for a client that holds a file open. His rights were judged when he opened it; he must be the
+/// same user.
+/// </summary>
+internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, VirtualIdentity who, OperationFacts facts)
+    : HeldFileOperation(request.Head, SignedCapability.Peek(request.Capability)!, facts)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        if (Opened is not { HasDraft: true } || Opened.Grant.Uid != who.Uid || !IsSignedHere())
+            return Refuse(Errno.NotPermitted, "the caller has no such file open");
+        if (request is HandleProtocol.ReadHeld && Opened.IsWriteOnly)
+            return Refuse(Errno.AccessDenied, $"{Named}: no permission to read");
+        var answer = await WithFileAsync(Opened.File, OpenAsync);
+        return answer ?? Refuse(Errno.Stale, Gone.Text);
+    }
+
+    private async Task<IFinal> OpenAsync(EosPath real, DirectoryProtocol.Found found)
+    {
+        var held = new HeldFile(who, real, found, null);
+        if (request is not HandleProtocol.ReadHeld read)
+            return await UpdateAsync(held);
+        var open = new OpenRead(request.Head, real.ToString()) { Excluded = read.Excluded };
+        return await new OpenReadOperation(open, who, Facts) { Held = held }.RunAsync(Context);
+    }
+
+    private bool IsSignedHere() =>
+        CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(Facts.Sign(Opened)),
+            Encoding.UTF8.GetBytes(request.Capability)
+        );
+}

@@ -1,0 +1,38 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Tells the directory that a file is still open. Bans were judged before it runs.</summary>
+internal sealed class RenewOperation(HandleProtocol.Renew request, VirtualIdentity who, OperationFacts facts)
+    : HeldFileOperation(request.Head, SignedCapability.Peek(request.Capability)!, facts)
+{
+    protected override async Task<IFinal> RunAsync() =>
+        Opened.HasDraft
+            ? await WithFileAsync(request.File, NoteWriterAsync) ?? Gone
+            : await new Holder(request.Head, who, Facts, Context).RenewAsync(Opened, Named);
+
+    private async Task<IFinal> NoteWriterAsync(EosPath real, DirectoryProtocol.Found found)
+    {
+        var reply = await AskAsync(Lookup(found.Directory, real.Name) with { Writer = Opened.Locations[0] });
+        return reply is DirectoryProtocol.Found ? new Done(Op) : Refuse(reply, real);
+    }
+
+    /// <summary>Asks in the holder's own name: the directory judges him again.</summary>
+    private sealed class Holder(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
+        : DirectoryClient(head, who, facts, context)
+    {
+        public async Task<IFinal> RenewAsync(Capability opened, EosPath path)
+        {
+            var reply = await AskAsync(new DirectoryProtocol.RenewOpen(opened.Directory, Call, opened.Open));
+            if (reply is not DirectoryProtocol.LinkWanted wanted)
+                return OutcomeOf(reply, path);
+            await LearnLinkAsync(wanted.Link);
+            return await RenewAsync(opened, path);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// A file whose bytes go to their places as they come, and count all or not at all. Its open lies in the directory.
+/// </summary>
+internal abstract class DirectHandle : FileHandle
+{
+    private readonly Action<DirectHandle> _ended;
+    private readonly Admission _to;
+    private readonly HandleLease _lease;
+
+    /// <param name="ended">Is called when the open needs no renewal any more.</param>
+    protected DirectHandle(HandleParts parts, Admission to, Action<DirectHandle> ended)
+    {
+        _to = to;
+        _ended = ended;
+        _lease = new HandleLease(parts, () => (IsHead ? Capability : Capability with { Handle = null }, File));
+        Modified = parts.Server.Clock.Now;
+    }
+
+    public override FileId File => _to.Grant.Capability.File;
+
+    public override Instant Modified { get; }
+
+    public HandleLease Lease => _lease;
+
+    /// <summary>Of the open that is committed next.</summary>
+    protected virtual Capability Capability => _to.Grant.Capability;
+
+    /// <summary>The first failure; null: none.</summary>
+    protected TransferRefusal? Failure { get; set; }
+
+    private bool IsHead => _to.Grant.Position == 0;
+
+    public override async Task<TransferRefusal?> CloseAsync(CancellationToken cancel)
+    {
+        if (Stored is not null || (Failure ??= FindMissing() ?? await _lease.JudgeAsync()) is not null)
+            return Failure;
+        (Stored, Failure) = await CommitAsync(cancel);
+        return Failure;
+    }
+
+    public override async Task AbandonAsync()
+    {
+        _ended(this);
+        await ReleaseAsync();
+    }
+
+    /// <summary>Why the file is not complete; null: nothing is known to be missing.</summary>
+    protected virtual TransferRefusal? FindMissing() => null;
+
+    protected abstract Task<TransferOutcome<ReplicaRecord>> CommitAsync(CancellationToken cancel);
+
+    protected abstract ValueTask ReleaseAsync();
+}

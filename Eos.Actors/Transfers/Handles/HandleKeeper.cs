@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// Sees to the open files of a node while nobody asks: renews those of clients, and commits those whose clients are
+/// gone when a connection ends, when the node starts, and again and again while something can't be committed.
+/// </summary>
+internal sealed class HandleKeeper : IAsyncDisposable
+{
+    private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
+
+    /// <summary>What is not committed by then when the node stops is committed when it starts.</summary>
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<Task, bool> _leaving = new();
+    private readonly CancellationTokenSource _end = new();
+    private readonly TaskCompletionSource _swept = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HandleParts _parts;
+    private readonly OpenHandles _drafts;
+
+    /// <param name="filesystems">Those of the node; none while it starts. Null: they are not known.</param>
+    /// <param name="resumeTimeout">How long a draft of all or nothing waits for its client.</param>
+    public HandleKeeper(HandleParts parts, Func<IEnumerable<IFilesystemGate>>? filesystems, TimeSpan resumeTimeout)
+    {
+        _parts = parts;
+        _drafts = new OpenHandles(parts, resumeTimeout);
+        Server = new HandleServer(parts, _drafts);
+        if (filesystems is not null)
+            _ = SweepAsync(filesystems);
+        _ = RenewAsync();
+    }
+
+    public HandleServer Server { get; }
+
+    /// <summary>Returns when what the last run has left is committed, or that takes too long.</summary>
+    public async Task WaitForRecoveryAsync(CancellationToken cancel) =>
+        await _swept.Task.WaitAsync(StartPatience, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>The client is gone. Nobody waits for the commit of a draft.</summary>
+    public Task LeaveAsync(FileHandle handle)
+    {
+        if (handle is not WriteHandle draft)
+            return handle.AbandonAsync();
+        var left = LoggedAsync(() => _drafts.LeaveAsync(draft));
+        _leaving[left] = true;
+        _ = left.ContinueWith(done => _leaving.TryRemove(done, out _), TaskScheduler.Default);
+        return Task.CompletedTask;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await Task.WhenAll(_leaving.Keys)
+            .WaitAsync(StopPatience)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task SweepAsync(Func<IEnumerable<IFilesystemGate>> filesystems)
+    {
+        for (var pause = StartInterval; await GoesOnAfterAsync(pause); )
+        {
+            var gates = filesystems().ToArray();
+            await Task.WhenAll(gates.Select(gate => LoggedAsync(() => _drafts.SweepAsync(gate))));
+            if (gates.Length > 0 && _swept.TrySetResult())
+                pause = OpenHandles.SweepInterval;
+        }
+    }
+
+    private async Task RenewAsync()
+    {
+        while (await GoesOnAfterAsync(OpenHandles.SweepInterval))
+            await LoggedAsync(() => Server.RenewAsync(_end.Token));
+    }
+
+    private async Task<bool> GoesOnAfterAsync(TimeSpan pause)
+    {
+        await _parts.Pause(pause).WaitAsync(_end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !_end.IsCancellationRequested;
+    }
+
+    private async Task LoggedAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (OperationCanceledException) when (_end.IsCancellationRequested)
+        {
+            // the node stops
+        }
+        catch (Exception failure) when (failure is DiskFault or EosException or ObjectDisposedException)
+        {
+            _parts.Server.Notice($"open files: {failure.Message}");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// Changes of a stored file that count together: one request, or a copier that goes on with a file. They are made to
+/// the generation of the open, and fail if another writer commits first.
+/// </summary>
+/// <param name="announced">How long a copier says that the file will be; null: nobody says.</param>
+internal sealed class UpdateHandle(
+    HandleParts parts,
+    Admission to,
+    FileUpdater updater,
+    long? announced,
+    Action<DirectHandle> ended
+) : DirectHandle(parts, to, ended)
+{
+    public override long Length => updater.Length;
+
+    protected override Capability Capability => updater.Capability;
+
+    public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
+        updater.ReadAsync(into, at, cancel);
+
+    public override async Task<TransferRefusal?> WriteAsync(
+        long at,
+        ReadOnlyMemory<byte> bytes,
+        CancellationToken cancel
+    ) => Failure ??= await updater.WriteAsync(at, new ReadOnlySequence<byte>(bytes), cancel);
+
+    public override async Task<TransferOutcome<long>> ReceiveAsync(long at, PipeReader source, CancellationToken cancel)
+    {
+        var before = updater.Received;
+        Failure ??= await updater.ReceiveAsync(at, source, cancel);
+        return new(updater.Received - before, Failure);
+    }
+
+    public override async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel) =>
+        Failure ??= await updater.ReceiveChangesAsync(source, cancel);
+
+    public override async Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
+        Failure ??= await updater.SetLengthAsync(length, cancel);
+
+    public override Task<TransferRefusal?> ConfirmAsync(bool isComplete) =>
+        Length == announced && isComplete ? SyncAsync(CancellationToken.None) : Accepted;
+
+    public override async Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
+        Failure ??= await Lease.JudgeAsync() ?? await updater.SyncAsync(cancel);
+
+    protected override Task<TransferOutcome<ReplicaRecord>> CommitAsync(CancellationToken cancel) =>
+        updater.CloseAsync(cancel);
+
+    protected override ValueTask ReleaseAsync() => updater.DisposeAsync();
+}

@@ -1,0 +1,120 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>A whole file that comes from its first byte to its last.</summary>
+/// <remarks>
+/// The writer takes bytes in order. Clients have several pieces on their way at once, and send one again that arrived
+/// damaged: the pieces behind it are kept until then.
+/// </remarks>
+internal sealed class UploadHandle(
+    HandleParts parts,
+    Admission to,
+    FileWriter writer,
+    HandleRequest request,
+    Action<DirectHandle> ended
+) : DirectHandle(parts, to, ended)
+{
+    private readonly long? _announced = request.Announced;
+    private readonly bool _isReopened = request.IsReopening;
+    private readonly Admission _to = to;
+    private EarlyBytes? _early;
+    private bool _hasWritten;
+
+    /// <summary>Bytes below were there when the client came back after its connection had broken.</summary>
+    private long _resumedAt = writer.Length;
+
+    public override long Length => writer.Length;
+
+    public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
+        Task.FromResult(new TransferOutcome<int>(0, new TransferRefusal(Errno.NotSupported, "it is open for writing")));
+
+    public override async Task<TransferRefusal?> WriteAsync(
+        long at,
+        ReadOnlyMemory<byte> bytes,
+        CancellationToken cancel
+    )
+    {
+        _hasWritten = true;
+        if (Failure is not null)
+            return Failure;
+        if (at > Length)
+            return (_early ??= new EarlyBytes(_to.Gate.Drafts, Capability.Open)).Keep(at, bytes);
+        var known = (int)Math.Min(Length - at, bytes.Length);
+        if (known > 0 && at + known > _resumedAt)
+            return new TransferRefusal(
+                Errno.NotSupported,
+                $"byte {at} has come already: a file that is written whole is written in order"
+            );
+        return await StoreAsync(bytes[known..], cancel)
+            ?? (_early is null ? null : await _early.HandOnAsync(Length, more => StoreAsync(more, cancel)));
+    }
+
+    public override async Task<TransferOutcome<long>> ReceiveAsync(long at, PipeReader source, CancellationToken cancel)
+    {
+        Failure ??=
+            at == Length
+                ? await writer.ReceiveAsync(source, cancel)
+                : new TransferRefusal(Errno.Invalid, $"byte {Length} comes next, not {at}");
+        return new(Length - at, Failure);
+    }
+
+    public override Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
+        Task.FromResult(
+            length == Length
+                ? null
+                : new TransferRefusal(
+                    Errno.NotSupported,
+                    $"{Length} bytes have come: a file that is written whole is not cut"
+                )
+        );
+
+    public override async Task<TransferRefusal?> ConfirmAsync(bool isComplete)
+    {
+        if (Stored is not null || Failure is not null)
+            return Failure;
+        var hasNoGap = _early?.FindFrom(Length) is null && isComplete;
+        return hasNoGap && Length == _announced
+            ? await CloseAsync(CancellationToken.None)
+            : writer.NoteProgress(hasNoGap);
+    }
+
+    public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => Task.FromResult(Failure);
+
+    public override void Resume() => _resumedAt = Length;
+
+    public override ValueTask SuspendAsync() => writer.SuspendAsync();
+
+    protected override TransferRefusal? FindMissing()
+    {
+        if (_early?.FindFrom(Length) is { } behind)
+            return new TransferRefusal(Errno.Invalid, $"bytes {Length} to {behind - 1} have not come");
+        if (Length == 0 && _announced > 0)
+            return new TransferRefusal(Errno.Invalid, $"none of {_announced} bytes have come");
+        // Without a length, only a further write shows where the client is.
+        return _isReopened && (_announced is null ? !_hasWritten : Length < _announced)
+            ? new TransferRefusal(Errno.InputOutput, $"the upload was interrupted: bytes from {Length} on may be lost")
+            : null;
+    }
+
+    protected override Task<TransferOutcome<ReplicaRecord>> CommitAsync(CancellationToken cancel) =>
+        writer.CloseAsync(cancel);
+
+    protected override ValueTask ReleaseAsync()
+    {
+        _early?.Dispose();
+        return writer.DisposeAsync();
+    }
+
+    private async Task<TransferRefusal?> StoreAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    {
+        if (bytes.IsEmpty)
+            return null;
+        if (Stored is not null)
+            return new TransferRefusal(Errno.Invalid, $"{_announced} bytes were announced, and more come");
+        return Failure = await writer.WriteAsync(Length, new ReadOnlySequence<byte>(bytes), cancel);
+    }
+}

@@ -1,0 +1,36 @@
+using Eos.Client;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+using Microsoft.Extensions.Logging;
+
+namespace Eos.Host.Http;
+
+/// <summary>What the data port needs of its node.</summary>
+/// <param name="Find">The gate of a filesystem of this node; null for others.</param>
+/// <param name="Keys">The keys that capabilities are signed with, now.</param>
+public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<CapabilityKeys> Keys, IClock Clock)
+{
+    private static readonly TimeSpan CommitPatience = TimeSpan.FromSeconds(8);
+
+    /// <summary>
+    /// Gives the client by which open files reach a gateway. Without one, files are not created by
+    /// <see cref="EosClient.OpenAsync"/>, and a transfer that runs neither follows a ban nor outlasts `open-expiry`.
+    /// </summary>
+    public Func<EosClient> Gateway { get; init; } =
+        () => throw new EosException(Errno.NotSupported, "this data server reaches no gateway");
+
+    /// <summary>
+    /// Gives all filesystems of this node, none while it starts. Without it, drafts that a crash leaves stay there.
+    /// </summary>
+    public Func<IEnumerable<IFilesystemGate>>? Filesystems { get; init; }
+
+    internal DataServerParts With(IPeers peers, ILogger log) =>
+        new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
+
+    internal HandleParts ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
+        new(server, settings, (ask, cancel) => Gateway().ReopenAsync(ask, cancel), Task.Delay, CommitPatience)
+        {
+            Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),
+        };
+}

@@ -1,0 +1,45 @@
+using Eos.Kernel;
+using Eos.Transfers;
+
+namespace Eos.Host.XRootD;
+
+/// <summary>A file that is open for writing: all is its <see cref="FileHandle"/>'s.</summary>
+internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : ServedFile
+{
+    public FileHandle Handle => handle;
+
+    public override FileId Id => handle.File;
+
+    public override long Length => keeper.Server.LengthOf(handle);
+
+    public override Instant Modified => handle.Modified;
+
+    /// <summary>A draft waits on the disk instead.</summary>
+    public override bool CanWait => handle is DirectHandle;
+
+    public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
+        handle.ReadAsync(into, at, cancel);
+
+    public override Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
+        handle.ExpectAsync(at, length, cancel);
+
+    public override Task<TransferRefusal?> WriteAsync(long at, ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
+        handle.WriteAsync(at, bytes, cancel);
+
+    public override Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
+        handle.SetLengthAsync(length, cancel);
+
+    public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => handle.SyncAsync(cancel);
+
+    public override Task<TransferRefusal?> CloseAsync(CancellationToken cancel) => handle.CloseAsync(cancel);
+
+    public override Task<TransferRefusal?> PrepareAnswerAsync() => handle.ConfirmAsync(isComplete: BadPieces == 0);
+
+    public override void Resume() => handle.Resume();
+
+    public override ValueTask SuspendAsync() => handle.SuspendAsync();
+
+    /// <summary>What is known to lack bytes is not committed.</summary>
+    public override async ValueTask DisposeAsync() =>
+        await (BadPieces > 0 || Order is not null ? handle.AbandonAsync() : keeper.LeaveAsync(handle));
+}

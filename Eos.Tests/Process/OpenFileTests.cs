@@ -1,0 +1,122 @@
+using System.IO.Pipelines;
+using System.Text;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Files that .NET programs and HTTP clients have open, against one node.</summary>
+public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncLifetime
+{
+    private const uint User = 1234;
+
+    private readonly EosClient _root = new(
+        ClusterLink.To([one.Node.Status.Remoting], one.Node.Keytab),
+        new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
+        TimeSpan.FromMinutes(2)
+    );
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _root.DisposeAsync();
+
+    [Fact]
+    public async Task A_handle_creates_its_file_follows_it_and_shares_it_with_another_writer()
+    {
+        const string first = "/eos/dev/made/for/it",
+            second = "/eos/dev/made/moved";
+        await using (var file = await _root.OpenAsync(first, OpenIntent.Create.WithParents().WithMode(0x180)))
+        {
+            await file.WriteAsync("b"u8.ToArray(), 1);
+            await file.SyncAsync();
+            await file.WriteAsync("a"u8.ToArray(), 0);
+            await using (var other = await _root.OpenAsync(first, OpenIntent.Update))
+                await other.WriteAsync("c"u8.ToArray(), 2);
+            await _root.RenameAsync(first, second);
+            await _root.PutAsync(first, new MemoryStream("another"u8.ToArray()));
+
+            var read = new byte[10];
+            Assert.Equal("abc", Encoding.ASCII.GetString(read, 0, await file.ReadAsync(read, 0)));
+        }
+
+        Assert.Equal(("abc", "another"), (await CatAsync(second), await CatAsync(first)));
+        Assert.Equal(0x180u, Assert.IsType<GatewayProtocol.FileInformation>(await _root.InfoAsync(second)).File.Mode);
+        Assert.Equal(Errno.Exists, await WhyAsync(_root.OpenAsync(second, OpenIntent.Create)));
+    }
+
+    [Fact]
+    public async Task A_replacement_shows_at_its_first_sync_and_a_removed_file_is_stale()
+    {
+        const string path = "/eos/dev/replaced";
+        await _root.PutAsync(path, new MemoryStream("old"u8.ToArray()));
+        var file = await _root.OpenAsync(path, OpenIntent.Replace);
+        await file.WriteAsync("ewer"u8.ToArray(), 1);
+        await file.WriteAsync("n"u8.ToArray(), 0);
+        Assert.Equal("old", await CatAsync(path));
+        await file.SyncAsync();
+        Assert.Equal("newer", await CatAsync(path));
+
+        await _root.RemoveAsync(path);
+        Assert.Equal(Errno.Stale, await WhyAsync(file.WriteAsync("x"u8.ToArray(), 0)));
+    }
+
+    [Fact]
+    public async Task Who_may_only_create_writes_on_after_a_sync_and_nobody_else_gets_his_handle()
+    {
+        var folder = await FolderAsync("once");
+        await one.Node.CliAsync("attr", "set", $"sys.acl=u:{User}:rwx!u", folder);
+        var user = As(User);
+        await using (var file = await user.OpenAsync($"{folder}/f", OpenIntent.Create))
+        {
+            await file.WriteAsync("a"u8.ToArray(), 0);
+            await file.SyncAsync();
+            await file.WriteAsync("b"u8.ToArray(), 1);
+        }
+        Assert.Equal("ab", await CatAsync($"{folder}/f"));
+        Assert.Equal(Errno.NotPermitted, await WhyAsync(user.OpenAsync($"{folder}/f", OpenIntent.Update)));
+
+        var ofRoot = await _root.OpenUpdateAsync($"{folder}/f", GatewayProtocol.Opening.Handle, default);
+        var ofUpload = await user.OpenWriteAsync($"{folder}/g", new PutOptions());
+        foreach (var capability in new[] { ofRoot.Capability, ofUpload.Capability, "none" })
+            Assert.Equal(Errno.NotPermitted, await WhyAsync(user.UpdateHeldAsync(capability, default)));
+        Assert.Equal(Errno.NotPermitted, await WhyAsync(_root.UpdateHeldAsync(ofRoot.Capability[..^3] + "AAA", default)));
+    }
+
+    [Theory]
+    [InlineData("immutable", 1235u, "attr set sys.acl=z:i /eos/dev/immutable")]
+    [InlineData("banned", 1236u, "access ban user 1236")]
+    public async Task An_upload_that_runs_is_not_committed_after(string name, uint uid, string command)
+    {
+        var path = $"{await FolderAsync(name)}/f";
+        var bytes = new Pipe();
+        var upload = As(uid).PutAsync(path, bytes.Reader.AsStream(), new PutOptions(Size: 2));
+        await bytes.Writer.WriteAsync("a"u8.ToArray());
+        var disk = Path.Combine(one.Node.Data, "fst");
+        await Eventually.Is(
+            () => Task.FromResult(Directory.GetFiles(disk, "*.part", SearchOption.AllDirectories)),
+            parts => parts.Any(part => DateTime.UtcNow - File.GetLastWriteTimeUtc(part) > TimeSpan.FromSeconds(0.2)),
+            "the upload has been running for a moment"
+        );
+
+        Assert.Equal(0, (await one.Node.CliAsync(command.Split(' '))).Code);
+        await bytes.Writer.WriteAsync("b"u8.ToArray());
+        await bytes.Writer.CompleteAsync();
+
+        Assert.Equal(Errno.NotPermitted, await WhyAsync(upload));
+        Assert.Equal(Errno.NoEntry, await WhyAsync(_root.StatAsync(path)));
+    }
+
+    private static async Task<Errno> WhyAsync(Task call) => (await Assert.ThrowsAsync<EosException>(() => call)).Why;
+
+    private EosClient As(uint uid) => _root.As(new GatewayProtocol.Claim(uid, uid, $"u{uid}", "here", "test"));
+
+    private async Task<string> FolderAsync(string name)
+    {
+        await _root.MakeDirectoryAsync($"/eos/dev/{name}", mode: 0x1ff);
+        return $"/eos/dev/{name}";
+    }
+
+    private async Task<string> CatAsync(string path) => (await one.Node.CliAsync("cat", path)).Output;
+}
