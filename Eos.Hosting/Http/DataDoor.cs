@@ -1,6 +1,6 @@
 using System.Globalization;
-using Eos.Host.Callers;
 using Eos.Fst;
+using Eos.Host.Callers;
 using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Connections;

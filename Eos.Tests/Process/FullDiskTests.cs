@@ -11,6 +11,43 @@ public sealed class FullDiskTests
     private const string Names = "/eos/dev/names";
     private static readonly string NoSpace = $"{(int)Errno.NoSpace}";
 
+    [FullDiskFact(NeedsXRootD = true)]
+    public async Task A_file_without_an_announced_size_needs_its_room_once()
+    {
+        const string program = """
+            import os, random, sys, time
+            from XRootD import client
+            from XRootD.client.flags import OpenFlags as O
+            def must(answer):
+                assert answer[0].ok, answer[0].message
+                return answer[1]
+            def store(flags, order):
+                file = client.File()
+                must(file.open(sys.argv[1], flags))
+                for piece in order:
+                    must(file.write(random.Random(piece).randbytes(50_000), piece * 50_000))
+                must(file.close())
+                must(file.open(sys.argv[1]))
+                for piece in order:
+                    assert must(file.read(piece * 50_000, 50_000)) == random.Random(piece).randbytes(50_000)
+                must(file.close())
+            store(O.NEW, range(500))
+            store(O.DELETE, [0])
+            while os.statvfs(sys.argv[2]).f_bavail * 4096 < 30 << 20: time.sleep(0.05)
+            store(O.DELETE, [*range(250, 500), *range(249, -1, -1)])
+            """;
+        using var mount = new TinyMount(32);
+        await using var node = new EosProcess();
+        Directory.CreateDirectory(node.Data);
+        Directory.CreateSymbolicLink(Path.Combine(node.Data, "fst"), mount.Path);
+        await node.StartAsync("--set", "eos.fst.headroom=1MiB", "--set", "eos.fst.report-interval=200ms");
+        var url = new XRootDTools(node.Status.Values["root"]).Url("/eos/dev/large");
+
+        var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", program, url, mount.Path]);
+
+        Assert.True(outcome.Code == 0, $"{outcome}\n{node.Log}");
+    }
+
     [FullDiskFact]
     public async Task An_upload_that_does_not_fit_is_refused_and_leaves_nothing()
     {

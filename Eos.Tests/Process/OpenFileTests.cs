@@ -81,7 +81,10 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
         var ofUpload = await user.OpenWriteAsync($"{folder}/g", new PutOptions());
         foreach (var capability in new[] { ofRoot.Capability, ofUpload.Capability, "none" })
             Assert.Equal(Errno.NotPermitted, await WhyAsync(user.UpdateHeldAsync(capability, default)));
-        Assert.Equal(Errno.NotPermitted, await WhyAsync(_root.UpdateHeldAsync(ofRoot.Capability[..^3] + "AAA", default)));
+        Assert.Equal(
+            Errno.NotPermitted,
+            await WhyAsync(_root.UpdateHeldAsync(ofRoot.Capability[..^3] + "AAA", default))
+        );
     }
 
     [Theory]

@@ -12,6 +12,16 @@ public sealed class FullDiskFactAttribute : FactAttribute
         if (!OperatingSystem.IsLinux() || Environment.UserName != "root")
             Skip = "needs root on Linux, to mount a small tmpfs";
     }
+
+    public bool NeedsXRootD
+    {
+        get;
+        set
+        {
+            field = value;
+            Skip ??= value ? new Processes.XRootDPeerFactAttribute().Skip : null;
+        }
+    }
 }
 
 /// <summary>A filesystem of a few megabytes.</summary>

@@ -29,6 +29,7 @@ internal sealed class Draft : IDisposable
         _shelf = shelf;
         _name = name;
         _log = new DraftLog(file);
+        Space = new DraftSpace(shelf, file, () => _end);
     }
 
     /// <summary>By which the file was opened.</summary>
@@ -47,6 +48,8 @@ internal sealed class Draft : IDisposable
 
     /// <summary>What the changes take on the disk.</summary>
     public long Bytes => _end - _first;
+
+    public DraftSpace Space { get; }
 
     public IReadOnlyList<DraftExtent> Extents => _extents.All;
 
@@ -145,9 +148,9 @@ internal sealed class Draft : IDisposable
     public void Restart(DraftBasis basis)
     {
         Rebase(basis); // first: without it an empty draft would replace the file
-        _log.Cut(_first);
         _extents.CutAt(0);
         (_end, Cut, Length) = (_first, null, basis.Length);
+        Space.Release();
     }
 
     public void Remove()

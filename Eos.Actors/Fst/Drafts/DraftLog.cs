@@ -43,8 +43,6 @@ internal sealed class DraftLog(IDraftFile file) : IDisposable
         return (new((DraftKind)head[8], BinaryPrimitives.ReadInt64LittleEndian(head[13..]), time), body.Length);
     }
 
-    public void Cut(long length) => file.Cut(length);
-
     /// <summary>Removes the begin of a record behind the last whole one. Without one the file keeps its time.</summary>
     public void CutTorn(long end)
     {

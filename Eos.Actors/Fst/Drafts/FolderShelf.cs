@@ -95,6 +95,10 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
 
         public void Cut(long length) => Guarded(() => file.SetLength(length));
 
+        public bool Reserve(long at, long length) => Guarded(() => file.Reserve(at, length));
+
+        public void Free(long at, long length) => Guarded(() => file.Free(at, length));
+
         public void Dispose() => file.Dispose();
     }
 }

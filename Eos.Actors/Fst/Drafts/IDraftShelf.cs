@@ -34,5 +34,12 @@ internal interface IDraftFile : IDisposable
     /// <summary>Writes both, one behind the other.</summary>
     void Write(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> body, long at);
 
+    /// <summary>Space that is reserved beyond the length is given back.</summary>
     void Cut(long length);
+
+    /// <inheritdoc cref="IVolumeFile.Reserve"/>
+    bool Reserve(long at, long length);
+
+    /// <inheritdoc cref="IVolumeFile.Free"/>
+    void Free(long at, long length);
 }

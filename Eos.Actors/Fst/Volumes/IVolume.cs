@@ -81,6 +81,9 @@ internal interface IVolumeFile : IDisposable
     /// <summary>Reserves space without changing the length. False where the file system cannot.</summary>
     bool Reserve(long at, long length);
 
+    /// <summary>Gives back the space of bytes that nobody reads any more, where the file system can.</summary>
+    void Free(long at, long length);
+
     /// <summary>Has these bytes written out soon, so that a sync has little left to do.</summary>
     void StartWriteBack(long at, long length);
 }

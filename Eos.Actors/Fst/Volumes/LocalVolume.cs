@@ -131,6 +131,12 @@ internal sealed class LocalVolume : IVolume
 
         public bool Reserve(long at, long length) => OperatingSystem.IsLinux() && Posix.Reserve(handle, at, length);
 
+        public void Free(long at, long length)
+        {
+            if (OperatingSystem.IsLinux())
+                Posix.Free(handle, at, length);
+        }
+
         public void StartWriteBack(long at, long length)
         {
             if (OperatingSystem.IsLinux())

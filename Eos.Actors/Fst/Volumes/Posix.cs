@@ -12,6 +12,7 @@ namespace Eos.Fst;
 internal static partial class Posix
 {
     private const int KeepSize = 1;
+    private const int PunchHole = 2;
     private const uint StartWriting = 2;
 
     /// <summary>Reserves disk space without changing the length. False where the filesystem cannot.</summary>
@@ -24,6 +25,10 @@ internal static partial class Posix
             return false;
         throw new DiskFault(error, "no room for the file");
     }
+
+    /// <summary>Gives the space of these bytes back. Nothing where the filesystem cannot.</summary>
+    public static void Free(SafeFileHandle file, long offset, long length) =>
+        _ = fallocate(file, KeepSize | PunchHole, offset, length);
 
     /// <summary>
     /// Asks the kernel to write these bytes out soon, so that the final sync has little left to do. Nothing where the

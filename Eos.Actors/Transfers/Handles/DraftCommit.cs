@@ -20,7 +20,18 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
+    /// <summary>
+    /// The disk has no room for a second copy of a whole file: the draft's space is given back while it is sent.
+    /// </summary>
+    private bool _isInPlace;
+
+    /// <summary>That has begun, so there is no second try.</summary>
+    private bool _isConsumed;
+
     private Instant Modified => opened.Modified ?? draft.Modified;
+
+    /// <summary>All places of the file may lie on the draft's disk.</summary>
+    private bool IsShortOfRoom => draft.Space.Room < 2 * opened.Content.Layout.PhysicalOf((ulong)draft.Bytes);
 
     /// <summary>Returns when the changes are on stable storage everywhere, and the draft is empty.</summary>
     /// <exception cref="EosException">ESTALE: the file is gone. EAGAIN: the outcome may be unknown.</exception>
@@ -28,6 +39,8 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
     {
         var clock = parts.Server.Clock;
         var began = clock.Now;
+        if (draft.Space.IsReserved || IsShortOfRoom)
+            draft.Space.Release();
         for (var tries = 1; ; tries++)
         {
             var tried = clock.Now;
@@ -35,9 +48,21 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
             try
             {
                 var size = draft.Basis.IsStored ? default(ulong?) : (ulong)draft.Length;
-                var ask = new Reopening(draft.Capability, draft.Basis.File, Modified, size) { GoneSince = goneSince };
+                var ask = new Reopening(draft.Capability, draft.Basis.File, Modified, size)
+                {
+                    GoneSince = goneSince,
+                    IsInPlace = _isInPlace,
+                };
                 await StoreAsync(Reopening.GrantOf(await parts.Reopen(ask, CancellationToken.None)));
                 return;
+            }
+            catch (EosException failure) when (_isConsumed)
+            {
+                throw MayPass(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
+            }
+            catch (EosException full) when (full.Why == Errno.NoSpace && MayGoInPlace(goneSince))
+            {
+                _isInPlace = true;
             }
             catch (EosException failure) when (failure.Why == Errno.NoEntry)
             {
@@ -65,7 +90,7 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
         var damage = default(DiskFault);
         try
         {
-            var size = isWhole ? (ulong?)draft.Length : null;
+            var size = isWhole && !_isInPlace ? (ulong?)draft.Length : null;
             var stored = await parts.Server.Peers.StoreAsync(to, size, SendAsync, Modified, CancellationToken.None);
             draft.Restart(new DraftBasis(file, (long)stored.Size, IsStored: true));
         }
@@ -92,6 +117,10 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
             }
         }
     }
+
+    /// <summary>Nobody would hear of a failure if the client is gone: its draft waits for room instead.</summary>
+    private bool MayGoInPlace(Instant? goneSince) =>
+        !_isInPlace && !draft.Basis.IsStored && goneSince is null && IsShortOfRoom;
 
     /// <summary>
     /// Only the gateway says that a file is gone or closed to its holder. A server may lack what another writer has
@@ -136,10 +165,13 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
     private async Task SendWholeAsync(Stream to, byte[] buffer, CancellationToken cancel)
     {
         var sent = 0L;
+        var consume = (_isConsumed = _isInPlace) ? draft.Space.Consume(draft.Extents) : null;
         foreach (var extent in draft.Extents)
         {
             await SendZerosAsync(to, buffer, extent.Start - sent, cancel);
-            await to.WriteAsync(draft.Read(extent, buffer), cancel);
+            var bytes = draft.Read(extent, buffer);
+            consume?.Invoke(extent);
+            await to.WriteAsync(bytes, cancel);
             sent = extent.End;
         }
         await SendZerosAsync(to, buffer, draft.Length - sent, cancel);

@@ -30,6 +30,10 @@ internal sealed class WriteHandle : FileHandle
     private bool _isOver;
     private bool _wasLonger;
 
+    /// <summary>Blocks that the changes touch, some perhaps counted several times, and the last of them.</summary>
+    private long _blocks;
+    private long _lastBlock;
+
     /// <param name="ended">Is called when it has let go of the draft.</param>
     public WriteHandle(HandleParts parts, IFilesystemGate gate, Draft draft, Action<WriteHandle> ended)
     {
@@ -97,13 +101,13 @@ internal sealed class WriteHandle : FileHandle
     }
 
     public override async Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
-        _failure ??= await TransferStep.Run(AdmitAsync((ulong)at + (ulong)length, length, cancel));
+        _failure ??= await TransferStep.Run(AdmitAsync(at, length, cancel));
 
     public override async Task<TransferRefusal?> WriteAsync(
         long at,
         ReadOnlyMemory<byte> bytes,
         CancellationToken cancel
-    ) => await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => _draft.Write(bytes, at, now));
+    ) => await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => Write(bytes, at, now));
 
     public override async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
@@ -203,8 +207,9 @@ internal sealed class WriteHandle : FileHandle
         return refusal;
     }
 
-    private async Task AdmitAsync(ulong end, long bytes, CancellationToken cancel)
+    private async Task AdmitAsync(long at, long bytes, CancellationToken cancel)
     {
+        var end = (ulong)at + (ulong)bytes;
         if (end > _capability.Allowed && _draft.Basis.IsStored)
         {
             var now = await _parts.Reopen(new Reopening(_draft.Capability, File, null, null), cancel);
@@ -216,11 +221,42 @@ internal sealed class WriteHandle : FileHandle
         if (_draft.Extents.Count >= MostExtents)
             throw new EosException(Errno.OutOfMemory, $"{MostExtents} ranges were written without a sync");
 
-        // A commit puts the bytes beside the file, and then folds them in.
-        var grown = _draft.Basis.IsStored ? _draft.Bytes + bytes : Math.Max(Length, (long)end);
-        var needed = bytes + (_draft.Basis.IsStored ? 2 : 1) * grown / _capability.Content.Layout.Needed;
-        if (grown > 0 && _gate.Drafts.Room < (ulong)needed)
-            throw new EosException(Errno.NoSpace, $"filesystem {_gate.Id} has no room for {needed} bytes");
+        if (TryReserve(at, bytes))
+            return;
+        if (IsChanged && _draft.Basis.IsStored && !IsAllOrNothing)
+        {
+            await CommitAsync();
+            if (TryReserve(at, bytes))
+                return;
+        }
+        throw new EosException(Errno.NoSpace, $"filesystem {_gate.Id} has no room for {bytes} more bytes");
+    }
+
+    /// <summary>
+    /// Room for the bytes in the draft, and for its commit. That of a stored file puts whole blocks beside the file and
+    /// then folds them in; that of a whole file can do with the room of its draft.
+    /// </summary>
+    private bool TryReserve(long at, long bytes)
+    {
+        const int size = BlockTable.UsualBlockSize;
+        var blocks = Math.Min((IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes), Math.Max(Length, at + bytes) / size);
+        var forCommit = size * (_draft.Basis.IsStored ? (2 * blocks / _capability.Content.Layout.Needed) + 3 : 1);
+        var heads = DraftLog.HeadSize * (1 + (bytes / DraftLog.LargestBody));
+        return bytes == 0 || _draft.Space.TryReserve(bytes + heads + forCommit);
+    }
+
+    /// <summary>Blocks of the range but the one in which the write before it has ended.</summary>
+    private long NewBlocksIn(long at, long bytes)
+    {
+        var (first, last) = (at / BlockTable.UsualBlockSize, (at + bytes - 1) / BlockTable.UsualBlockSize);
+        return last - first + (IsChanged && first == _lastBlock ? 0 : 1);
+    }
+
+    private void Write(ReadOnlyMemory<byte> bytes, long at, Instant now)
+    {
+        _blocks = (IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes.Length);
+        _lastBlock = (at + bytes.Length - 1) / BlockTable.UsualBlockSize;
+        _draft.Write(bytes, at, now);
     }
 
     private Task<TransferRefusal?> ChangeAsync(Action<Instant> change) =>

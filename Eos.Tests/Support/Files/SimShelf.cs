@@ -77,6 +77,10 @@ internal sealed class SimShelf(Chances chances, IClock clock) : IDraftShelf
 
         public void Cut(long length) => new FileChange(length, null).ApplyTo(Bytes);
 
+        public bool Reserve(long at, long length) => false;
+
+        public void Free(long at, long length) => new FileChange(at, new byte[length]).ApplyTo(Bytes);
+
         public void Dispose() { }
     }
 
