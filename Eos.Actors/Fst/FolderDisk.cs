@@ -102,6 +102,7 @@ public sealed partial class FolderDisk(string root) : IDisk
                 throw new DiskFault(Errno.NoEntry, $"no bytes of open {open} of file {file}");
             return;
         }
+        var replaces = Volume.Exists(PathOf(file));
         // nobody takes the new bytes for what another open wrote
         if (Volume.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open != open)
             Volume.Remove(RecordPath(file));
@@ -109,6 +110,8 @@ public sealed partial class FolderDisk(string root) : IDisk
         if (Volume.Exists(part))
             Volume.Move(part, PathOf(file));
         Volume.Move(record, RecordPath(file));
+        if (replaces) // else a power cut brings back what was broken, and that is opened first
+            Volume.SyncFolder(FolderOf(file));
     }
 
     /// <inheritdoc />
@@ -117,13 +120,27 @@ public sealed partial class FolderDisk(string root) : IDisk
         {
             if (!Volume.Exists(PathOf(file)))
                 Volume.Remove(PagesPath(file));
+            Volume.Remove(RecordPath(file, open)); // first: without its bytes it would speak for the file's
+            Volume.Remove(RecordPath(file, open) + NewSuffix);
             Volume.Remove(RoomPath(file, open));
             Volume.Remove(PartPath(file, open));
-            Volume.Remove(RecordPath(file, open) + NewSuffix);
-            Volume.Remove(RecordPath(file, open));
             _updates.TryRemove((file, open), out _);
             return 0;
         });
+
+    /// <summary>The same for a transfer that ends, and must end whatever the disk says.</summary>
+    internal void GiveUp(FileId file, OpenId open, ProgressNote? note = null)
+    {
+        try
+        {
+            Discard(file, open);
+            note?.Remove();
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            // the next sweep finds what is left
+        }
+    }
 
     /// <inheritdoc />
     public int Delete(IReadOnlyCollection<FileId> files) =>
@@ -148,6 +165,7 @@ public sealed partial class FolderDisk(string root) : IDisk
                     {
                         Volume.Remove(PagesPath(file));
                         Volume.Remove(PathOf(file));
+                        Volume.Remove(RecordPath(file) + NewSuffix);
                         Volume.Remove(RecordPath(file));
                     }
                 }
@@ -280,7 +298,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
 
     private bool IsThere(FileId file, OpenId open) =>
-        ReadRecord(RecordPath(file))?.Open == open || Volume.Exists(RecordPath(file, open));
+        Guarded(() => ReadRecord(RecordPath(file))?.Open == open || Volume.Exists(RecordPath(file, open)));
 
     private ReplicaRecord? ReadRecord(string path) =>
         Volume.ReadFile(path) is { } bytes ? ReplicaRecordWire.Read(bytes) : null;

@@ -29,7 +29,6 @@ public sealed partial class FolderDisk
         var strange = new List<string>();
         var names = FilesIn(folder)
             .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // they go with their bytes
-            .Where(name => !name.EndsWith(RoomSuffix, StringComparison.Ordinal))
             .ToHashSet(StringComparer.Ordinal);
         foreach (var name in names)
         {
@@ -44,9 +43,9 @@ public sealed partial class FolderDisk
                 else if (Volume.Exists(path))
                     strange.Add(path);
             }
-            else if (TryParsePart(name, out var held))
+            else if (TryParsePart(name.Replace(RoomSuffix, PartSuffix, StringComparison.Ordinal), out var held))
             {
-                if (!names.Contains(name[..^PartSuffix.Length] + RecordSuffix))
+                if (!names.Contains(Path.ChangeExtension(name, RecordSuffix)))
                     partial.Add(held);
             }
             else if (name.EndsWith(NewSuffix, StringComparison.Ordinal))
@@ -66,7 +65,7 @@ public sealed partial class FolderDisk
         }
 
         partial.RemoveAll(upload => Volume.Exists(NotePath(upload.File, upload.Open))); // their clients may come back
-        return new FoundFolder(kept, complete, partial, strange);
+        return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
     }
 
     private static bool HasOpenRecord(HashSet<string> names, string file) =>

@@ -170,7 +170,7 @@ internal sealed class FolderUpdate : IUpdate
         _handle.Dispose();
         _basis.Dispose();
         if (!_isComplete)
-            _disk.Discard(_record.File, _record.Open);
+            _disk.GiveUp(_record.File, _record.Open);
     }
 
     private bool IsChanged(long block) => block * BlockSize >= _basisEnd || _changed.Contains(block);

@@ -167,9 +167,7 @@ internal sealed class FolderUpload : IResumableUpload
         _summer.Dispose();
         _pages.Dispose();
         _note?.Dispose();
-        if (_stays)
-            return;
-        _disk.Discard(_file, _open);
-        _note?.Remove();
+        if (!_stays)
+            _disk.GiveUp(_file, _open, _note);
     }
 }

@@ -25,6 +25,8 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         ReplicaRecord record;
         try
         {
+            // the directory has it, or could not have allowed to change it
+            to.Gate.Disk.Keep(capability.File, capability.Updates!.Value);
             record = await ExamineAsync(cancel);
         }
         catch (DiskFault fault) when (fault.Why is Errno.NoEntry or Errno.InputOutput)
@@ -34,6 +36,8 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
                     throw new EosException(Errno.Busy, $"file {capability.File} was changed since it was opened");
             var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
             await to.Gate.RepairAsync(to.Grant, kind, Patience, cancel);
+            if (to.Gate.Disk.IsUnsettled(capability.File, capability.Updates!.Value))
+                throw new EosException(Errno.TryAgain, $"the repair of file {capability.File} is not accepted yet");
             record = await ExamineAsync(cancel);
         }
         return record with
@@ -66,9 +70,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
     {
         var capability = to.Grant.Capability;
         var disk = to.Gate.Disk;
-        var basis = capability.Updates!.Value;
-        disk.Keep(capability.File, basis); // the directory has it, or could not have allowed to change it
-        using var stored = disk.Open(capability.File, basis);
+        using var stored = disk.Open(capability.File, capability.Updates!.Value);
         var record = stored.Record;
         if ((ulong)stored.Length != record.Size)
             throw new DiskFault(Errno.InputOutput, $"file {record.File} has another length than was stored");
