@@ -14,6 +14,9 @@ public sealed class DiskFault(Errno why, string text, Exception? inner = null) :
     /// <summary>What is wrong with the replica that an update changes; null: the failure is the update's own.</summary>
     internal ReplicaFault? OfBasis { get; init; }
 
+    /// <summary>The bytes were read and are wrong: another try would not help.</summary>
+    internal bool IsDamage { get; init; }
+
     /// <summary>
     /// Any failure of file input or output as a disk fault; the operating system's number where there is one, else EIO.
     /// </summary>

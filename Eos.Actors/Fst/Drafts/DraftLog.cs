@@ -52,7 +52,8 @@ internal sealed class DraftLog(IDraftFile file) : IDisposable
 
     public void Dispose() => file.Dispose();
 
-    public static DiskFault Damaged() => new(Errno.InputOutput, "changes since the last sync are damaged on disk");
+    public static DiskFault Damaged(string text = "changes since the last sync are damaged on disk") =>
+        new(Errno.InputOutput, text) { IsDamage = true };
 
     private static void Compare(ReadOnlySpan<byte> sum, ReadOnlySpan<byte> bytes)
     {

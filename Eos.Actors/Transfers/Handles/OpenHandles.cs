@@ -150,7 +150,11 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
             else if (!handle.IsAllOrNothing || !handle.IsChanged)
                 _settled[name] = changed;
         }
-        catch (DiskFault fault) when (fault.Why == Errno.InputOutput)
+        catch (DiskFault fault) when (!fault.IsDamage && age <= DraftLife)
+        {
+            parts.Server.Notice($"draft {name} of filesystem {gate.Id} is tried again: {fault.Message}");
+        }
+        catch (DiskFault fault)
         {
             parts.Server.Notice($"draft {name} of filesystem {gate.Id} is given up: {fault.Message}");
             shelf.Remove(name);
