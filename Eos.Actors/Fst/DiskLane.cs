@@ -26,7 +26,7 @@ internal sealed class DiskLane
         return next;
     }
 
-    private static object Guarded(Func<object> job, Func<Refusal, object> failed)
+    public static object Guarded(Func<object> job, Func<Refusal, object> failed)
     {
         try
         {

@@ -297,54 +297,12 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                         failure: _ => new Located(x.Asked, null, IsKnown: false)
                     );
                 break;
-            case FilesystemEffect.Attach x:
-                Run(() => Attach(disk, x.Labelled), refusal => new Attached(default, refusal));
-                break;
-            case FilesystemEffect.Measure:
-                Run(() => Measure(disk), refusal => new Measured(default, refusal));
-                break;
-            case FilesystemEffect.Keep x:
-                Run(() => Keep(disk, x), refusal => new Kept(x.Transfer, refusal));
-                break;
-            case FilesystemEffect.Discard x:
-                Run(() => Discard(disk, x), refusal => new Discarded(refusal));
-                break;
-            case FilesystemEffect.Delete x:
-                Run(
-                    () => new Deleted(x.Directory, x.Files, disk.Delete(x.Files), null),
-                    refusal => new Deleted(x.Directory, x.Files, 0, refusal)
-                );
-                break;
             default:
-                throw new InvalidOperationException($"no hand for {effect.GetType().Name}");
+                var job = DiskJob.For(effect, disk, Facts, _parts.System);
+                _lane.Run(job.Run, job.Failed).PipeTo(Self);
+                break;
         }
     }
-
-    private Attached Attach(IDisk disk, bool labelled)
-    {
-        disk.Attach(_parts.Identity.Id, _parts.Identity.Uuid, labelled);
-        return new Attached(disk.Space(), null);
-    }
-
-    private Measured Measure(IDisk disk)
-    {
-        disk.DropInterrupted(_parts.Clock.Now + -_settings.InterruptedLife);
-        return new Measured(disk.Space(), null) { System = _parts.System() };
-    }
-
-    private static Kept Keep(IDisk disk, FilesystemEffect.Keep x)
-    {
-        disk.Keep(x.File, x.Open);
-        return new Kept(x.Transfer, null);
-    }
-
-    private static Discarded Discard(IDisk disk, FilesystemEffect.Discard x)
-    {
-        disk.Discard(x.File, x.Open);
-        return new Discarded(null);
-    }
-
-    private void Run(Func<object> job, Func<Refusal, object> failed) => _lane.Run(job, failed).PipeTo(Self);
 
     private sealed record LeaveTick(IActorRef Asker);
 }

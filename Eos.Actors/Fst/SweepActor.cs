@@ -54,13 +54,13 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
             if (_found is null)
                 Take(SweepRules.OnFolder(_state, null, NoFiles, settings));
             else
-                Context.Parent.Tell(new FilesystemProtocol.AskIdle(OpensOf(_found)));
+                Context.Parent.Tell(SweepJob.AskIdle(_found));
         });
         Receive<FilesystemProtocol.Idle>(x =>
         {
             if (_found is null)
                 return;
-            _found = Only(_found, [.. x.Opens]);
+            _found = SweepJob.Only(_found, x);
             if (list is null || _found.Kept.Count == 0)
                 Take(SweepRules.OnFolder(_state, _found, NoFiles, settings));
             else
@@ -93,10 +93,10 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
             Context.GetLogger().Warning("sweep of filesystem {0}: where files are is not known yet: {1}", fs, x.Why)
         ); // the question is repeated
         Receive<Tick>(_ => Take(SweepRules.OnTick(_state, fs, clock.Now, settings)));
-        Receive<JobDone>(x =>
+        Receive<SweepEffect>(_ => JobEnded());
+        Receive<Refusal>(refusal =>
         {
-            if (x.Refusal is { } refusal)
-                Context.GetLogger().Warning("sweep of filesystem {0}: {1}", fs, refusal.Text);
+            Context.GetLogger().Warning("sweep of filesystem {0}: {1}", fs, refusal.Text);
             JobEnded();
         });
         Receive<FstProtocol.Noted>(_ => { });
@@ -149,15 +149,6 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
                     )
                     .PipeTo(Self);
                 break;
-            case SweepEffect.SetAside x:
-                RunAll(x.Paths, _disk.SetAside);
-                break;
-            case SweepEffect.Discard x:
-                RunAll(x.Opens, held => _disk.Discard(held.File, held.Open));
-                break;
-            case SweepEffect.Keep x:
-                RunAll(x.Opens, held => _disk.Keep(held.File, held.Open));
-                break;
             case SweepEffect.Delete x:
                 Context.Parent.Tell(x.Found);
                 break;
@@ -185,22 +176,10 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
                 StopAfterJobs();
                 break;
             default:
-                throw new InvalidOperationException($"no hand for {effect.GetType().Name}");
+                _jobs++;
+                _lane.Run(() => SweepJob.Run(effect, _disk), refusal => refusal).PipeTo(Self);
+                break;
         }
-    }
-
-    private void RunAll<T>(ImmutableArray<T> things, Action<T> job) =>
-        Run(() =>
-        {
-            foreach (var thing in things)
-                job(thing);
-            return new JobDone(null);
-        });
-
-    private void Run(Func<object> job)
-    {
-        _jobs++;
-        _lane.Run(job, refusal => new JobDone(refusal)).PipeTo(Self);
     }
 
     private void JobEnded()
@@ -215,23 +194,6 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         if (_isDone && _jobs == 0)
             Context.Stop(Self);
     }
-
-    private static ImmutableArray<FstProtocol.Held> OpensOf(FoundFolder folder) =>
-        [
-            .. folder.Partial,
-            .. folder.Complete.Concat(folder.Kept).Select(record => new FstProtocol.Held(record.File, record.Open)),
-        ];
-
-    private static FoundFolder Only(FoundFolder folder, HashSet<FstProtocol.Held> idle) =>
-        folder with
-        {
-            Kept = [.. folder.Kept.Where(record => idle.Contains(new FstProtocol.Held(record.File, record.Open)))],
-            Complete =
-            [
-                .. folder.Complete.Where(record => idle.Contains(new FstProtocol.Held(record.File, record.Open))),
-            ],
-            Partial = [.. folder.Partial.Where(idle.Contains)],
-        };
 
     private static async Task<FrozenDictionary<FileId, DirectoryId>> FindAsync(
         Func<FileId, Task<DirectoryId?>> find,
@@ -264,8 +226,6 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
     private sealed record NotListed(string Why);
 
     private sealed record ListAgain;
-
-    private sealed record JobDone(Refusal? Refusal);
 
     private sealed record Tick;
 }

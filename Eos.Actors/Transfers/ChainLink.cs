@@ -15,7 +15,7 @@ internal sealed class ChainLink : IAsyncDisposable
     private const int BlocksAhead = 4;
     private readonly Pipe _pipe;
     private readonly CancellationTokenSource _broken = new();
-    private readonly TaskCompletionSource _taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _taken = new();
     private readonly Task<PeerReplica> _answer;
 
     private readonly ChainGrant _next;
@@ -66,6 +66,7 @@ internal sealed class ChainLink : IAsyncDisposable
         try
         {
             await await Task.WhenAny(link._taken.Task, link._answer);
+            await Task.Yield(); // not within the sender's call
             return link;
         }
         catch

@@ -147,7 +147,7 @@ internal sealed class StripeSet : IDisposable
                     throw TooFew(found.Count, last);
 
                 var patience = waiting.Count > 0 ? _patience : Timeout.InfiniteTimeSpan;
-                var ready = await FirstAsync(running, patience, ended.Token);
+                var ready = await FirstAsync(running, patience, cancel);
                 if (ready is not null)
                 {
                     running.Remove(ready);

@@ -5,11 +5,18 @@ namespace Eos.Tests.Simulation;
 public class OpenFilesSimulation
 {
     [Fact]
-    public async Task Every_name_has_what_was_answered_whatever_fails()
+    public void Every_copy_of_every_file_has_what_was_answered_whatever_fails()
     {
         var commits = 0;
-        for (var seed = 1ul; seed <= 60; seed++)
-            commits += await OpenFilesFilm.ShowAsync(seed);
-        Assert.InRange(commits, 400, int.MaxValue);
+        for (var seed = 1ul; seed <= 30; seed++)
+            commits += OpenFilesFilm.Show(seed).Model.Commits;
+        Assert.InRange(commits, 300, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_seed_tells_the_same_story_again()
+    {
+        for (var seed = 1ul; seed <= 3; seed++)
+            Assert.Equal(OpenFilesFilm.Show(seed).World.Story, OpenFilesFilm.Show(seed).World.Story);
     }
 }

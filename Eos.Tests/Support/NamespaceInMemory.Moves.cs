@@ -34,24 +34,30 @@ public sealed partial class NamespaceInMemory
             Now += TimeSpan.FromSeconds(10);
             for (var i = 0; i < 30 && !_mover.IsIdle; i++)
                 _mover.Step(Tell);
-            foreach (var id in _directories.Keys.ToList())
-            {
-                var facts = new Facts(Now, DirectoryModel.Settings);
-                foreach (
-                    var due in (Decision[])
-                        [DirectoryRules.Tick(State(id), facts, _ops.Next()), HandoverRules.Repeat(State(id))]
-                )
-                {
-                    Follow(id, due);
-                    Carry(id, due, facts);
-                }
-            }
+            TickAll();
             if (
                 _mover.IsIdle && _directories.Values.All(d => d.Prepared.IsEmpty && d.Moves.IsEmpty && d.Outbox.IsEmpty)
             )
                 return;
         }
         Assert.Fail("names are still held, or renamings not settled");
+    }
+
+    /// <summary>Each directory repeats what was not answered.</summary>
+    public void TickAll()
+    {
+        foreach (var id in _directories.Keys.ToList())
+        {
+            var facts = new Facts(Now, DirectoryModel.Settings);
+            foreach (
+                var due in (Decision[])
+                    [DirectoryRules.Tick(State(id), facts, _ops.Next()), HandoverRules.Repeat(State(id))]
+            )
+            {
+                Follow(id, due);
+                Carry(id, due, facts);
+            }
+        }
     }
 
     /// <summary>

@@ -24,6 +24,7 @@ public sealed partial class NamespaceInMemory : IClock
     private readonly MoverInMemory _mover = new();
     private ulong _number = 1;
     private ViewState _view = ViewState.Empty;
+    private (object? From, ViewConfiguration Parsed) _configured;
     private ulong _client = 1;
     private ulong _reports;
 
@@ -44,7 +45,12 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>With what the instance has configured.</summary>
     public ViewState View
     {
-        get => _view.Apply(ViewConfiguration.Parse(Instance.State));
+        get
+        {
+            if (!ReferenceEquals(_configured.From, Instance.State))
+                _configured = (Instance.State, ViewConfiguration.Parse(Instance.State));
+            return ReferenceEquals(_view.Configuration, _configured.Parsed) ? _view : _view.Apply(_configured.Parsed);
+        }
         set => _view = value;
     }
 
@@ -52,6 +58,9 @@ public sealed partial class NamespaceInMemory : IClock
 
     /// <summary>What filesystems were ordered.</summary>
     public List<FstProtocol.IOrder> Ordered { get; } = [];
+
+    /// <summary>Gets the orders of directories to delete replicas.</summary>
+    public Action<FstProtocol.DropReplicas> Deleting { get; set; } = _ => { };
 
     /// <summary>What nodes answer to a question that goes to all of them.</summary>
     public Func<object, IEnumerable<INodeReply>> Nodes { get; set; } = _ => [];
@@ -114,6 +123,19 @@ public sealed partial class NamespaceInMemory : IClock
 
     public DirectoryState State(DirectoryId id) => _directories.GetValueOrDefault(id) ?? DirectoryState.Unborn;
 
+    /// <summary>The directory that has a file, by the index.</summary>
+    public DirectoryId? FindOwner(FileId file) =>
+        _rows.Scan(NamespaceIndex.Files, NamespaceIndex.Key(file), default, 1).Rows is [var row]
+            ? NamespaceIndex.DirectoryOf(row.Value.Span)
+            : null;
+
+    public HashSet<FileId> FilesOn(FsId fs) =>
+        [
+            .. _rows
+                .Scan(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), default, 10_000)
+                .Rows.Select(row => NamespaceIndex.FileOf(row.Key.Span)),
+        ];
+
     private Operation OperationOf(IRequest request)
     {
         var claim = request.Head.Claim;
@@ -163,6 +185,8 @@ public sealed partial class NamespaceInMemory : IClock
 
     private void Carry(DirectoryId from, Decision decision, Facts facts)
     {
+        foreach (var effect in decision.Effects.OfType<Effect.DeleteReplicas>())
+            Deleting(effect.Order);
         foreach (var effect in decision.Effects.OfType<Effect.SendCommand>())
         {
             var state = State(from);

@@ -17,23 +17,26 @@ public sealed class OpenHandleTests : IDisposable
     private const string Folder = "/eos/dev/d";
     private const string Path = $"{Folder}/f";
     private const uint User = 8;
-    private static readonly TimeSpan ResumeTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly SimServers _servers = new(new Chances(1));
+    private readonly SimServers _servers = new(new Chances(1), nodes: 1);
     private readonly OpenHandles _handles;
     private string _capability = "";
 
     public OpenHandleTests()
     {
-        _handles = new OpenHandles(_servers.Parts, ResumeTimeout);
+        _handles = Node.Process.Handles;
         Eos.Must(h => new MakeDirectory(h, Folder, false, 0x1ff));
     }
 
     private NamespaceInMemory Eos => _servers.Eos;
 
+    private SimNode Node => _servers.Nodes[0];
+
+    private IFilesystemGate Gate => Node.Process.Gate;
+
     private FileRecord Info => Assert.IsType<FileInformation>(Eos.Do(h => new Inform(h, Path))).File;
 
-    public void Dispose() => _servers.Dispose();
+    public void Dispose() => _servers.Loop.ThrowFault();
 
     [Theory]
     [InlineData("sys.acl", "u:8:rwx!u")]
@@ -54,10 +57,10 @@ public sealed class OpenHandleTests : IDisposable
     public async Task A_file_stays_open_for_days_and_has_the_time_of_its_last_write()
     {
         var file = await CreateAsync("a");
-        await _servers.PauseAsync(TimeSpan.FromDays(3));
+        await PauseAsync(TimeSpan.FromDays(3));
         await WriteAsync(file, 1, "b");
         var written = Eos.Now;
-        await _servers.PauseAsync(TimeSpan.FromDays(3));
+        await PauseAsync(TimeSpan.FromDays(3));
 
         Assert.Null(await file.CloseAsync());
         Assert.Equal(("ab", written), (Stored(), Info.Times.Modified));
@@ -120,13 +123,13 @@ public sealed class OpenHandleTests : IDisposable
     public async Task All_or_nothing_waits_for_its_client_and_then_leaves_nothing()
     {
         await _handles.LeaveAsync(await CreateAsync("a", Opening.HandleAllOrNothing));
-        await _handles.SweepAsync(_servers);
-        Assert.Single(_servers.Shelf.List());
-        await _servers.PauseAsync(2 * ResumeTimeout);
-        await _handles.SweepAsync(_servers);
+        await _handles.SweepAsync(Gate);
+        Assert.Single(Gate.Drafts.List());
+        await PauseAsync(2 * SimProcess.ResumeTimeout);
+        await _handles.SweepAsync(Gate);
 
-        Assert.Empty(_servers.Shelf.List());
-        Assert.Null(_servers.Read(Path));
+        Assert.Empty(Gate.Drafts.List());
+        Assert.Null(_servers.Find(Path));
         Assert.Equal(Errno.InputOutput, (await _handles.OpenAsync(_capability, true, default)).Refusal?.Why);
     }
 
@@ -144,8 +147,9 @@ public sealed class OpenHandleTests : IDisposable
         await _handles.LeaveAsync(file);
         Assert.Equal("", Stored());
         _servers.Losing = 0;
+        Node.Process.Report();
 
-        await _handles.SweepAsync(_servers);
+        await _handles.SweepAsync(Gate);
         Assert.Equal("a", Stored());
     }
 
@@ -156,12 +160,12 @@ public sealed class OpenHandleTests : IDisposable
     {
         await (await CreateAsync("old")).CloseAsync();
         await OpenAndWriteAsync("dead");
-        await _servers.PauseAsync(TimeSpan.FromMinutes(1));
+        await PauseAsync(TimeSpan.FromMinutes(1));
         Assert.Null(await (await OpenAndWriteAsync("again")).CloseAsync());
 
-        await new OpenHandles(_servers.Parts, ResumeTimeout).SweepAsync(_servers);
+        await new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout).SweepAsync(Gate);
         Assert.Equal("again", Stored());
-        Assert.Empty(_servers.Shelf.List());
+        Assert.Empty(Gate.Drafts.List());
 
         async Task<WriteHandle> OpenAndWriteAsync(string text)
         {
@@ -174,10 +178,57 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_draft_outlasts_a_disk_that_fails_for_a_while()
+    {
+        await CreateAsync("a");
+        var restarted = new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout);
+        Node.Disk.Failing = 0.3;
+        _servers.Losing = 1;
+        for (var sweeps = 0; sweeps < 100; sweeps++)
+            await TransferStep.Run(restarted.SweepAsync(Gate));
+        Node.Disk.Failing = _servers.Losing = 0;
+        Node.Process.Report();
+
+        await restarted.SweepAsync(Gate);
+        Assert.Equal("a", Stored());
+    }
+
+    [Theory]
+    [InlineData(".part")]
+    [InlineData(".rec")]
+    public async Task A_commit_whose_fsync_fails_is_sent_again_and_survives_a_power_cut(string synced)
+    {
+        var file = await CreateAsync("old");
+        Assert.Null(await file.SyncAsync());
+        await WriteAsync(file, 1, "ne");
+        Node.Disk.FailsSyncOf = synced;
+
+        Assert.Null(await file.SyncAsync());
+        Assert.Null(Node.Disk.FailsSyncOf);
+        Node.Disk.CutPower();
+        Assert.Equal("one", Stored());
+    }
+
+    [Fact]
+    public async Task While_every_fsync_fails_a_commit_is_refused_for_good_and_the_file_stays()
+    {
+        var file = await CreateAsync("old");
+        Assert.Null(await file.SyncAsync());
+        await WriteAsync(file, 1, "ne");
+        _servers.Reopened += (_, _) => Node.Disk.FailsSyncOf = "";
+
+        var refusal = await file.SyncAsync();
+        Assert.Contains("the simulated disk says", refusal!.Text);
+        Assert.Equal(refusal, await file.CloseAsync());
+        Node.Disk.CutPower();
+        Assert.Equal("old", Stored());
+    }
+
+    [Fact]
     public async Task An_expired_capability_opens_nothing_and_no_door_asks_with_it()
     {
         await (await CreateAsync("a")).CloseAsync();
-        await _servers.PauseAsync(TimeSpan.FromDays(1));
+        await PauseAsync(TimeSpan.FromDays(1));
         Assert.Equal(Errno.KeyExpired, (await _handles.OpenAsync(_capability, false, default)).Refusal?.Why);
 
         var ask = new HandleProtocol.Reopen(Eos.Head(), _capability, Info.Id, Eos.Now, null);
@@ -221,7 +272,19 @@ public sealed class OpenHandleTests : IDisposable
     private void Set(string key, string value) =>
         Eos.Must(h => new ChangeAttributes(h, Folder, NoOptions.SetItem(key, value), "", false));
 
-    private string Stored(string path = Path) => Encoding.ASCII.GetString(_servers.Read(path)!);
+    private async Task PauseAsync(TimeSpan time)
+    {
+        await _servers.Loop.PauseAsync(time);
+        Node.Process.Report();
+    }
+
+    private string Stored(string path = Path)
+    {
+        var file = _servers.Find(path)!;
+        using var stored = Node.Inspector.Open(file.Id, file.Open);
+        var bytes = new byte[stored.Length];
+        return Encoding.ASCII.GetString(bytes, 0, stored.Read(bytes, 0));
+    }
 
     private async Task<WriteHandle> CreateAsync(string text, Opening opening = Opening.Handle)
     {

@@ -13,15 +13,17 @@ internal static class ChaosCommand
                ./eos chaos --pause [SECONDS]                 SIGSTOP for long, then SIGCONT: how soon does the node serve again?
                ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
-               ./eos chaos --sim --files [MINUTES]           open files on a simulated disk
+               ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
                ./eos chaos --failover [KILLS [PRESET]]
                ./eos chaos --boot KEYS [ROUNDS]
         """;
 
     public static async Task<int> RunAsync(IReadOnlyList<string> words)
     {
+        if (words is ["--sim", "--files", "--seeds", var range] && Raft.SimChaos.Range(range) is var (first, last))
+            return Files.FileFilms.Show(first, last, TimeSpan.FromDays(365));
         if (words is ["--sim", "--files", ..] && MinutesOf(words.ElementAtOrDefault(2)) is { } simulated)
-            return await OpenFilesAsync(simulated);
+            return Files.FileFilms.Show(1, ulong.MaxValue, simulated);
         if (words is ["--files", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } real)
             return await FileChaos.RunAsync(
                 real,
@@ -115,23 +117,6 @@ internal static class ChaosCommand
         double.TryParse(word ?? "2", CultureInfo.InvariantCulture, out var minutes) && minutes > 0
             ? TimeSpan.FromMinutes(minutes)
             : null;
-
-    private static async Task<int> OpenFilesAsync(TimeSpan time)
-    {
-        var seed = 0ul;
-        try
-        {
-            for (var end = DateTime.UtcNow + time; DateTime.UtcNow < end; )
-                await Files.OpenFilesFilm.ShowAsync(++seed);
-        }
-        catch (Xunit.Sdk.XunitException violation)
-        {
-            Console.WriteLine($"FAULT with seed {seed}: {violation}");
-            return 1;
-        }
-        Console.WriteLine($"{seed} seeds done, no violation");
-        return 0;
-    }
 
     private static async Task<int> TreesAsync(int rounds, ulong seed)
     {

@@ -1,7 +1,7 @@
-using System.Buffers.Binary;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Tests.Support.Raft;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
@@ -9,160 +9,123 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>
-/// What is around open files: real gateway operations and directories, and data servers that keep bytes in memory.
-/// Those lose requests and answers. The filesystem of the drafts has no replica itself.
+/// An instance on simulated disks and links. Gateway operations, directory rules, handles, transfers, the rules of
+/// filesystems and their disk code are the real ones.
 /// </summary>
-internal sealed class SimServers : IPeers, IFilesystemGate
+internal sealed class SimServers
 {
-    private readonly Chances _chances;
-    private readonly Dictionary<OpenId, byte[]> _bytes = [];
+    private static readonly TimeSpan DirectoryTick = TimeSpan.FromSeconds(15);
 
-    public SimServers(Chances chances)
+    private int _sessions;
+
+    public SimServers(Chances chances, int nodes)
     {
-        _chances = chances;
-        Shelf = new SimShelf(chances, Eos);
-        var keys = new CapabilityKeys(NamespaceInMemory.Key, null);
-        var server = new DataServerParts(_ => this, () => keys, this, Eos, _ => { });
-        var settings = TransferSettings.From(new Settings(Settings.Reference, "eos.http"));
-        Parts = new HandleParts(server, settings, ReopenAsync, PauseAsync, TimeSpan.FromSeconds(1));
+        Chances = chances;
+        Loop = new SimLoop(Eos, chances);
+        Eos.View = global::Eos.Views.ViewState.Empty;
+        Eos.Deleting = Order;
+        Nodes = [.. Enumerable.Range(1, nodes).Select(number => new SimNode(this, (uint)number))];
+        foreach (var node in Nodes)
+            node.Process.Start();
+        Loop.After(DirectoryTick, TickDirectories);
     }
+
+    /// <summary>A directory has accepted the bytes of an open.</summary>
+    public event Action<FstProtocol.CommitFile, DirectoryProtocol.OpenRecord>? Committed;
+
+    /// <summary>A handle, named by its capability, has got an open for its changes.</summary>
+    public event Action<string, OpenId>? Reopened;
 
     public NamespaceInMemory Eos { get; } = new();
 
-    public SimShelf Shelf { get; }
+    public Chances Chances { get; }
 
-    public HandleParts Parts { get; }
+    public SimLoop Loop { get; }
 
-    /// <summary>The chance of each request to a data server, and of each answer, to be lost.</summary>
+    public IReadOnlyList<SimNode> Nodes { get; }
+
+    /// <summary>What has happened, for whoever looks into a failure.</summary>
+    public List<string> Story { get; } = [];
+
+    /// <summary>The chance of each message, and of each piece of a transfer, to be lost.</summary>
     public double Losing { get; set; }
 
-    /// <summary>What the loss looks like.</summary>
+    /// <summary>What the loss looks like to a transfer.</summary>
     public Errno Loss { get; set; } = Errno.Communication;
 
-    public TimeSpan Patience => TimeSpan.FromSeconds(1);
+    public SimNode this[FsId fs] => Nodes[(int)fs.Value - 1];
 
-    public FsId Id => new(99);
+    public Guid NewSession() => new(++_sessions, 0, 0, new byte[8]);
 
-    public IDisk Disk => throw new NotSupportedException("no replica lies here");
+    public void Note(string line) => Story.Add($"{Eos.Now.Nanoseconds / 1_000_000 % 100_000_000, 8} {line}");
 
-    public FilesystemMeter Meter { get; } = new();
-
-    IDraftShelf IFilesystemGate.Drafts => Shelf;
-
-    /// <summary>What everybody reads; null: there is no such file.</summary>
-    public byte[]? Read(string path) =>
-        Eos.Do(h => new Inform(h, path)) is FileInformation { File: var file } ? _bytes[file.Open] : null;
-
-    public Task PauseAsync(TimeSpan time)
+    /// <summary>Asks the gateway, whose orders go to the filesystems.</summary>
+    public IFinal Ask(Func<Head, IRequest> request, uint uid = 0)
     {
-        Eos.Now += time;
-        Eos.AddFilesystem(1); // it reports
-        return Task.CompletedTask;
+        var answer = Eos.Do(request, uid);
+        var orders = Eos.Ordered.ToList();
+        Eos.Ordered.Clear();
+        Eos.Told.Clear();
+        orders.ForEach(Order);
+        return answer;
     }
 
-    public async Task<PeerReplica> StoreAsync(
-        ChainGrant to,
-        ulong? size,
-        Func<Stream, CancellationToken, Task> write,
-        Instant modified,
-        CancellationToken cancel
-    )
-    {
-        MayLose();
-        var sent = new MemoryStream();
-        try
-        {
-            await write(sent, cancel);
-        }
-        catch (IOException broken)
-        {
-            throw new PeerFault(Id, Errno.Communication, broken.Message);
-        }
-        var capability = to.Capability;
-        var bytes = capability.Updates is { } basis ? Apply(_bytes[basis], sent.ToArray()) : sent.ToArray();
-        Assert.Equal(size ?? (ulong)bytes.Length, (ulong)bytes.Length);
-        _bytes[capability.Open] = bytes;
-        var redirect = new Redirect(default, "", 0, "", to.Text, capability.File, capability.Open, 0);
-        if (Eos.Commit(redirect, (ulong)bytes.Length, modified: modified) is FstProtocol.CommitRefused refused)
-            throw new PeerFault(Id, refused.Why, refused.Text);
-        MayLose();
-        return new PeerReplica((ulong)bytes.Length, null);
-    }
+    /// <summary>Null: there is no such file.</summary>
+    public FileRecord? Find(string path) => (Ask(h => new Inform(h, path)) as FileInformation)?.File;
 
-    public Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel) =>
-        Task.FromResult<IPeerBytes>(new Sent(_bytes[from.Capability.Open].AsMemory((int)offset)));
-
-    public Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel) =>
-        Task.FromResult(default(TransferId));
-
-    public void End(TransferId transfer) { }
-
-    public void Dispose() { }
-
-    public Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel) => throw NotAsked();
-
-    public Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel) => throw NotAsked();
-
-    public Task CommitAsync(FilesystemProtocol.Finish upload) => throw NotAsked();
-
-    public Task HoldAsync(TransferId transfer, ReplicaRecord record) => throw NotAsked();
-
-    public void Settle(FileId file, OpenId open, Settlement settlement) => throw NotAsked();
-
-    public void FoundBad(ChainGrant replica, ReplicaFault fault) => throw NotAsked();
-
-    private static NotSupportedException NotAsked() => new("open files leave that to the data servers");
-
-    private Task<string> ReopenAsync(Reopening ask, CancellationToken cancel)
+    public string Reopen(Reopening ask)
     {
         var holder = SignedCapability.Peek(ask.Capability)!.Grant.Uid;
-        return Eos.Do(
-            h => new HandleProtocol.Reopen(h, ask.Capability, ask.File, ask.Modified, ask.NewSize)
+        IRequest Request(Head h) =>
+            new HandleProtocol.Reopen(h, ask.Capability, ask.File, ask.Modified, ask.NewSize)
             {
                 GoneSince = ask.GoneSince,
-            },
-            holder
-        ) switch
+            };
+        switch (Ask(Request, holder))
         {
-            Redirect redirect => Task.FromResult(redirect.Capability),
-            Refused refused => throw new EosException(refused.Why, refused.Text),
-            _ => throw new EosException(Errno.NoNetwork, "no gateway answered in time"),
-        };
-    }
-
-    private void MayLose()
-    {
-        if (_chances.Of(Losing))
-            throw new PeerFault(Id, Loss, "the simulated link breaks");
-    }
-
-    private static byte[] Apply(byte[] basis, ReadOnlySpan<byte> frames)
-    {
-        var file = basis.ToList();
-        while (!frames.IsEmpty)
-        {
-            var length = BinaryPrimitives.ReadInt32LittleEndian(frames[8..]);
-            var bytes = length < 0 ? null : frames.Slice(12, length).ToArray();
-            new FileChange(BinaryPrimitives.ReadInt64LittleEndian(frames), bytes).ApplyTo(file);
-            frames = frames[(12 + Math.Max(length, 0))..];
+            case Redirect redirect:
+                if (ask.Modified is not null)
+                    Reopened?.Invoke(ask.Capability, redirect.Open);
+                return redirect.Capability;
+            case Refused refused:
+                Note($"reopen of file {ask.File}: {refused.Why}, {refused.Text}");
+                throw new EosException(refused.Why, refused.Text);
+            default:
+                throw new EosException(Errno.NoNetwork, "no gateway answered in time");
         }
-        return [.. file];
     }
 
-    private sealed class Sent(ReadOnlyMemory<byte> bytes) : IPeerBytes
-    {
-        public Instant Modified => Instant.Epoch;
-
-        public int? Stripe => null;
-
-        public ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+    /// <summary>A message that lags, and may be lost.</summary>
+    public void Send(Action arrive) =>
+        Loop.Start(async () =>
         {
-            var length = Math.Min(into.Length, bytes.Length);
-            bytes[..length].CopyTo(into);
-            bytes = bytes[length..];
-            return new(length);
-        }
+            await Loop.LagAsync();
+            if (!Chances.Of(Losing))
+                arrive();
+        });
 
-        public void Dispose() { }
+    public void TellDirectory(IForDirectory message, Action<object> answered) =>
+        Send(() =>
+        {
+            var commit = message as FstProtocol.CommitFile;
+            var open = commit is null ? null : Eos.State(message.Directory).Opens.GetValueOrDefault(commit.Open);
+            var answer = Eos.Tell(message)!;
+            if (message is FstProtocol.AttachReplica made)
+                Note($"attach of file {made.Replica.File} on fs {made.Fs}: {answer.GetType().Name}");
+            if (open is not null && answer is FstProtocol.Committed)
+                Committed?.Invoke(commit!, open);
+            Send(() => answered(answer));
+        });
+
+    private void Order(FstProtocol.IOrder order)
+    {
+        var gate = this[order.Fs].Process.Gate;
+        Send(() => gate.Handle(order));
+    }
+
+    private void TickDirectories()
+    {
+        Eos.TickAll();
+        Loop.After(DirectoryTick, TickDirectories);
     }
 }

@@ -55,7 +55,7 @@ internal static class SimChaos
         return failure is null ? 0 : 1;
     }
 
-    private static (ulong, ulong)? Range(string text) =>
+    public static (ulong, ulong)? Range(string text) =>
         text.Split("..") is [var a, var b]
         && ulong.TryParse(a, out var first)
         && ulong.TryParse(b, out var last)

@@ -1,0 +1,57 @@
+using Eos.Kernel;
+using static Eos.Fst.FilesystemProtocol;
+
+namespace Eos.Fst;
+
+/// <summary>What an effect of a filesystem does on its disk.</summary>
+/// <param name="Run">Does it, and gives the message that says so.</param>
+/// <param name="Failed">The message if the disk refuses.</param>
+internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
+{
+    /// <param name="system">Measures the process.</param>
+    public static DiskJob For(
+        FilesystemEffect effect,
+        IDisk disk,
+        FilesystemFacts facts,
+        Func<FstProtocol.FsSystem> system
+    ) =>
+        effect switch
+        {
+            FilesystemEffect.Attach x => new(() => Attach(disk, facts.Identity, x), no => new Attached(default, no)),
+            FilesystemEffect.Measure => new(
+                () => Measure(disk, facts) with { System = system() },
+                no => new Measured(default, no)
+            ),
+            FilesystemEffect.Keep x => new(() => Keep(disk, x), no => new Kept(x.Transfer, no)),
+            FilesystemEffect.Discard x => new(() => Discard(disk, x), no => new Discarded(no)),
+            FilesystemEffect.Delete x => new(
+                () => new Deleted(x.Directory, x.Files, disk.Delete(x.Files), null),
+                no => new Deleted(x.Directory, x.Files, 0, no)
+            ),
+            _ => throw new InvalidOperationException($"no hand for {effect.GetType().Name}"),
+        };
+
+    private static Attached Attach(IDisk disk, FstProtocol.FsIdentity identity, FilesystemEffect.Attach x)
+    {
+        disk.Attach(identity.Id, identity.Uuid, x.Labelled);
+        return new Attached(disk.Space(), null);
+    }
+
+    private static Measured Measure(IDisk disk, FilesystemFacts facts)
+    {
+        disk.DropInterrupted(facts.Now + -facts.Settings.InterruptedLife);
+        return new Measured(disk.Space(), null);
+    }
+
+    private static Kept Keep(IDisk disk, FilesystemEffect.Keep x)
+    {
+        disk.Keep(x.File, x.Open);
+        return new Kept(x.Transfer, null);
+    }
+
+    private static Discarded Discard(IDisk disk, FilesystemEffect.Discard x)
+    {
+        disk.Discard(x.File, x.Open);
+        return new Discarded(null);
+    }
+}

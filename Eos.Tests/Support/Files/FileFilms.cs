@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using Eos.Tests.Support.Raft;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>`./eos chaos --sim --files`: runs of open files on all processors.</summary>
+internal static class FileFilms
+{
+    private const int MostViolations = 20;
+
+    /// <summary>Names the seeds that fail. Of a single seed it tells the story.</summary>
+    public static int Show(ulong first, ulong last, TimeSpan time)
+    {
+        var end = DateTime.UtcNow + time;
+        var shown = 0L;
+        var violations = 0;
+        var seeds = Films.Seeds(first, last).TakeWhile(_ => DateTime.UtcNow < end && violations < MostViolations);
+        Parallel.ForEach(
+            Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering),
+            new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },
+            seed =>
+            {
+                try
+                {
+                    OpenFilesFilm.Show(seed);
+                }
+                catch (Violation violation)
+                {
+                    Interlocked.Increment(ref violations);
+                    Console.WriteLine(first == last ? violation.Message : violation.Message.Split('\n')[0]);
+                }
+                Interlocked.Increment(ref shown);
+            }
+        );
+        Console.WriteLine(
+            $"{shown} seeds done, {(violations == 0 ? "no violation" : $"{violations} with a violation")}"
+        );
+        return violations == 0 ? 0 : 1;
+    }
+}

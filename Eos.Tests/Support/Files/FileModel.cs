@@ -1,0 +1,203 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Layouts;
+using Eos.Namespace;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>
+/// What every file must have. When a directory accepts a commit, the changes that were answered to its writer are made
+/// to the file as it then is; no byte is taken from the product.
+/// </summary>
+internal sealed class FileModel
+{
+    private readonly SimServers _world;
+    private readonly Dictionary<DirectoryId, string> _folders;
+    private readonly Dictionary<OpenId, (ModelWriter Writer, int From, int To)> _intents = [];
+    private readonly Dictionary<OpenId, byte[]> _versions = [];
+    private readonly Dictionary<(OpenId, FsId), (long Changes, int? Stripe)> _inspected = [];
+
+    public FileModel(SimServers world, Dictionary<DirectoryId, string> folders)
+    {
+        _world = world;
+        _folders = folders;
+        world.Committed += Accept;
+    }
+
+    public OrderedDictionary<string, ModelFile> Files { get; } = [];
+
+    public int Commits { get; private set; }
+
+    public byte[] BytesOf(OpenId version) =>
+        _versions.GetValueOrDefault(version) ?? throw new InvalidOperationException($"{version} was never committed");
+
+    public bool Has(ModelFile? file) => file is not null && Files.ContainsValue(file);
+
+    /// <summary>A commit of this open brings the changes that the writer has now.</summary>
+    public void Expect(OpenId open, ModelWriter writer) =>
+        _intents[open] = (writer, writer.Known, writer.Changes.Count);
+
+    /// <summary>
+    /// Each name has the file that it must have, and each of its places has its bytes, whether its node runs or not.
+    /// Only the one copy that the simulation has damaged may be bad.
+    /// </summary>
+    public void Check(IEnumerable<string> names)
+    {
+        foreach (var name in names)
+        {
+            var found = Find(name);
+            var file = Files.GetValueOrDefault(name);
+            Assert.True(found?.Open == file?.Version, $"{name} is not the file that was committed last");
+            if (found is not null)
+                CheckCopies(name, found, file!);
+        }
+    }
+
+    private FileRecord? Find(string name)
+    {
+        var folder = _folders.First(folder => SimDisk.IsIn(name, folder.Value)).Key;
+        return (_world.Eos.State(folder).Entries.Find(Path.GetFileName(name)) as FileEntry)?.File;
+    }
+
+    private void Accept(FstProtocol.CommitFile commit, DirectoryProtocol.OpenRecord open)
+    {
+        var name = $"{_folders[commit.Directory]}/{open.Name}";
+        Assert.True(_intents.TryGetValue(commit.Open, out var intent), $"{name} is committed for nobody");
+        var (writer, from, to) = intent;
+        var file = commit.IsUpdate ? Files[name] : Files[name] = new ModelFile(commit.File);
+        file.Bytes = _versions[commit.Open] = FileChange.Apply(file.Bytes, writer.Changes[from..to]);
+        file.Version = commit.Open;
+        file.Writers.Add(writer);
+        writer.File = file;
+        writer.Stored = Math.Max(writer.Stored, to);
+        writer.Next = commit.Next;
+        Commits++;
+        _world.Note(
+            $"{name} is file {commit.File}, open {commit.Open} of {writer}, on {string.Join(',', commit.Locations)}"
+        );
+    }
+
+    private void CheckCopies(string name, FileRecord found, ModelFile file)
+    {
+        var (layout, places) = (found.Content.Layout, found.Content.Locations);
+        Assert.True(found.Content.Size == (ulong)file.Bytes.Length, $"{name} has another size than was answered");
+        if (layout.Checksum != ChecksumType.None && file.Summed != file.Version)
+            Assert.True(
+                found.Content.Checksum == ChecksumStream.Compute(layout.Checksum, file.Bytes),
+                $"{name} has the checksum of other bytes than were answered"
+            );
+        file.Summed = file.Version;
+
+        var good = places.Where(fs => Inspect(found, file, fs) is not null).ToList();
+        foreach (var fs in places.Except(good))
+            Assert.True(fs == file.Damaged, $"filesystem {fs} has not the bytes of {name} that were answered");
+        if (good.Count == places.Length && file.Damaged is { } healed && _world[healed].Disk.HasStoredNames)
+            file.Damaged = null;
+        var copies = layout.IsCoded ? good.DistinctBy(fs => Inspect(found, file, fs)).Count() : good.Count;
+        var least = OpenRules.LeastToUpdate(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
+        Assert.True(copies >= least, $"{name} has {copies} good copies");
+    }
+
+    /// <summary>The number of the stripe, 0 for a replica; null: it is missing or has other bytes.</summary>
+    private int? Inspect(FileRecord found, ModelFile file, FsId fs)
+    {
+        var node = _world[fs];
+        if (_inspected.TryGetValue((found.Open, fs), out var known) && known.Changes == node.Disk.Changes)
+            return known.Stripe;
+        var verdict = default(int?);
+        try
+        {
+            using var stored = node.Inspector.Open(found.Id, found.Open);
+            var bytes = new byte[stored.Length];
+            for (var at = 0; at < bytes.Length; )
+                at += stored.Read(bytes.AsSpan(at), at);
+            var index = stored.Record.Stripe?.Index;
+            if (
+                bytes
+                    .AsSpan()
+                    .SequenceEqual(index is { } i ? StripeOf(file.Bytes, found.Content.Layout, i) : file.Bytes)
+            )
+                verdict = index ?? 0;
+        }
+        catch (DiskFault)
+        {
+            // it is no good copy
+        }
+        _inspected[(found.Open, fs)] = (node.Disk.Changes, verdict);
+        return verdict;
+    }
+
+    private static byte[] StripeOf(byte[] file, LayoutId layout, int index)
+    {
+        var geometry = StripeGeometry.Of(layout, (ulong)file.Length);
+        var stripes = Enumerable.Range(0, layout.Stripes).Select(_ => new byte[geometry.StripeLength]).ToArray();
+        var at = 0;
+        foreach (var cell in geometry.CellsIn(0, (int)geometry.StripeLength))
+        {
+            file.AsSpan(at, cell.Length).CopyTo(stripes[cell.Stripe].AsSpan(cell.Offset));
+            at += cell.Length;
+        }
+        if (index >= layout.Needed && file.Length > 0)
+            ErasureCode.Create(layout.Needed, layout.Parities).Encode([.. stripes.Select(stripe => stripe.AsMemory())]);
+        return stripes[index];
+    }
+}
+
+internal sealed class ModelFile(FileId id)
+{
+    public FileId Id => id;
+
+    public byte[] Bytes { get; set; } = [];
+
+    public OpenId Version { get; set; }
+
+    /// <summary>The version whose checksum was compared last.</summary>
+    public OpenId Summed { get; set; }
+
+    /// <summary>Whose commits it has had, in order.</summary>
+    public List<ModelWriter> Writers { get; } = [];
+
+    /// <summary>The place whose copy the simulation has damaged.</summary>
+    public FsId? Damaged { get; set; }
+}
+
+/// <summary>What was answered to a client that writes.</summary>
+internal sealed class ModelWriter(string name)
+{
+    public List<FileChange> Changes { get; } = [];
+
+    /// <summary>So many of the changes are in commits that a directory has accepted.</summary>
+    public int Stored { get; set; }
+
+    /// <summary>Of so many its server knows that, and does not send them again.</summary>
+    public int Known { get; set; }
+
+    /// <summary>Null: it writes a whole file, which is not stored yet.</summary>
+    public ModelFile? File { get; set; }
+
+    /// <summary>The open with which an update goes on after a sync.</summary>
+    public OpenId? Next { get; set; }
+
+    /// <summary>As on a local disk, if the changes were made now.</summary>
+    public byte[] Result() => FileChange.Apply(File?.Bytes ?? [], Changes[Known..]);
+
+    public override string ToString() => name;
+}
+
+/// <summary>Bytes at an offset; without them, a new length.</summary>
+internal sealed record FileChange(int At, ReadOnlyMemory<byte>? Bytes)
+{
+    public static byte[] Apply(byte[] before, IEnumerable<FileChange> changes)
+    {
+        var file = before.ToArray();
+        foreach (var (at, bytes) in changes)
+        {
+            Array.Resize(ref file, bytes is { } some ? Math.Max(file.Length, at + some.Length) : at);
+            bytes?.CopyTo(file.AsMemory(at));
+        }
+        return file;
+    }
+
+    public override string ToString() => Bytes is { } bytes ? $"writes {bytes.Length} at {At}" : $"cuts at {At}";
+}

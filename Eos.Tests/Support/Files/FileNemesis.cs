@@ -1,0 +1,202 @@
+using Eos.Tests.Support.Raft;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>Brings the faults of a run. Each run has some kinds of them, so that none hides the others.</summary>
+internal sealed class FileNemesis
+{
+    private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(90);
+
+    private readonly SimServers _world;
+    private readonly FileModel _model;
+    private readonly Action[] _faults;
+    private readonly double _often;
+
+    public FileNemesis(SimServers world, FileModel model)
+    {
+        _world = world;
+        _model = model;
+        Action[] all = [FailCalls, FailSyncs, Fill, BreakLinks, Stall, () => Kill(false), () => Kill(true)];
+        _faults = [.. all.Where(_ => Chances.Of(0.4))];
+        _often = Chances.Pick([0.03, 0.1, 0.3]);
+        Damages = Chances.Of(0.5);
+    }
+
+    public bool IsCalm { get; private set; } = true;
+
+    public int Troubles { get; private set; }
+
+    /// <summary>Bytes on the disks change by themselves. That is no reason to refuse anybody.</summary>
+    public bool Damages { get; }
+
+    private Chances Chances => _world.Chances;
+
+    /// <summary>Before a step.</summary>
+    public void Strike()
+    {
+        foreach (var node in _world.Nodes.Where(node => node.Process.IsDead && Chances.Of(0.3)))
+            node.Restart();
+        if (Damages && _model.Files.Count > 0 && Chances.Of(0.1))
+            Damage(Chances.Pick(_model.Files.Keys));
+        if (_model.Files.Count > 0 && Chances.Of(0.06))
+            Chances.Pick<Action<string>>([Adjust, Verify])(Chances.Pick(_model.Files.Keys));
+        if (_faults.Length == 0 || !Chances.Of(_often))
+            return;
+        NoteTrouble();
+        do Chances.Pick(_faults)();
+        while (Chances.Of(0.3));
+    }
+
+    /// <summary>After a step. Some faults last for the next one.</summary>
+    public void Relent()
+    {
+        if (Chances.Of(0.6))
+            EndFaults();
+    }
+
+    /// <summary>All nodes run, and have the time to settle what they have begun.</summary>
+    public async Task RecoverAsync()
+    {
+        EndFaults();
+        foreach (var node in _world.Nodes)
+        {
+            node.Process.Volume.Fuse = 0;
+            if (node.Process.IsDead)
+                node.Restart();
+        }
+        _world.Note("all is well for a while");
+        await _world.Loop.PauseAsync(Recovery / 3);
+        foreach (var name in _model.Files.Keys)
+            Adjust(name); // as the services do
+        await _world.Loop.PauseAsync(Recovery * 2 / 3);
+        IsCalm = true;
+    }
+
+    /// <summary>Adjusting and verifying heal every file, and a restart leaves nothing else on the disks.</summary>
+    public async Task CheckHealsAsync()
+    {
+        foreach (var node in _world.Nodes)
+        {
+            node.LosesPower = Chances.Of(0.5);
+            node.Kill();
+        }
+        await RecoverAsync();
+        foreach (var repair in (Action<string>[])[Adjust, Verify])
+        {
+            foreach (var name in _model.Files.Keys)
+                repair(name);
+            await _world.Loop.PauseAsync(Recovery / 3);
+        }
+        foreach (var node in _world.Nodes)
+            node.Disk.SyncFolder(SimDisk.Replicas);
+        _model.Check([.. _model.Files.Keys]);
+        foreach (var (name, file) in _model.Files)
+        {
+            var content = _world.Find(name)!.Content;
+            Assert.True(file.Damaged is null, $"{name} is not healed on filesystem {file.Damaged}");
+            Assert.True(content.Locations.Length >= content.Layout.Stripes, $"{name} lacks a copy");
+        }
+        foreach (var node in _world.Nodes)
+            if (LeftoversOf(node).FirstOrDefault() is { } left)
+                Assert.Fail($"filesystem {node.Id} has {left} for ever");
+    }
+
+    private void NoteTrouble()
+    {
+        IsCalm = false;
+        Troubles++;
+    }
+
+    private void Adjust(string name) =>
+        _world.Note($"adjust {name}: {_world.Ask(h => new AdjustReplicas(h, name, KeepsAll: true)) as Refused}");
+
+    private void Verify(string name) => _world.Ask(h => new VerifyReplicas(h, name, null));
+
+    private IEnumerable<string> LeftoversOf(SimNode node)
+    {
+        var copies = _world.Eos.FilesOn(node.Id).Select(node.Inspector.PathOf);
+        var wanted = copies.SelectMany(path => (string[])[path, $"{path}.rec", $"{path}.pages"]);
+        return node.Disk.Names.Keys.Where(path => SimDisk.IsIn(path, SimDisk.Replicas)).Except(wanted);
+    }
+
+    private void EndFaults()
+    {
+        _world.Losing = _world.Loop.Stalling = 0;
+        foreach (var node in _world.Nodes)
+        {
+            node.Disk.Failing = 0;
+            node.Disk.FailsSyncOf = null;
+            node.Disk.Leave(null);
+        }
+    }
+
+    private List<SimNode> SomeNodes(string fault)
+    {
+        var some = _world.Nodes.Where(_ => Chances.Of(0.5)).ToList();
+        _world.Note($"{fault}: {string.Join(',', some.Select(node => node.Id))}");
+        return some;
+    }
+
+    private void FailCalls()
+    {
+        var chance = Chances.Pick([0.005, 0.02, 0.1]);
+        SomeNodes("disks fail calls").ForEach(node => node.Disk.Failing = chance);
+    }
+
+    private void FailSyncs() =>
+        SomeNodes("disks fail a sync").ForEach(node => node.Disk.FailsSyncOf = Chances.Pick(["", ".part", ".rec"]));
+
+    private void Fill() =>
+        SomeNodes("disks are full")
+            .ForEach(node => node.Disk.Leave(Chances.Pick([0, SimInode.PageSize, Chances.Below(1 << 20)])));
+
+    private void BreakLinks()
+    {
+        _world.Note("links break");
+        _world.Losing = Chances.Pick([0.02, 0.1, 0.5]);
+    }
+
+    private void Stall()
+    {
+        _world.Note("messages stall");
+        _world.Loop.Stalling = 0.2;
+    }
+
+    /// <summary>Now, or within a later call to the disk.</summary>
+    private void Kill(bool cutsPower)
+    {
+        foreach (var node in Chances.Of(0.2) ? _world.Nodes : [Chances.Pick(_world.Nodes)])
+        {
+            node.LosesPower = cutsPower;
+            if (Chances.Of(0.25))
+                node.Kill();
+            else
+                node.Process.Volume.Fuse = 1 + Chances.Below(80);
+        }
+    }
+
+    /// <summary>One copy of a file that has another, and that is not being written.</summary>
+    private void Damage(string name)
+    {
+        var file = _model.Files[name];
+        var content = _world.Find(name)!.Content;
+        var node = _world[Chances.Pick(content.Locations)];
+        var path = node.Inspector.PathOf(file.Id);
+        var isWritten = node.Disk.Names.Keys.Any(other =>
+            other.StartsWith($"{path}.", StringComparison.Ordinal) && other.Contains('-')
+        );
+        if (file.Damaged is not null || content.Locations.Length <= content.Layout.Needed || isWritten)
+            return;
+        var victim = path + Chances.Pick(["", "", "", ".rec", ".pages"]);
+        if (Chances.Of(0.2) && node.Disk.Names.ContainsKey(victim))
+            node.Disk.Remove(victim);
+        else if (!node.Disk.Flip(victim))
+            return;
+        node.Disk.SyncFolder(SimDisk.Replicas);
+        file.Damaged = node.Id;
+        if (content.Layout.IsCoded && content.Locations.Length < content.Layout.Stripes)
+            NoteTrouble(); // which stripe it was may be known only when the missing one is made
+        _world.Note($"{victim} is damaged on {node.Id}");
+    }
+}

@@ -1,0 +1,197 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>Writes anywhere by a handle, vanishes, and comes back. What it was answered is not lost.</summary>
+internal sealed class HandleClient : SimClient
+{
+    private readonly ModelWriter _writer;
+    private readonly ModelFile? _replaces;
+    private WriteHandle? _handle;
+    private Guid _boot;
+
+    /// <summary>How many commits its file had when it read or committed last, or went away.</summary>
+    private int _seen;
+
+    /// <summary>It was told of a failure, or its draft is damaged or of an earlier boot: nothing is owed.</summary>
+    private bool _isExcused;
+
+    public HandleClient(OpenFilesFilm film, Redirect redirect, string name)
+        : base(film, redirect, name)
+    {
+        _replaces = film.Model.Files.GetValueOrDefault(Capability.Path);
+        _writer = new ModelWriter(name) { File = Capability.Updates is null ? null : _replaces };
+        _seen = _writer.File?.Writers.Count ?? 0;
+        _boot = Node.Disk.Boot;
+        film.World.Reopened += (capability, open) =>
+        {
+            if (capability == Text)
+                film.Model.Expect(open, _writer);
+        };
+    }
+
+    private bool IsAllOrNothing => Capability.Handle!.IsAllOrNothing;
+
+    private bool HasItsFile => _writer.File is null || Film.Model.Has(_writer.File);
+
+    private bool IsOvertaken => _writer.File?.Writers.Skip(_seen).Any(other => other != _writer) == true;
+
+    public override async Task OpenAsync()
+    {
+        Film.Model.Expect(Capability.Open, _writer);
+        (_handle, var refusal) = await Process.Handles.OpenAsync(Text, isAgain: false, default);
+        Judge($"opens {Capability.Path} at {Node.Id} {(Capability.Updates is null ? "anew" : "to update")}", refusal);
+        IsOver = refusal is not null;
+    }
+
+    public override Task StepAsync()
+    {
+        if (Process.IsDead || _handle is null)
+            return Film.Chances.Of(0.7) ? ComeBackAsync() : EndAsync();
+        return Film.Chances.Below(100) switch
+        {
+            < 50 => ChangeAsync(Film.SomeChange()),
+            < 52 => GrowAbsurdlyAsync(),
+            < 62 => ReadAsync(),
+            < 77 => CommitAsync(closes: false),
+            < 88 => CommitAsync(closes: true),
+            < 90 => FlipDraftAsync(),
+            _ => LeaveAsync(),
+        };
+    }
+
+    public override async Task EndAsync()
+    {
+        if (!Process.IsDead && _handle is not null)
+            await CommitAsync(closes: true);
+        IsOver = true;
+    }
+
+    /// <summary>When all has been well for a while, the bytes of a client that is gone are in their file.</summary>
+    public void CheckIsKept()
+    {
+        var isGone = _handle is null || Process.IsDead;
+        var hasLostName = _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
+        _isExcused |= _boot != Node.Disk.Boot || (isGone && (!HasItsFile || IsOvertaken || hasLostName));
+        Assert.False(
+            isGone && !_isExcused && !IsAllOrNothing && _writer.Stored < _writer.Changes.Count,
+            $"bytes that were answered to {this} are lost"
+        );
+    }
+
+    /// <summary>Another file may have had its name for a while, and so have won.</summary>
+    public void NoteNames() =>
+        _isExcused |= _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
+
+    private async Task ChangeAsync(FileChange change)
+    {
+        var refusal = await (
+            change.Bytes is { } bytes
+                ? _handle!.WriteAsync(change.At, bytes, default)
+                : _handle!.SetLengthAsync(change.At, default)
+        );
+        Judge($"{change}", refusal);
+        if (refusal is null)
+            _writer.Changes.Add(change);
+        else
+            await FailAsync(refusal);
+    }
+
+    private async Task GrowAbsurdlyAsync()
+    {
+        var refusal = await _handle!.SetLengthAsync(long.MaxValue - Film.Chances.Below(1000), default);
+        Note("grows absurdly", refusal);
+        Assert.True(refusal?.Why == Errno.FileTooLarge, $"{this} is not told that no file is so large");
+        await FailAsync(refusal!);
+    }
+
+    private async Task ReadAsync()
+    {
+        var expected = _writer.Result();
+        var (bytes, refusal) = await ReadAsync(_handle!.ReadAsync, 0, expected.Length);
+        Note("reads", refusal);
+        if (refusal is null && HasItsFile && !IsOvertaken)
+            Assert.True(expected.AsSpan().SequenceEqual(bytes), $"{this} reads other bytes than it has written");
+    }
+
+    private async Task CommitAsync(bool closes)
+    {
+        var refusal = await (closes ? _handle!.CloseAsync() : _handle!.SyncAsync());
+        Judge(closes ? "closes" : "syncs", refusal);
+        if (refusal is not null)
+        {
+            await FailAsync(refusal);
+            return;
+        }
+        IsOver = closes;
+        if (!closes && _writer.File is null && (IsAllOrNothing || _writer.Changes.Count == 0))
+            return;
+        Assert.True(
+            _writer.File is not null && _writer.Stored == _writer.Changes.Count,
+            $"{this} is told of a commit that is none"
+        );
+        Learn();
+    }
+
+    /// <summary>A failure is final.</summary>
+    private async Task FailAsync(TransferRefusal refusal)
+    {
+        if (Process.IsDead)
+            return; // it has heard nothing
+        _isExcused = IsOver = true;
+        Assert.Equal(refusal, await _handle!.WriteAsync(0, new byte[1], default));
+        Assert.Equal(refusal, await _handle.CloseAsync());
+    }
+
+    private Task FlipDraftAsync()
+    {
+        if (Film.Damages && Node.Disk.Flip($"{SimDisk.Root}/.eosdrafts/{Draft.NameOf(Capability.Open)}"))
+        {
+            _isExcused = true;
+            Note("has a byte of its draft flipped", null);
+        }
+        return Task.CompletedTask;
+    }
+
+    private async Task LeaveAsync()
+    {
+        Note("vanishes", null);
+        await Process.Handles.LeaveAsync(_handle!);
+        _handle = null;
+    }
+
+    private async Task ComeBackAsync()
+    {
+        if (Node.Process.IsDead)
+            return;
+        Process = Node.Process;
+        (_handle, var refusal) = await Process.Handles.OpenAsync(Text, isAgain: true, default);
+        Note("comes back", refusal);
+        IsOver = refusal is { Why: not Errno.TryAgain };
+        if (_handle is null)
+            return;
+        Assert.True(_boot == Node.Disk.Boot, $"{this} goes on with a draft that a power cut may have torn");
+        if (_handle.IsChanged)
+            return;
+        Assert.True(_writer.Stored == _writer.Changes.Count, $"{this} goes on without bytes that it was answered");
+        Learn();
+    }
+
+    /// <summary>Its draft is empty.</summary>
+    private void Learn()
+    {
+        if (_writer.Known < _writer.Stored)
+            _seen = _writer.File!.Writers.LastIndexOf(_writer);
+        _writer.Known = _writer.Stored;
+    }
+
+    private void Judge(string deed, TransferRefusal? refusal)
+    {
+        Note(deed, refusal);
+        var hasReason = !Film.IsCalm || !HasItsFile || _isExcused;
+        Assert.True(refusal is null || hasReason, $"{this} is refused though nothing fails");
+    }
+}

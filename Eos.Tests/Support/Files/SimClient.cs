@@ -1,0 +1,105 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>A program with one open file, at the server that the gateway has sent it to.</summary>
+internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string name)
+{
+    /// <summary>It has no file open any more.</summary>
+    public bool IsOver { get; protected set; }
+
+    protected OpenFilesFilm Film => film;
+
+    protected string Text => redirect.Capability;
+
+    protected Capability Capability { get; } = SignedCapability.Peek(redirect.Capability)!;
+
+    protected SimNode Node => film.World[Capability.Places[0].Fs];
+
+    protected SimProcess Process { get; set; } = film.World[redirect.Locations[0]].Process;
+
+    public abstract Task OpenAsync();
+
+    /// <summary>Does one thing, by chance.</summary>
+    public abstract Task StepAsync();
+
+    /// <summary>Closes the file, or goes away.</summary>
+    public abstract Task EndAsync();
+
+    public override string ToString() => name;
+
+    protected void Note(string deed, TransferRefusal? refusal) =>
+        film.World.Note($"{name} {deed}{(refusal is null ? "" : $": {refusal.Why}, {refusal.Text}")}");
+
+    /// <summary>Reads all from the offset on, in pieces of any size.</summary>
+    protected async Task<TransferOutcome<byte[]>> ReadAsync(
+        Func<Memory<byte>, long, CancellationToken, Task<TransferOutcome<int>>> read,
+        int from,
+        int length
+    )
+    {
+        var all = new byte[length - from + 1];
+        for (var done = 0; ; )
+        {
+            var most = film.Chances.Of(0.5) ? all.Length : 1 + film.Chances.Below(all.Length);
+            var (count, refusal) = await read(
+                all.AsMemory(done, Math.Min(most, all.Length - done)),
+                from + done,
+                default
+            );
+            if (refusal is not null || count == 0)
+                return new TransferOutcome<byte[]>(all[..done], refusal);
+            done += count;
+        }
+    }
+}
+
+/// <summary>Reads one version, over many steps: it gets those bytes, or an error.</summary>
+internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, string name)
+    : SimClient(film, redirect, name)
+{
+    private readonly int _troubles = film.Troubles;
+    private readonly bool _wasCalm = film.IsCalm;
+    private FileReader _file = null!;
+
+    public override async Task OpenAsync()
+    {
+        var admission = Process.Server.Admit(Text, CapabilityOperation.Read, null).Value!;
+        var (file, refusal) = await Process.Server.OpenReadAsync(admission, alone: false, default);
+        Judge($"opens file {Capability.File} at {Node.Id}", refusal);
+        _file = file!;
+        IsOver = file is null;
+    }
+
+    public override async Task StepAsync()
+    {
+        var expected = Film.Model.BytesOf(_file.Record.Open);
+        var from = Film.Chances.Of(0.5) ? 0 : Film.Chances.Below(expected.Length + 1);
+        var (bytes, refusal) = await ReadAsync(_file.ReadAsync, from, expected.Length);
+        Judge($"reads from {from}", refusal);
+        var wanted = expected.AsSpan(from);
+        Assert.True(
+            refusal is null ? wanted.SequenceEqual(bytes) : wanted.StartsWith(bytes),
+            $"{this} has read other bytes than its version has"
+        );
+        if (refusal is not null || Film.Chances.Of(0.4))
+            await EndAsync();
+    }
+
+    public override async Task EndAsync()
+    {
+        IsOver = true;
+        await _file.DisposeAsync();
+    }
+
+    private void Judge(string deed, TransferRefusal? refusal)
+    {
+        Note(deed, refusal);
+        var isCurrent = Film.Model.Files.Values.Any(file => file.Version == Capability.Open);
+        var isCalm = _wasCalm && _troubles == Film.Troubles;
+        Assert.False(refusal is not null && isCurrent && isCalm, $"{this} is refused though nothing fails");
+    }
+}

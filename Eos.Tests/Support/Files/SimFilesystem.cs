@@ -1,0 +1,168 @@
+using Eos.Fst;
+using Eos.Kernel;
+using static Eos.Fst.FilesystemProtocol;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>What <see cref="FilesystemActor"/> is in a node: it does what the real rules say.</summary>
+internal sealed class SimFilesystem : IFilesystemGate
+{
+    public static readonly FilesystemSettings Settings = FilesystemSettings.From(
+        new Settings(Eos.Kernel.Settings.Reference, "eos.fst")
+    );
+
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly SimServers _world;
+    private readonly SimNode _node;
+    private readonly SimVolume _volume;
+    private readonly SimRestorer _restorer;
+    private readonly Guid _session;
+    private readonly ulong _incarnation;
+    private readonly Dictionary<TransferId, TaskCompletionSource<object>> _waiting = [];
+    private readonly SimLane _lane;
+    private FilesystemState _state;
+    private ulong _reports;
+
+    public SimFilesystem(SimServers world, SimNode node, SimVolume volume)
+    {
+        _world = world;
+        _node = node;
+        _volume = volume;
+        _session = world.NewSession();
+        _incarnation = (ulong)world.Eos.Now.Nanoseconds;
+        _state = FilesystemState.Empty with { Memory = node.Memory };
+        _lane = new SimLane(world.Loop);
+        Disk = new FolderDisk(SimDisk.Root) { Volume = volume };
+        _restorer = new SimRestorer(world, this);
+    }
+
+    public FsId Id => _node.Id;
+
+    public IDisk Disk { get; }
+
+    public FilesystemMeter Meter { get; } = new();
+
+    public bool IsDead => _volume.IsDead;
+
+    public FilesystemState State => _state;
+
+    private FilesystemFacts Facts =>
+        new(_world.Eos.Now, _session, _node.Identity, FstProtocol.ConfigStatus.ReadWrite, Settings);
+
+    public async Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel) =>
+        await AskAsync(new Begin(capability)) switch
+        {
+            Begun begun => begun.Transfer,
+            var other => throw Refused(((NotBegun)other).Refusal),
+        };
+
+    public async Task CommitAsync(Finish upload)
+    {
+        var answer = _waiting[upload.Transfer] = new TaskCompletionSource<object>();
+        var unknown = new NotStored(upload.Transfer, new Refusal(Errno.TryAgain, "the outcome is not known"));
+        _world.Loop.After(CommitTimeout, () => answer.TrySetResult(unknown));
+        Handle(upload);
+        if (await answer.Task is NotStored refused)
+            throw Refused(refused.Refusal);
+    }
+
+    public async Task HoldAsync(TransferId transfer, ReplicaRecord record)
+    {
+        if (await AskAsync(new Hold(transfer, record)) is NotStored refused)
+            throw Refused(refused.Refusal);
+    }
+
+    public void Settle(FileId file, OpenId open, Settlement settlement) => Handle(new Settle(file, open, settlement));
+
+    public void FoundBad(ChainGrant replica, ReplicaFault fault) => Handle(new FoundBad(replica, fault));
+
+    Task IFilesystemGate.RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan patience, CancellationToken _)
+    {
+        FoundBad(replica, fault);
+        return _restorer.WhenHealedAsync(replica.Capability.File, patience);
+    }
+
+    public void End(TransferId transfer) => Handle(new End(transfer));
+
+    /// <summary>Returns the reply, if there is one.</summary>
+    public object? Handle(object input)
+    {
+        if (IsDead)
+            return null;
+        var step = FilesystemRules.Next(_state, input, Facts);
+        _state = step.State;
+        _node.Memory = _state.Memory;
+        foreach (var effect in step.Effects.Where(effect => effect is not FilesystemEffect.Reply))
+            Perform(effect);
+        return step.Effects.OfType<FilesystemEffect.Reply>().SingleOrDefault()?.Message;
+    }
+
+    private static EosException Refused(Refusal refusal) => new(refusal.Why, refusal.Text);
+
+    private async Task<object> AskAsync(object question)
+    {
+        await _world.Loop.LagAsync();
+        return Handle(question) ?? throw new EosException(Errno.TryAgain, "the process is dead");
+    }
+
+    private void Perform(FilesystemEffect effect)
+    {
+        switch (effect)
+        {
+            case FilesystemEffect.Answer x:
+                if (_waiting.Remove(x.Transfer, out var door))
+                    door.TrySetResult(x.Message);
+                break;
+            case FilesystemEffect.ToDirectory x:
+                _world.TellDirectory(x.Message, answer => Handle(answer));
+                break;
+            case FilesystemEffect.ToRestorer x:
+                _restorer.Take(x.Message);
+                break;
+            case FilesystemEffect.Locate x:
+                _world.Send(() => Handle(new Located(x.Asked, _world.Eos.FindOwner(x.File), IsKnown: true)));
+                break;
+            case FilesystemEffect.Report:
+                Report();
+                break;
+            case FilesystemEffect.Sweep:
+                new SimSweep(_world, this).Start();
+                break;
+            default:
+                var job = DiskJob.For(effect, Disk, Facts, () => FstProtocol.FsSystem.None);
+                _lane.Run(job.Run, job.Failed, result => Handle(result));
+                break;
+        }
+    }
+
+    private void Report()
+    {
+        var report = FilesystemRules.Report(_state, Facts, FstProtocol.FsLoad.Idle, _incarnation, ++_reports);
+        _world.Eos.View = _world.Eos.View.Apply(report, _world.Eos.Now);
+        if (_state is { Booted: true, Swept: false })
+            _world.Send(() => Handle(new FstProtocol.OrderSweep(Id, 1)));
+    }
+}
+
+/// <summary>Runs disk jobs one after the other, as <see cref="DiskLane"/> does.</summary>
+internal sealed class SimLane(SimLoop loop)
+{
+    private readonly Queue<Action> _jobs = [];
+
+    public void Run(Func<object> job, Func<Refusal, object> failed, Action<object> done)
+    {
+        _jobs.Enqueue(() => done(DiskLane.Guarded(job, failed)));
+        if (_jobs.Count == 1)
+            loop.Start(WorkAsync);
+    }
+
+    private async Task WorkAsync()
+    {
+        for (; _jobs.Count > 0; _jobs.Dequeue())
+        {
+            await loop.LagAsync();
+            _jobs.Peek()();
+        }
+    }
+}

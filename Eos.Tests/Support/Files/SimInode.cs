@@ -1,0 +1,156 @@
+using Eos.Kernel;
+using Eos.Tests.Support.Raft;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>The bytes of a simulated file, in pages: those in memory, and those that a power cut leaves.</summary>
+internal sealed class SimInode
+{
+    public const int PageSize = 4096;
+
+    /// <summary>A page that is not dirty shares its array with <see cref="_stored"/>. Holes have none.</summary>
+    private Dictionary<long, byte[]> _cached = [];
+    private Dictionary<long, byte[]> _stored = [];
+    private readonly SortedSet<long> _dirty = [];
+    private readonly HashSet<long> _reserved = [];
+    private long _storedLength;
+
+    /// <summary>The least length since the last sync.</summary>
+    private long _shortest;
+
+    public long Length { get; private set; }
+
+    public Instant Changed { get; set; }
+
+    /// <summary>The run of a process that keeps others out.</summary>
+    public SimVolume? LockedBy { get; set; }
+
+    public long Space => (long)(_cached.Count + _reserved.Count) * PageSize;
+
+    public long SpaceMissing(long at, long length) => PagesOf(at, length).Count(IsHole) * (long)PageSize;
+
+    public void Reserve(long at, long length) => _reserved.UnionWith([.. PagesOf(at, length).Where(IsHole)]);
+
+    public int Read(Span<byte> into, long at)
+    {
+        var count = (int)Math.Clamp(Length - at, 0, into.Length);
+        for (var done = 0; done < count; )
+        {
+            var (page, inPage) = Math.DivRem(at + done, PageSize);
+            var piece = into.Slice(done, (int)Math.Min(count - done, PageSize - inPage));
+            if (_cached.TryGetValue(page, out var bytes))
+                bytes.AsSpan((int)inPage, piece.Length).CopyTo(piece);
+            else
+                piece.Clear();
+            done += piece.Length;
+        }
+        return count;
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes, long at)
+    {
+        while (!bytes.IsEmpty)
+        {
+            var (page, inPage) = Math.DivRem(at, PageSize);
+            var piece = bytes[..(int)Math.Min(bytes.Length, PageSize - inPage)];
+            piece.CopyTo(Dirty(page).AsSpan((int)inPage));
+            bytes = bytes[piece.Length..];
+            at += piece.Length;
+            Length = Math.Max(Length, at);
+        }
+    }
+
+    public void SetLength(long length)
+    {
+        if (length < Length && length % PageSize != 0 && _cached.ContainsKey(length / PageSize))
+            Dirty(length / PageSize).AsSpan((int)(length % PageSize)).Clear();
+        Cut(_cached, length);
+        _dirty.RemoveWhere(page => page * PageSize >= length);
+        _reserved.RemoveWhere(page => page * PageSize >= length);
+        _shortest = Math.Min(_shortest, length);
+        Length = length;
+    }
+
+    /// <summary>The bytes are zero from now on, and their whole pages take no space.</summary>
+    public void Free(long at, long length)
+    {
+        Write(new byte[Math.Clamp(Length - at, 0, length)], at);
+        foreach (
+            var page in PagesOf(at, length).Where(page => page * PageSize >= at && (page + 1) * PageSize <= at + length)
+        )
+        {
+            _cached.Remove(page);
+            _stored.Remove(page);
+            _dirty.Remove(page);
+        }
+    }
+
+    public void Sync() => WriteOut(() => true, resizes: true);
+
+    /// <summary>As Linux does it: pages that were not stored count as clean, and no later sync stores them.</summary>
+    public void FailSync(Chances chances) => WriteOut(() => chances.Of(0.5), resizes: true);
+
+    /// <summary>What is read from now on is what the disk has.</summary>
+    public void Forget()
+    {
+        Sync();
+        _cached = new(_stored);
+    }
+
+    /// <summary>Any of the dirty pages are stored, and the length or not.</summary>
+    public void CutPower(Chances chances)
+    {
+        var share = chances.Unit();
+        WriteOut(() => chances.Of(share), resizes: chances.Of(0.5));
+        _cached = new(_stored);
+        _reserved.Clear();
+        Length = long.MaxValue;
+        SetLength(_storedLength);
+        Sync();
+    }
+
+    /// <summary>The medium changes a byte.</summary>
+    public void Flip(long at)
+    {
+        var page = at / PageSize;
+        var bytes = _cached.GetValueOrDefault(page)?.ToArray() ?? new byte[PageSize];
+        bytes[at % PageSize] ^= 0x20;
+        _cached[page] = bytes;
+        if (!_dirty.Contains(page))
+            _stored[page] = bytes;
+    }
+
+    private static IEnumerable<long> PagesOf(long at, long length)
+    {
+        for (var page = at / PageSize; length > 0 && page * PageSize < at + length; page++)
+            yield return page;
+    }
+
+    private static void Cut(Dictionary<long, byte[]> pages, long length)
+    {
+        foreach (var page in pages.Keys.Where(page => page * PageSize >= length).ToList())
+            pages.Remove(page);
+    }
+
+    private bool IsHole(long page) => !_cached.ContainsKey(page) && !_reserved.Contains(page);
+
+    private byte[] Dirty(long page)
+    {
+        _reserved.Remove(page);
+        if (_dirty.Add(page))
+            _cached[page] = _cached.GetValueOrDefault(page)?.ToArray() ?? new byte[PageSize];
+        return _cached[page];
+    }
+
+    private void WriteOut(Func<bool> isStored, bool resizes)
+    {
+        if (resizes)
+        {
+            Cut(_stored, _shortest);
+            _storedLength = _shortest = Length;
+        }
+        foreach (var page in _dirty.Where(_ => isStored()))
+            _stored[page] = _cached[page];
+        _dirty.Clear();
+    }
+}

@@ -1,0 +1,138 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>A machine with one filesystem: what outlasts its processes.</summary>
+internal sealed class SimNode
+{
+    private readonly SimServers _world;
+
+    public SimNode(SimServers world, uint number)
+    {
+        _world = world;
+        Disk = new SimDisk(world.Chances, world.Eos);
+        Inspector = new FolderDisk(SimDisk.Root) { Volume = new SimVolume(Disk, dies: null) };
+        Identity = new(new FsId(number), "uuid", $"node{number}", 8001, SimDisk.Root, "default", "default.0", "here");
+        Process = new SimProcess(world, this);
+    }
+
+    public FstProtocol.FsIdentity Identity { get; }
+
+    public FsId Id => Identity.Id;
+
+    public SimDisk Disk { get; }
+
+    /// <summary>Reads the disk without faults, also while no process runs.</summary>
+    public FolderDisk Inspector { get; }
+
+    /// <summary>The node's own journal.</summary>
+    public FilesystemMemory Memory { get; set; } = FilesystemMemory.Empty;
+
+    public SimProcess Process { get; private set; }
+
+    /// <summary>The next death of the process is one of the machine.</summary>
+    public bool LosesPower { get; set; }
+
+    public void Kill()
+    {
+        if (Process.IsDead)
+            return;
+        _world.Note($"node {Id} {(LosesPower ? "loses power" : "is killed")}");
+        Process.Volume.IsDead = true;
+        _world.Eos.Refusing.Add(Id);
+        if (LosesPower)
+            Disk.CutPower();
+        LosesPower = false;
+    }
+
+    public void Restart()
+    {
+        _world.Note($"node {Id} starts");
+        _world.Eos.Refusing.Remove(Id);
+        Process = new SimProcess(_world, this);
+        Process.Start();
+    }
+}
+
+/// <summary>One run of a node's process: real handles and a real data server over its filesystem.</summary>
+internal sealed class SimProcess
+{
+    /// <summary>How long a draft of all or nothing waits for its client.</summary>
+    public static readonly TimeSpan ResumeTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>Its timeouts are of real time, so none may end.</summary>
+    private static readonly TransferSettings Settings = TransferSettings.From(
+        new Settings(Eos.Kernel.Settings.Reference, "eos.http")
+    ) with
+    {
+        PeerTimeout = TimeSpan.FromHours(1),
+        CommitTimeout = TimeSpan.FromHours(1),
+        ClientTimeout = TimeSpan.FromHours(1),
+        StripePatience = TimeSpan.FromHours(1),
+    };
+
+    private readonly SimServers _world;
+
+    public SimProcess(SimServers world, SimNode node)
+    {
+        _world = world;
+        Volume = new SimVolume(node.Disk, node.Kill);
+        Gate = new SimFilesystem(world, node, Volume);
+        var keys = new CapabilityKeys(NamespaceInMemory.Key, null);
+        var peers = new SimPeers(world, () => IsDead);
+        var server = new DataServerParts(id => id == node.Id ? Gate : null, () => keys, peers, world.Eos, world.Note);
+        Server = new DataServer(server, Settings);
+        Parts = new HandleParts(server, Settings, ReopenAsync, PauseAsync, TimeSpan.FromSeconds(2));
+        Handles = new OpenHandles(Parts, ResumeTimeout);
+    }
+
+    public SimVolume Volume { get; }
+
+    public SimFilesystem Gate { get; }
+
+    public DataServer Server { get; }
+
+    public HandleParts Parts { get; }
+
+    public OpenHandles Handles { get; }
+
+    public bool IsDead => Volume.IsDead;
+
+    public void Start()
+    {
+        Report();
+        Every(SimFilesystem.Settings.ReportInterval, Report);
+        Every(SimFilesystem.Settings.RetryInterval, () => Gate.Handle(new FilesystemProtocol.RetryTick()));
+        _world.Loop.After(TimeSpan.Zero, SweepDrafts);
+    }
+
+    public void Report() => Gate.Handle(new FilesystemProtocol.ReportTick());
+
+    private void SweepDrafts() =>
+        _world.Loop.Start(async () =>
+        {
+            if (await TransferStep.Run(Handles.SweepAsync(Gate)) is { } refusal && !IsDead)
+                _world.Note($"fs {Gate.Id}: the sweep of drafts fails: {refusal.Text}");
+            if (!IsDead)
+                _world.Loop.After(OpenHandles.SweepInterval, SweepDrafts);
+        });
+
+    private void Every(TimeSpan interval, Action act) => _world.Loop.After(interval, () =>
+        {
+            if (IsDead)
+                return;
+            act();
+            Every(interval, act);
+        });
+
+    /// <summary>The time that is asked for comes from a hash, which differs between runs.</summary>
+    private Task PauseAsync(TimeSpan asked) => _world.Loop.PauseAsync(_world.Chances.Between(20, 1000));
+
+    private async Task<string> ReopenAsync(Reopening ask, CancellationToken cancel)
+    {
+        await _world.Loop.LagAsync();
+        return IsDead ? throw new EosException(Errno.NoDevice, "the process is dead") : _world.Reopen(ask);
+    }
+}

@@ -1,0 +1,157 @@
+using System.IO.Pipelines;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>The links from one process to the real data servers of all nodes. They lag and break.</summary>
+internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
+{
+    private static readonly PipeOptions Unbounded = new(
+        readerScheduler: PipeScheduler.Inline,
+        pauseWriterThreshold: 0,
+        resumeWriterThreshold: 0,
+        useSynchronizationContext: false
+    );
+
+    public TimeSpan Patience => TimeSpan.FromHours(1);
+
+    public async Task<PeerReplica> StoreAsync(
+        ChainGrant to,
+        ulong? size,
+        Func<Stream, CancellationToken, Task> write,
+        Instant modified,
+        CancellationToken cancel
+    )
+    {
+        var (link, admission) = await ConnectAsync(to, CapabilityOperation.Write);
+        var server = link.Process.Server;
+        ReplicaRecord stored;
+        if (to.Capability.Updates is not null)
+        {
+            await using var file = link.ValueOf(await server.OpenUpdateAsync(admission, modified, default));
+            await SendAsync(link, write, body => file.ReceiveChangesAsync(body, default), cancel);
+            stored = link.ValueOf(await file.CloseAsync(default));
+        }
+        else
+        {
+            var checks = new UploadChecks(size, []);
+            await using var file = link.ValueOf(await server.OpenWriteAsync(admission, checks, modified, default));
+            await SendAsync(link, write, body => file.ReceiveAsync(body, default), cancel);
+            stored = link.ValueOf(await file.CloseAsync(default));
+        }
+        await link.CrossAsync();
+        return new PeerReplica(stored.Size, stored.Checksum);
+    }
+
+    public async Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel) =>
+        DataServer.Settle((await ConnectAsync(to, CapabilityOperation.Write)).Admission, settlement);
+
+    public Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel) =>
+        ReadAsync(from, offset, verifies: true);
+
+    Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
+        ReadAsync(from, part.First, verifies: false);
+
+    public async Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel)
+    {
+        using var bytes = await ReadAsync(at, 0, verifies: false);
+        return bytes.Stripe!.Value;
+    }
+
+    public void Dispose() { }
+
+    private async Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, bool verifies)
+    {
+        var (link, admission) = await ConnectAsync(from, CapabilityOperation.Read);
+        var file = link.ValueOf(await link.Process.Server.OpenReadAsync(admission, alone: true, default));
+        if (!verifies || (await file.VerifyAsync([], default)).Refusal is not { } refusal)
+            return new Bytes(world.Loop, link, file, offset);
+        await file.DisposeAsync();
+        throw link.FaultOf(refusal);
+    }
+
+    private async Task<(Link Link, Admission Admission)> ConnectAsync(ChainGrant to, CapabilityOperation operation)
+    {
+        var link = new Link(world, world[to.Place.Fs].Process, isDead);
+        await link.CrossAsync();
+        return (link, link.ValueOf(link.Process.Server.Admit(to.Text, operation, to.Position)));
+    }
+
+    /// <summary>A body that is broken off never ends well at the server.</summary>
+    private static async Task SendAsync(
+        Link link,
+        Func<Stream, CancellationToken, Task> write,
+        Func<PipeReader, Task<TransferRefusal?>> receive,
+        CancellationToken cancel
+    )
+    {
+        var pipe = new Pipe(Unbounded);
+        var received = receive(pipe.Reader);
+        try
+        {
+            await write(pipe.Writer.AsStream(leaveOpen: true), default);
+            await link.CrossAsync();
+            cancel.ThrowIfCancellationRequested();
+        }
+        catch (Exception broken) when (broken is IOException or OperationCanceledException)
+        {
+            await pipe.Writer.CompleteAsync(new EosException(Errno.Communication, "the sender is gone"));
+            await received;
+            if (broken is DiskFault)
+                throw link.FaultOf(new TransferRefusal(Errno.Communication, broken.Message));
+            throw;
+        }
+        await pipe.Writer.CompleteAsync();
+        if (await received is { } refusal)
+            throw link.FaultOf(refusal);
+    }
+
+    private sealed class Link(SimServers world, SimProcess process, Func<bool> isDead)
+    {
+        public SimProcess Process => process;
+
+        public async Task CrossAsync()
+        {
+            await world.Loop.LagAsync();
+            if (isDead() || process.IsDead || world.Chances.Of(world.Losing))
+                throw FaultOf(new TransferRefusal(world.Loss, "the simulated link breaks"));
+        }
+
+        public T ValueOf<T>(TransferOutcome<T> outcome) =>
+            outcome.Refusal is { } no ? throw FaultOf(no) : outcome.Value!;
+
+        public PeerFault FaultOf(TransferRefusal refusal) =>
+            process.IsDead
+                ? new(process.Gate.Id, Errno.Communication, "the server is dead")
+                : new(refusal.Failed ?? process.Gate.Id, refusal.Why, refusal.Text);
+    }
+
+    private sealed class Bytes(SimLoop loop, Link link, FileReader file, long at) : IPeerBytes
+    {
+        private long _at = at;
+        private bool _isClosed;
+
+        public Instant Modified => file.Record.Modified;
+
+        public int? Stripe => file.Record.Stripe?.Index;
+
+        public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+        {
+            await link.CrossAsync();
+            if (_isClosed)
+                throw link.FaultOf(new TransferRefusal(Errno.Communication, "the connection is closed"));
+            var read = link.ValueOf(await file.ReadAsync(into, _at, default));
+            _at += read;
+            return read;
+        }
+
+        public void Dispose()
+        {
+            if (!_isClosed)
+                loop.Start(() => file.DisposeAsync().AsTask());
+            _isClosed = true;
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>What <see cref="RestoreActor"/> is in a node: it runs the real repairs, each once.</summary>
+internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
+{
+    private readonly Restorer _restorer = new(fs, new SimPeers(world, () => fs.IsDead));
+    private readonly Dictionary<(FileId, RestoreTask), TaskCompletionSource> _running = [];
+
+    public void Take(object message)
+    {
+        var job = message switch
+        {
+            FilesystemProtocol.FoundBad x => new RestoreJob(RestoreTask.Heal, x.Replica, null),
+            FstProtocol.RestoreReplica x => new RestoreJob(RestoreTask.Attach, GrantOf(x.Capability), x.Replaces)
+            {
+                Ordinal = (int)x.Ordinal,
+            },
+            _ => new RestoreJob(RestoreTask.Heal, GrantOf(((FstProtocol.VerifyReplica)message).Capability), null),
+        };
+        if (_running.TryAdd((job.File, job.Task), new TaskCompletionSource()))
+            world.Loop.Start(() => RunAsync(job));
+    }
+
+    public async Task WhenHealedAsync(FileId file, TimeSpan patience)
+    {
+        if (!_running.TryGetValue((file, RestoreTask.Heal), out var ended))
+            return;
+        if (await Task.WhenAny(ended.Task, world.Loop.PauseAsync(patience)) != ended.Task)
+            throw new EosException(Errno.TryAgain, $"filesystem {fs.Id} is repairing file {file}");
+    }
+
+    private ChainGrant GrantOf(string text)
+    {
+        var capability = SignedCapability.Peek(text)!;
+        return new ChainGrant(capability, text, capability.Locations.IndexOf(fs.Id));
+    }
+
+    private async Task RunAsync(RestoreJob job)
+    {
+        try
+        {
+            await world.Loop.LagAsync();
+            var fault = await _restorer.ExamineAsync(job.Grant.Capability, whole: true);
+            if (job.Task == RestoreTask.Attach && fault is null && !job.IsStripe)
+                await _restorer.AttachAsync(job);
+            else if (job.Task == RestoreTask.Attach || fault is not null)
+                await _restorer.MakeAsync(job, fault);
+            fs.Handle(new FilesystemProtocol.MadeGood(job.File));
+        }
+        catch (Exception failure) when (failure is EosException or DiskFault)
+        {
+            world.Note($"fs {fs.Id}: {job.Task} of file {job.File} fails: {failure.Message}");
+        }
+        _running.Remove((job.File, job.Task), out var ended);
+        ended!.SetResult();
+    }
+}

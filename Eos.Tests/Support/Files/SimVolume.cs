@@ -1,0 +1,236 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>A simulated disk as one run of a process has it. When the process is dead, every call fails.</summary>
+/// <param name="dies">Is called when the fuse burns; null: this is an inspector, whose calls never fail.</param>
+internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
+{
+    public bool IsDead { get; set; }
+
+    /// <summary>The process dies at the call of this number from now; 0: at none.</summary>
+    public int Fuse { get; set; }
+
+    public Guid Boot => disk.Boot;
+
+    public IVolumeFile Open(string path, FileMode mode, FileAccess access, bool isExclusive, FileOptions options)
+    {
+        MayFail();
+        var inode = disk.Names.GetValueOrDefault(path);
+        if (inode is not null && mode == FileMode.CreateNew)
+            throw Failure(Errno.Exists);
+        if (inode is { LockedBy.IsDead: false })
+            throw Failure(Errno.TryAgain);
+        if (inode is null && mode == FileMode.Open)
+            throw new FileNotFoundException(path);
+        if (inode is null)
+            Add(path, inode = new SimInode { Changed = disk.Now });
+        if (mode == FileMode.Create)
+            inode.SetLength(0);
+        inode.LockedBy = isExclusive ? this : null;
+        return new OpenFile(this, disk, inode, path);
+    }
+
+    public bool Exists(string path)
+    {
+        MayFail();
+        return disk.Names.ContainsKey(path);
+    }
+
+    public IEnumerable<(string Name, bool IsFolder)> List(string folder)
+    {
+        if (!Exists(folder))
+            throw new DirectoryNotFoundException(folder);
+        var inside = disk.Names.Where(name => SimDisk.IsIn(name.Key, folder));
+        return [.. inside.Select(name => (Path.GetFileName(name.Key), name.Value is null))];
+    }
+
+    public byte[]? ReadFile(string path)
+    {
+        if (!Exists(path))
+            return null;
+        var bytes = new byte[disk.Names[path]!.Length];
+        disk.Names[path]!.Read(bytes, 0);
+        return bytes;
+    }
+
+    public void WriteFile(string path, ReadOnlySpan<byte> bytes)
+    {
+        var fresh = path + StableStorage.NewSuffix;
+        try
+        {
+            using var file = Open(fresh, FileMode.Create, FileAccess.Write, isExclusive: false, default);
+            file.Write(bytes, 0);
+            file.Sync();
+            Move(fresh, path);
+        }
+        catch (IOException)
+        {
+            Remove(fresh);
+            throw;
+        }
+        SyncFolder(Path.GetDirectoryName(path)!);
+    }
+
+    public void Move(string from, string to)
+    {
+        if (!Exists(from))
+            throw new FileNotFoundException(from);
+        disk.Move(from, to);
+    }
+
+    public void Remove(string path)
+    {
+        if (Exists(path))
+            disk.Remove(path);
+    }
+
+    public void CreateFolder(string path)
+    {
+        if (!Exists(path))
+            Add(path, null);
+        SyncFolder(Path.GetDirectoryName(path)!);
+    }
+
+    public void SyncFolder(string path)
+    {
+        MayFail();
+        disk.SyncFolder(path);
+    }
+
+    public void Forget(string path)
+    {
+        if (!IsDead)
+            disk.Names.GetValueOrDefault(path)?.Forget();
+        disk.Changes++;
+    }
+
+    public Instant ChangedAt(string path) => Exists(path) ? disk.Names[path]!.Changed : Instant.Epoch;
+
+    public void Touch(string path)
+    {
+        if (!Exists(path))
+            throw new FileNotFoundException(path);
+        disk.Names[path]!.Changed = disk.Now;
+    }
+
+    public DiskSpace Measure(string root) => new(1ul << 40, FindRoom(root).Free, 1 << 20, 1 << 20, TimeSpan.Zero);
+
+    public (ulong Free, ulong Device) FindRoom(string root)
+    {
+        MayFail();
+        return ((ulong)disk.Free, (ulong)Environment.CurrentManagedThreadId); // runs on other threads share no lock
+    }
+
+    private static IOException Failure(Errno why) => new($"the simulated disk says: {why.Text()}", (int)why);
+
+    private void Add(string path, SimInode? inode)
+    {
+        if (!disk.Names.ContainsKey(Path.GetDirectoryName(path)!))
+            throw new DirectoryNotFoundException(path);
+        disk.Add(path, inode);
+    }
+
+    /// <param name="begin">What a call that fails has done before.</param>
+    private void MayFail(Action? begin = null)
+    {
+        if (IsDead)
+            throw Failure(Errno.InputOutput);
+        var isLast = Fuse > 0 && --Fuse == 0;
+        if (!isLast && (dies is null || !disk.Chances.Of(disk.Failing)))
+            return;
+        begin?.Invoke();
+        if (isLast)
+            dies!();
+        throw Failure(Errno.InputOutput);
+    }
+
+    private sealed class OpenFile(SimVolume volume, SimDisk disk, SimInode inode, string path) : IVolumeFile
+    {
+        private bool _isClosed;
+
+        public long Length
+        {
+            get
+            {
+                Begin();
+                return inode.Length;
+            }
+        }
+
+        public int Read(Span<byte> into, long at)
+        {
+            Begin();
+            return inode.Read(into, at);
+        }
+
+        public void Write(ReadOnlySpan<byte> bytes, long at) => Write([bytes.ToArray()], at);
+
+        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
+        {
+            var bytes = pieces is [var only] ? only : (byte[])[.. pieces[0].Span, .. pieces[1].Span];
+            Begin(() => Put(bytes[..disk.Chances.Below(Math.Max(1, bytes.Length))], at));
+            if (inode.SpaceMissing(at, bytes.Length) > disk.Free)
+                throw Failure(Errno.NoSpace);
+            Put(bytes, at);
+        }
+
+        public void SetLength(long length)
+        {
+            Begin();
+            inode.SetLength(length);
+            inode.Changed = disk.Now;
+            disk.Changes++;
+        }
+
+        public void Sync()
+        {
+            Begin(() => inode.FailSync(disk.Chances));
+            if (disk.FailsSyncOf is { } part && path.Contains(part, StringComparison.Ordinal))
+            {
+                disk.FailsSyncOf = null;
+                inode.FailSync(disk.Chances);
+                throw Failure(Errno.InputOutput);
+            }
+            inode.Sync();
+        }
+
+        public bool Reserve(long at, long length)
+        {
+            Begin();
+            if (inode.SpaceMissing(at, length) > disk.Free)
+                throw new DiskFault(Errno.NoSpace, "no room for the file");
+            inode.Reserve(at, length);
+            return true;
+        }
+
+        public void Free(long at, long length)
+        {
+            if (!volume.IsDead)
+                inode.Free(at, length);
+        }
+
+        public void StartWriteBack(long at, long length) => Begin();
+
+        public void Dispose()
+        {
+            if (!_isClosed && inode.LockedBy == volume)
+                inode.LockedBy = null;
+            _isClosed = true;
+        }
+
+        private void Begin(Action? partly = null)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, this);
+            volume.MayFail(partly);
+        }
+
+        private void Put(ReadOnlyMemory<byte> bytes, long at)
+        {
+            inode.Write(bytes.Span, at);
+            inode.Changed = disk.Now;
+            disk.Changes++;
+        }
+    }
+}
