@@ -6,7 +6,7 @@ namespace Eos.Fst;
 /// <summary>Reads bytes that lie on a disk for their checksums.</summary>
 internal static class BlockSums
 {
-    /// <summary>Of all that is there, whatever the record says of it.</summary>
+    /// <summary>Of all that is there, whatever the record says of it; only its holes are not read.</summary>
     public static async Task<(Checksum Whole, BlockTable Blocks)> ReadAsync(
         IStoredBytes stored,
         FilesystemMeter meter,
@@ -14,11 +14,12 @@ internal static class BlockSums
         CancellationToken cancel
     )
     {
-        using var summer = new BlockSummer(stored.Record.Checksum.Type);
+        using var summer = new BlockSummer(stored.Head.Checksum.Type);
+        var holes = stored.Head.Blocks?.Holes ?? BlockHoles.None;
         var buffer = ArrayPool<byte>.Shared.Rent(BlockTable.UsualBlockSize);
         try
         {
-            for (long at = 0; stored.ReadUnchecked(buffer, at) is var read and > 0; at += read)
+            for (long at = 0; ReadBehindHoles(ref at) is var read and > 0; at += read)
             {
                 summer.Append(buffer.AsSpan(0, read));
                 meter.Read(read);
@@ -29,6 +30,20 @@ internal static class BlockSums
         finally
         {
             ArrayPool<byte>.Shared.Return(buffer);
+        }
+
+        int ReadBehindHoles(ref long at)
+        {
+            const int size = BlockTable.UsualBlockSize;
+            if (
+                at % size == 0
+                && Math.Min(holes.CountFrom(at / size), (stored.Length - at) / size) is var count and > 0
+            )
+            {
+                summer.AppendHoles(count);
+                at += count * size;
+            }
+            return stored.ReadUnchecked(buffer.AsSpan(0, size - (int)(at % size)), at);
         }
     }
 }

@@ -164,6 +164,9 @@ public interface IStoredBytes : IDisposable
 {
     ReplicaRecord Record { get; }
 
+    /// <summary>The record for who needs no checksums of blocks: those of a large file are not read for it.</summary>
+    internal ReplicaRecord Head => Record;
+
     /// <summary>Bytes that are there; differs from the record's size only on a broken replica.</summary>
     long Length { get; }
 

@@ -57,7 +57,7 @@ public sealed partial class FolderDisk(string root) : IDisk
     public IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         Guarded(() =>
         {
-            if (Volume.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open == open)
+            if (ReadRecord(RecordPath(file))?.Open == open)
                 throw new DiskFault(Errno.Stale, $"file {file} is stored already");
             return BeginAnew(file, open, reserve, sum);
         });
@@ -85,8 +85,9 @@ public sealed partial class FolderDisk(string root) : IDisk
     public void Keep(FileId file, OpenId open) =>
         Guarded(() =>
         {
-            if (ReadRecord(RecordPath(file, open)) is { Update: not null } update)
-                KeepUpdate(update);
+            using var record = RecordFile.Open(Volume, RecordPath(file, open));
+            if (record is { Head.Update: not null })
+                KeepUpdate(record.Whole);
             else
                 lock (LockOf(file))
                     KeepUpload(file, open);
@@ -262,23 +263,21 @@ public sealed partial class FolderDisk(string root) : IDisk
     {
         IVolumeFile? handle = null;
         IVolumeFile? basis = null;
+        RecordFile? record = null;
         try
         {
             handle = OpenToRead(bytesPath);
-            if (ReadRecord(recordPath) is { } record && record.Open == open)
-            {
-                basis = record.Update is null ? null : OpenToRead(PathOf(record.File));
-                var pages = new PageSums(Volume, PagesPath(record.File));
-                var stored = new StoredFile(handle, basis, pages, record, () => IsThere(record.File, open));
-                handle = basis = null;
-                return stored;
-            }
+            record = RecordFile.Open(Volume, recordPath);
+            if (record?.Head is not { } head || head.Open != open)
+                return null;
+            basis = head.Update is null ? null : OpenToRead(PathOf(head.File));
+            var pages = new PageSums(Volume, PagesPath(head.File));
+            var stored = new StoredFile(handle, basis, pages, record, () => IsThere(head.File, open));
+            handle = basis = null;
+            record = null;
+            return stored;
         }
-        catch (FileNotFoundException)
-        {
-            return null;
-        }
-        catch (DirectoryNotFoundException)
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
             return null;
         }
@@ -286,9 +285,8 @@ public sealed partial class FolderDisk(string root) : IDisk
         {
             handle?.Dispose();
             basis?.Dispose();
+            record?.Dispose();
         }
-
-        return null;
     }
 
     private IVolumeFile OpenToRead(string path) =>
@@ -300,8 +298,12 @@ public sealed partial class FolderDisk(string root) : IDisk
     private bool IsThere(FileId file, OpenId open) =>
         Guarded(() => ReadRecord(RecordPath(file))?.Open == open || Volume.Exists(RecordPath(file, open)));
 
-    private ReplicaRecord? ReadRecord(string path) =>
-        Volume.ReadFile(path) is { } bytes ? ReplicaRecordWire.Read(bytes) : null;
+    /// <summary>The checksums of its blocks may be unread.</summary>
+    private ReplicaRecord? ReadRecord(string path)
+    {
+        using var record = RecordFile.Open(Volume, path);
+        return record?.Head;
+    }
 
     /// <summary>The folder is synced with it, and so the name of the bytes is too.</summary>
     internal void WriteRecord(ReplicaRecord record) =>

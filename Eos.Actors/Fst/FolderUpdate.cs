@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -50,12 +49,7 @@ internal sealed class FolderUpdate : IUpdate
     /// <summary>The bytes never become a replica.</summary>
     public bool IsScratch { get; init; }
 
-    private bool SumsAllBytes =>
-        _record.Checksum.Type != ChecksumType.None && !ChecksumJoiner.Joins(_record.Checksum.Type);
-
     private int BlockSize => _blocks.BlockSize;
-
-    private int CountOfBlocks => (int)((Length + BlockSize - 1) / BlockSize);
 
     public int Read(Span<byte> into, long offset)
     {
@@ -100,11 +94,10 @@ internal sealed class FolderUpdate : IUpdate
     /// <summary>Holes of earlier updates count too, or small steps would lead anywhere.</summary>
     private void CheckHolesUpTo(long end)
     {
-        if (IsScratch || end - Length < BlockSize)
+        if (!HoleLimit.Applies(_record.Checksum.Type) || end - Length < BlockSize)
             return;
-        var older = (int)(_basisEnd / BlockSize);
-        var holes = _blocks.Crcs.AsSpan(0, older).Count(CrcOfHole) + (end / BlockSize) - older - _changed.Count;
-        HoleLimit.Check(holes * BlockSize, SumsAllBytes ? HoleLimit.Computed : HoleLimit.Listed);
+        var written = _blocks.Crcs.AsSpan(0, (int)_blocks.IndexOf(_basisEnd / BlockSize));
+        HoleLimit.Check(((end / BlockSize) - written.Length + written.Count(CrcOfHole) - _changed.Count) * BlockSize);
     }
 
     private void Resize(long length)
@@ -197,7 +190,10 @@ internal sealed class FolderUpdate : IUpdate
     /// <returns>Bytes that could not be held.</returns>
     private ulong HoldRoomFor(long block)
     {
-        var isStored = (block + 1) * BlockSize <= _basisEnd && _blocks.Crcs[(int)block] != CrcOfHole;
+        var isStored =
+            (block + 1) * BlockSize <= _basisEnd
+            && _blocks.Holes.CountFrom(block) == 0
+            && _blocks.Crcs[(int)_blocks.IndexOf(block)] != CrcOfHole; // earlier releases list their holes
         if (IsScratch || isStored)
             return 0;
         var missing = _disk.HoldRoom(_record, _room, BlockSize);
@@ -228,52 +224,55 @@ internal sealed class FolderUpdate : IUpdate
     private (Checksum Whole, BlockTable Blocks) ComputeSums()
     {
         var type = _record.Checksum.Type;
-        var joins = ChecksumJoiner.Joins(type);
-        var joiner = new ChecksumJoiner(type);
-        var joined = ChecksumJoiner.Empty(type);
-        var crcs = ImmutableArray.CreateBuilder<uint>(CountOfBlocks);
-        var sums = ImmutableArray.CreateBuilder<ulong>();
-        var hole = default((uint Crc, ulong Sum)?);
-        using var whole = ChecksumStream.Create(joins ? ChecksumType.None : type);
+        var table = new BlockTableBuilder(type, BlockSize);
+        using var whole = ChecksumStream.Create(table.Joins ? ChecksumType.None : type);
         var buffer = ArrayPool<byte>.Shared.Rent(BlockSize);
         try
         {
-            for (var block = 0; block < CountOfBlocks; block++)
+            while (table.Count * BlockSize is var start && start < Length)
             {
-                var start = (long)block * BlockSize;
-                var bytes = buffer.AsSpan(0, (int)Math.Min(BlockSize, Length - start));
-                var isHole = start >= _basisEnd && bytes.Length == BlockSize && !_changed.Contains(block);
-                if (SumsAllBytes)
+                if (CountHolesFrom(table.Count) is var holes and > 0)
                 {
-                    Fill(bytes, start);
-                    whole.Append(bytes);
+                    whole.AppendZeros(holes * BlockSize);
+                    table.AddHoles(holes);
                 }
-                var (crc, sum) =
-                    !IsChanged(block) ? (_blocks.Crcs[block], _blocks.Sums.IsEmpty ? 0 : _blocks.Sums[block])
-                    : isHole ? hole ??= SumOf(bytes, start, type)
-                    : SumOf(bytes, start, type);
-                crcs.Add(crc);
-                if (!joins)
-                    continue;
-                joined = joiner.Join(joined, type == ChecksumType.Crc32C ? crc : sum, bytes.Length);
-                if (type != ChecksumType.Crc32C)
-                    sums.Add(sum);
+                else
+                    AddBlock(table, whole, buffer.AsSpan(0, (int)Math.Min(BlockSize, Length - start)));
             }
         }
         finally
         {
             ArrayPool<byte>.Shared.Return(buffer);
         }
-        var value = joins ? ChecksumStream.FromNumber(type, joined) : whole.FinishValue();
-        return (value, new BlockTable(BlockSize, crcs.ToImmutable(), sums.ToImmutable()));
+        return (table.Joins ? table.Joined : whole.FinishValue(), table.ToTable());
     }
 
-    /// <summary>The second one is of the file's type, if that can be joined.</summary>
-    private (uint Crc, ulong Sum) SumOf(Span<byte> bytes, long start, ChecksumType type)
+    private long CountHolesFrom(long block)
     {
-        Fill(bytes, start);
-        var isOther = ChecksumJoiner.Joins(type) && type != ChecksumType.Crc32C;
-        return (Castagnoli.Compute(bytes), isOther ? ChecksumStream.ComputeNumber(type, bytes) : 0);
+        var end =
+            block * BlockSize >= _basisEnd
+                ? Length / BlockSize
+                : Math.Min(block + _blocks.Holes.CountFrom(block), _basisEnd / BlockSize);
+        if (end <= block || _changed.Contains(block))
+            return 0;
+        var next = _changed.GetViewBetween(block, end - 1).Min; // 0 if there is none
+        return (next > block ? next : end) - block;
+    }
+
+    /// <param name="bytes">As long as the next block of the table.</param>
+    private void AddBlock(BlockTableBuilder table, ChecksumStream whole, Span<byte> bytes)
+    {
+        var block = table.Count;
+        if (IsChanged(block) || whole.Type != ChecksumType.None)
+        {
+            Fill(bytes, block * BlockSize);
+            whole.Append(bytes);
+            var sum = table.NeedsSums ? ChecksumStream.ComputeNumber(_record.Checksum.Type, bytes) : 0;
+            table.Add(Castagnoli.Compute(bytes), sum, bytes.Length);
+            return;
+        }
+        var index = (int)_blocks.IndexOf(block);
+        table.Add(_blocks.Crcs[index], _blocks.Sums.IsEmpty ? 0 : _blocks.Sums[index], bytes.Length);
     }
 
     private void Fill(Span<byte> bytes, long start)

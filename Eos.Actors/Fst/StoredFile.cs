@@ -14,26 +14,34 @@ internal sealed class StoredFile(
     IVolumeFile handle,
     IVolumeFile? basis,
     PageSums pages,
-    ReplicaRecord record,
+    RecordFile record,
     Func<bool> isStillThere
 ) : IStoredBytes
 {
     private byte[]? _block;
     private long _blockStart = -1;
 
-    public ReplicaRecord Record => record;
+    public ReplicaRecord Record => record.Whole;
+
+    public ReplicaRecord Head => record.Head;
 
     public long Length { get; } = handle.Length;
 
     public int Read(Span<byte> into, long offset)
     {
-        if (record.Blocks is not { } blocks)
+        if (Head.Blocks is not { } blocks)
             return ReadUnchecked(into, offset);
         if (offset >= Length || into.IsEmpty)
             return 0;
 
         var start = offset - (offset % blocks.BlockSize);
         var length = (int)Math.Min(blocks.BlockSize, Length - start);
+        if (blocks.Holes.CountFrom(start / blocks.BlockSize) > 0)
+        {
+            var zeros = into[..(int)Math.Min(into.Length, start + length - offset)];
+            zeros.Clear();
+            return zeros.Length;
+        }
         if (offset == start && into.Length >= length)
         {
             ReadBlock(blocks, start, into[..length]);
@@ -61,10 +69,10 @@ internal sealed class StoredFile(
         {
             if (basis is null)
                 return handle.Read(into, offset);
-            var size = record.Blocks!.BlockSize;
+            var size = Head.Blocks!.BlockSize;
             var block = offset / size;
             var most = (int)Math.Min(into.Length, ((block + 1) * size) - offset);
-            return (record.Update!.Changes(block, size) ? handle : basis).Read(into[..most], offset);
+            return (Head.Update!.Changes(block, size) ? handle : basis).Read(into[..most], offset);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
@@ -77,6 +85,7 @@ internal sealed class StoredFile(
         handle.Dispose();
         basis?.Dispose();
         pages.Dispose();
+        record.Dispose();
         if (_block is not null)
             ArrayPool<byte>.Shared.Return(_block);
         _block = null;
@@ -86,7 +95,8 @@ internal sealed class StoredFile(
     private bool TryReadPages(BlockTable blocks, long start, int inBlock, Span<byte> into)
     {
         Span<uint> row = stackalloc uint[PageSums.PagesOfBlock];
-        if (!pages.TryRead(blocks, start / blocks.BlockSize, row))
+        var block = start / blocks.BlockSize;
+        if (!pages.TryRead(block, row) || ~row[^1] != record.CrcOf(block))
             return false;
         var (first, inPage) = Math.DivRem(inBlock, PageSums.PageSize);
         var count = (inPage + into.Length + PageSums.PageSize - 1) / PageSums.PageSize;
@@ -103,17 +113,17 @@ internal sealed class StoredFile(
         {
             var read = ReadUnchecked(into[filled..], start + filled);
             if (read == 0)
-                throw Fault($"file {record.File} ends early, at byte {start + filled}");
+                throw Fault($"file {Head.File} ends early, at byte {start + filled}");
             filled += read;
         }
-        if (blocks.Matches(start / blocks.BlockSize, into))
+        if (Castagnoli.Compute(into) == record.CrcOf(start / blocks.BlockSize))
             return;
         var end = start + into.Length - 1;
-        throw Fault($"bytes {start} to {end} of file {record.File} are not those that were stored");
+        throw Fault($"bytes {start} to {end} of file {Head.File} are not those that were stored");
     }
 
     private DiskFault Fault(string broken) =>
         isStillThere()
             ? new DiskFault(Errno.InputOutput, broken)
-            : new DiskFault(Errno.Stale, $"file {record.File} was changed while it was read");
+            : new DiskFault(Errno.Stale, $"file {Head.File} was changed while it was read");
 }

@@ -41,6 +41,16 @@ public sealed class ChecksumJoiner(ChecksumType type)
             : _field.Multiply(_shift.Factor, first) ^ second;
     }
 
+    /// <summary>The same where the second part is so many zeros.</summary>
+    internal ulong JoinZeros(ulong first, long count)
+    {
+        if (type == ChecksumType.Adler32)
+            return Join(first, (ulong)count % AdlerBase << 16 | 1, count);
+        // Zeros only shift the remainder. CRCs of 32 bits invert it before and after.
+        var inverted = type == ChecksumType.Crc64 ? 0ul : uint.MaxValue;
+        return Join(first ^ inverted, inverted, count);
+    }
+
     /// <summary>The checksum of a whole in which a part was replaced by another one of the same length.</summary>
     /// <param name="after">Bytes that follow the part.</param>
     public ulong Replace(ulong whole, ulong part, ulong by, long after)

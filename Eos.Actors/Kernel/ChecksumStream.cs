@@ -21,6 +21,13 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
     /// <summary>Takes the next bytes of the stream.</summary>
     public abstract void Append(ReadOnlySpan<byte> bytes);
 
+    internal void AppendZeros(long count)
+    {
+        ReadOnlySpan<byte> zeros = stackalloc byte[16 << 10];
+        for (; count > 0 && Type != ChecksumType.None; count -= zeros.Length)
+            Append(zeros[..(int)Math.Min(count, zeros.Length)]);
+    }
+
     /// <summary>The value of all bytes so far, most significant byte first; the stream ends here.</summary>
     public abstract byte[] Finish();
 

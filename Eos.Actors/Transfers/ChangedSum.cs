@@ -6,12 +6,12 @@ namespace Eos.Transfers;
 
 /// <summary>
 /// The checksum of a file some of whose parts are replaced, from what it was and from those parts alone. Parts come in
-/// order. Only the last one may change its length, and only grow: else all bytes have to be read.
+/// order, and what lies between them behind the old end is zeros. Only the last part of the old bytes may change its
+/// length, and only grow: else all bytes have to be read.
 /// </summary>
 internal sealed class ChangedSum(ChecksumType type, CapabilityContent before)
 {
     private readonly ChecksumJoiner _joiner = new(type);
-    private readonly long _oldLength = (long)(before.Size ?? 0);
     private bool _isKnown = ChecksumJoiner.Joins(type) && before.Checksum.Hex.Length > 0;
     private ulong _sum =
         ChecksumJoiner.Joins(type) && before.Checksum.Hex.Length > 0
@@ -25,6 +25,7 @@ internal sealed class ChangedSum(ChecksumType type, CapabilityContent before)
     {
         if (!_isKnown)
             return;
+        GrowTo(start);
         var oldSum = ChecksumStream.ComputeNumber(type, old);
         var newSum = ChecksumStream.ComputeNumber(type, bytes);
         if (old.Length == bytes.Length)
@@ -38,6 +39,19 @@ internal sealed class ChangedSum(ChecksumType type, CapabilityContent before)
 
     /// <summary>Null: it can't be told without all bytes.</summary>
     /// <param name="length">Bytes of the file now.</param>
-    public Checksum? Finish(long length) =>
-        _isKnown && length == _length && length >= _oldLength ? ChecksumStream.FromNumber(type, _sum) : null;
+    public Checksum? Finish(long length)
+    {
+        if (!_isKnown)
+            return null;
+        GrowTo(length);
+        return length == _length ? ChecksumStream.FromNumber(type, _sum) : null;
+    }
+
+    private void GrowTo(long length)
+    {
+        if (length <= _length)
+            return;
+        _sum = _joiner.JoinZeros(_sum, length - _length);
+        _length = length;
+    }
 }

@@ -38,7 +38,7 @@ internal sealed class ReplicaReader : IFileBytes
     /// <summary>The bytes come from the disk of this server.</summary>
     public bool IsOwn => _source is null;
 
-    public bool ChecksBlocks => IsOwn && _own?.Record.Blocks is not null;
+    public bool ChecksBlocks => IsOwn && _own?.Head.Blocks is not null;
 
     /// <summary>Opens the server's own replica, else the first other one that can be read.</summary>
     /// <param name="alone">No other replica is to be asked: the asker knows them all.</param>
@@ -62,7 +62,7 @@ internal sealed class ReplicaReader : IFileBytes
         try
         {
             reader.OpenOwn(gate.Disk, alone);
-            reader.Record = reader._own!.Record;
+            reader.Record = reader._own!.Head;
         }
         catch (Exception failure) when (failure is DiskFault or EosException { Why: not Errno.Stale })
         {

@@ -13,7 +13,7 @@ internal static class StoredBytesRules
     /// </summary>
     public static string? WhyBroken(IStoredBytes stored, CapabilityContent content)
     {
-        var record = stored.Record;
+        var record = stored.Head;
         if ((ulong)stored.Length != record.Size)
             return $"{stored.Length} bytes are on disk, {record.Size} were stored";
         if (content.Layout.IsCoded)

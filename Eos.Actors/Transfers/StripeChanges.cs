@@ -7,10 +7,12 @@ namespace Eos.Transfers;
 /// <summary>
 /// Changes to an erasure-coded file, at the head of its places. Groups that change are gathered in a scratch file; at
 /// the end they are encoded, and each place changes its own stripe. Groups that stay are not read, except for checksums
-/// that can't be joined.
+/// that can't be joined and after a cut. Groups that nobody has written are holes in all stripes.
 /// </summary>
 internal sealed class StripeChanges : IFileChanges
 {
+    private const int GroupsOfBlock = BlockTable.UsualBlockSize / StripeGeometry.CellSize;
+
     private readonly IPeers _peers;
     private readonly TransferSettings _settings;
     private readonly Admission _to;
@@ -46,7 +48,12 @@ internal sealed class StripeChanges : IFileChanges
 
     private LayoutId Layout => _next.Layout;
 
+    /// <summary>Of the stripe here: where it was never written, no stripe was.</summary>
+    private BlockHoles Holes { get; init; } = BlockHoles.None;
+
     private long GroupSize => StripeGeometry.Of(Layout, 0).GroupSize;
+
+    private long OldGroups => (_oldEnd + GroupSize - 1) / GroupSize;
 
     /// <param name="before">A capability to read the older bytes, at this place.</param>
     public static async Task<StripeChanges> OpenAsync(
@@ -58,11 +65,12 @@ internal sealed class StripeChanges : IFileChanges
         CancellationToken cancel
     )
     {
-        var next = await new UpdateBasis(to, settings).PrepareAsync(modified, cancel);
+        var basis = new UpdateBasis(to, settings);
+        var next = await basis.PrepareAsync(modified, cancel);
         var old = await StripeReader.OpenAsync(peers, settings, to with { Grant = before }, null, cancel);
         try
         {
-            return new StripeChanges(peers, settings, to, next, before, old);
+            return new StripeChanges(peers, settings, to, next, before, old) { Holes = basis.Holes };
         }
         catch
         {
@@ -106,11 +114,12 @@ internal sealed class StripeChanges : IFileChanges
         await ResizeAsync(length, cancel);
     }
 
-    /// <summary>Groups of zeros are encoded and stored as any others.</summary>
+    /// <summary>Holes of earlier updates count too, or small steps would lead anywhere.</summary>
     private void CheckHolesUpTo(long end)
     {
-        if (end > Length)
-            HoleLimit.Check(end - _oldEnd - (_taken.Count * GroupSize), HoleLimit.Computed);
+        var older = Holes.CountBefore(_oldEnd / GroupSize / GroupsOfBlock) * GroupsOfBlock;
+        if (end > Length && HoleLimit.Applies(Layout.Checksum))
+            HoleLimit.Check(end - _oldEnd + ((older - _taken.Count) * GroupSize));
     }
 
     private async ValueTask ResizeAsync(long length, CancellationToken cancel)
@@ -136,14 +145,18 @@ internal sealed class StripeChanges : IFileChanges
         var buffer = new byte[code.Total * StripeGeometry.CellSize];
         var older = new byte[GroupSize];
         var cells = new Memory<byte>[code.Total];
-        foreach (var number in ChangedGroups())
+        var isCut = _oldEnd < _old.Length;
+        if (isCut)
+            await places.CutAsync(OldGroups * StripeGeometry.CellSize, cancel);
+        foreach (var number in _taken)
         {
             var group = geometry.GroupAt(number * GroupSize);
             var bytes = buffer.AsMemory(0, group.Length);
             await FillAsync(bytes, group.Start, cancel);
-            var oldLength = (int)Math.Clamp(_old.Length - group.Start, 0, GroupSize);
+            var oldLength = isCut ? 0 : (int)Math.Clamp(_old.Length - group.Start, 0, GroupSize);
             await ReadOldAsync(older.AsMemory(0, oldLength), group.Start, cancel);
-            sum.Replace(group.Start, older.AsSpan(0, oldLength), bytes.Span);
+            if (!isCut)
+                sum.Replace(group.Start, older.AsSpan(0, oldLength), bytes.Span);
 
             buffer.AsSpan(group.Length, (group.Cell * code.Data) - group.Length).Clear();
             for (var index = 0; index < cells.Length; index++)
@@ -151,7 +164,7 @@ internal sealed class StripeChanges : IFileChanges
             code.Encode(cells);
             await places.WriteAsync(cells, group.At, cancel);
         }
-        var whole = sum.Finish(Length) ?? await SumAllAsync(cancel);
+        var whole = (isCut ? null : sum.Finish(Length)) ?? await SumAllAsync(cancel);
         await places.FinishAsync(geometry.StripeLength, cancel);
         return _next with { Size = (ulong)Length, Checksum = whole, Stripe = null };
     }
@@ -164,14 +177,15 @@ internal sealed class StripeChanges : IFileChanges
 
     private bool IsChanged(long group) => group * GroupSize >= _oldEnd || _taken.Contains(group);
 
-    /// <summary>In order; also those that consist of zeros because the file has grown.</summary>
-    private IEnumerable<long> ChangedGroups()
+    /// <summary>How many bytes from the begin of a group on are known to be zeros.</summary>
+    private long CountZerosFrom(long group)
     {
-        var grown = (_oldEnd + GroupSize - 1) / GroupSize;
-        foreach (var group in _taken.Where(group => group < grown))
-            yield return group;
-        for (var group = grown; group * GroupSize < Length; group++)
-            yield return group;
+        var block = group / GroupsOfBlock;
+        var end = group >= OldGroups ? (Length / GroupSize) + 1 : (block + Holes.CountFrom(block)) * GroupsOfBlock;
+        if (end <= group || _taken.Contains(group))
+            return 0;
+        var next = _taken.GetViewBetween(group, end - 1).Min; // 0 if there is none
+        return Math.Min((next > group ? next : end) * GroupSize, Length) - (group * GroupSize);
     }
 
     /// <summary>The group is changed from now on, and begins with the older bytes.</summary>
@@ -203,14 +217,26 @@ internal sealed class StripeChanges : IFileChanges
 
     private async Task<Checksum> SumAllAsync(CancellationToken cancel)
     {
-        using var sum = ChecksumStream.Create(Layout.Checksum);
+        var type = Layout.Checksum;
+        var joins = ChecksumJoiner.Joins(type);
+        var joiner = new ChecksumJoiner(type);
+        var joined = ChecksumJoiner.Empty(type);
+        using var whole = ChecksumStream.Create(joins ? ChecksumType.None : type);
         var buffer = new byte[GroupSize];
-        for (var at = 0L; at < Length; )
+        for (var at = 0L; at < Length && type != ChecksumType.None; )
         {
-            var read = await ReadAsync(buffer, at, cancel);
-            sum.Append(buffer.AsSpan(0, read));
-            at += read;
+            var zeros = CountZerosFrom(at / GroupSize);
+            var bytes = buffer.AsMemory(0, zeros > 0 ? 0 : (int)Math.Min(GroupSize, Length - at));
+            await FillAsync(bytes, at, cancel);
+            whole.AppendZeros(zeros);
+            whole.Append(bytes.Span);
+            if (joins)
+                joined =
+                    zeros > 0
+                        ? joiner.JoinZeros(joined, zeros)
+                        : joiner.Join(joined, ChecksumStream.ComputeNumber(type, bytes.Span), bytes.Length);
+            at += zeros + bytes.Length;
         }
-        return sum.FinishValue();
+        return joins ? ChecksumStream.FromNumber(type, joined) : whole.FinishValue();
     }
 }

@@ -82,12 +82,18 @@ internal sealed class StripePlaces : IAsyncDisposable
             await link.FlushAsync(cancel);
     }
 
-    /// <summary>Returns when all stripes have that length and are on stable storage, beside the older bytes.</summary>
-    public async Task FinishAsync(long length, CancellationToken cancel)
+    /// <summary>Gives all stripes this length.</summary>
+    public ValueTask CutAsync(long length, CancellationToken cancel)
     {
         foreach (var (link, _) in _others.Values)
             link.Write(UpdateFrames.LengthHeader(length));
-        await _basis.RunAsync(() => _own.SetLength(length), cancel);
+        return _basis.RunAsync(() => _own.SetLength(length), cancel);
+    }
+
+    /// <summary>Returns when all stripes have that length and are on stable storage, beside the older bytes.</summary>
+    public async Task FinishAsync(long length, CancellationToken cancel)
+    {
+        await CutAsync(length, cancel);
         var answers = _others.Values.Select(other => other.Link.FinishAsync()).ToArray();
         var record = _next with { Size = (ulong)length, Checksum = _own.Sum() };
         _own.Complete(record);

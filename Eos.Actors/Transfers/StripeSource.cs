@@ -72,8 +72,8 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
             _own = gate.Disk.Open(capability.File, capability.Open);
             if (StoredBytesRules.WhyBroken(_own, capability.Content) is { } why)
                 throw new DiskFault(Errno.InputOutput, why);
-            Index = _own.Record.Stripe!.Value.Index;
-            Modified = _own.Record.Modified;
+            Index = _own.Head.Stripe!.Value.Index;
+            Modified = _own.Head.Modified;
         }
 
         for (var done = 0; done < Bytes.Length; )

@@ -14,6 +14,9 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
     /// <summary>Ends before the head takes this place for dead.</summary>
     private TimeSpan Patience => settings.PeerTimeout / 2 < LongestWait ? settings.PeerTimeout / 2 : LongestWait;
 
+    /// <summary>Of the older bytes, once they are prepared.</summary>
+    public BlockHoles Holes { get; private set; } = BlockHoles.None;
+
     /// <summary>
     /// Sees to it that the older bytes are kept and that their blocks have checksums, which are taken over where
     /// nothing changes.
@@ -40,6 +43,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
                 throw new EosException(Errno.TryAgain, $"the repair of file {capability.File} is not accepted yet");
             record = await ExamineAsync(cancel);
         }
+        Holes = record.Blocks?.Holes ?? BlockHoles.None;
         return record with
         {
             Directory = capability.Directory,
@@ -71,7 +75,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         var capability = to.Grant.Capability;
         var disk = to.Gate.Disk;
         using var stored = disk.Open(capability.File, capability.Updates!.Value);
-        var record = stored.Record;
+        var record = stored.Record; // all of it, so that damage in it is found now
         if ((ulong)stored.Length != record.Size)
             throw new DiskFault(Errno.InputOutput, $"file {record.File} has another length than was stored");
         if (record.Blocks is not null)

@@ -217,7 +217,8 @@ internal sealed class WriteHandle : FileHandle
         }
         SizeLimits.Check(_capability, end);
         var zeros = (long)Math.Min(end, long.MaxValue) - _draft.Basis.Length - _draft.Bytes - bytes;
-        HoleLimit.Check(zeros, _draft.Basis.IsStored ? HoleLimit.Of(_capability.Content.Layout) : HoleLimit.Computed);
+        if (!_draft.Basis.IsStored || HoleLimit.Applies(_capability.Content.Layout.Checksum))
+            HoleLimit.Check(zeros);
         if (_draft.Extents.Count >= MostExtents)
             throw new EosException(Errno.OutOfMemory, $"{MostExtents} ranges were written without a sync");
 

@@ -77,7 +77,8 @@ internal sealed class OpenFilesFilm
     /// <summary>Most are near the borders of blocks and cells.</summary>
     public FileChange SomeChange()
     {
-        var border = Chances.Pick([Block, Block, Block / 4]) * Chances.Below(_blocks + 1);
+        var border =
+            Chances.Pick([Block, Block, Block / 4, Chances.Of(0.2) ? 2 * Block : 0]) * Chances.Below(_blocks + 1);
         var at = Math.Max(0, border + (_blocks > 0 && Chances.Of(0.3) ? 0 : Chances.Below(140) - 20));
         return new FileChange(at, Chances.Of(0.15) ? (ReadOnlyMemory<byte>?)null : SomeBytes());
     }

@@ -121,11 +121,49 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Theory]
-    [InlineData(ChecksumType.Adler32, HoleLimit.Listed)]
-    [InlineData(ChecksumType.None, HoleLimit.Listed)]
-    [InlineData(ChecksumType.Md5, HoleLimit.Computed)]
-    public void Holes_beyond_the_limit_are_refused_at_once_and_older_ones_count(ChecksumType type, long limit)
+    [InlineData(ChecksumType.Adler32)]
+    [InlineData(ChecksumType.Crc32)]
+    [InlineData(ChecksumType.Crc32C)]
+    [InlineData(ChecksumType.Crc64)]
+    [InlineData(ChecksumType.None)]
+    public async Task A_terabyte_of_holes_is_made_changed_verified_and_cut_without_being_touched(ChecksumType type)
     {
+        const long Size = 1L << 40;
+        Upload([1, 2, 3], type);
+        Commit(update => update.SetLength(Size));
+        Commit(update => update.Write("x"u8, Size / 2));
+
+        Assert.InRange(new FileInfo(_disk.PathOf(File) + ".rec").Length, 1, 300);
+        using (var stored = _disk.Open(File, OpenOf(2)))
+        {
+            var bytes = new byte[] { 9, 9, 9 };
+            Assert.Equal(1, stored.Read(bytes, (Size / 2) - 1));
+            Assert.Equal(2, stored.Read(bytes.AsSpan(1), Size / 2));
+            Assert.Equal("\0x\0"u8.ToArray(), bytes);
+            var meter = new FilesystemMeter();
+            var found = await BlockSums.ReadAsync(stored, meter, new Pacer(0, default), default);
+            Assert.Equal((stored.Record.Checksum, stored.Record.Blocks!), found);
+            Assert.Equal(2 * Block, meter.BytesRead);
+        }
+        var cut = Commit(update => update.SetLength(5 * Block));
+        Assert.Equal(ChecksumStream.Compute(type, [1, 2, 3, .. new byte[(5 * Block) - 3]]), cut);
+
+        Checksum Commit(Action<IUpdate> change)
+        {
+            var record = Next(type);
+            using var update = _disk.BeginUpdate(record, OpenOf(_generation - 1));
+            change(update);
+            update.Complete(record with { Size = (ulong)update.Length, Checksum = update.Sum() });
+            _disk.Keep(File, record.Open);
+            return update.Sum();
+        }
+    }
+
+    [Fact]
+    public void Holes_that_a_checksum_would_need_are_refused_at_once_beyond_a_limit_and_older_ones_count()
+    {
+        const ChecksumType type = ChecksumType.Md5;
+        const long limit = HoleLimit.Most;
         Upload([], type);
         Update(update => update.SetLength(4 * Block));
         _disk.Keep(File, OpenOf(1));

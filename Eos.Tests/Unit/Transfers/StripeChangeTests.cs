@@ -26,12 +26,29 @@ public sealed class StripeChangeTests
     }
 
     [Fact]
-    public async Task A_hole_that_would_take_hours_to_encode_is_refused_at_once()
+    public async Task A_hole_that_would_take_hours_to_sum_is_refused_at_once()
     {
-        using var files = new StripedFiles("raid5");
+        using var files = new StripedFiles("raid5", ChecksumType.Md5);
         await using var file = await files.OpenUpdateAsync(await files.StoreAsync([1, 2, 3]));
 
         Assert.Equal(Errno.FileTooLarge, (await file.SetLengthAsync(1L << 40, default))!.Why);
+    }
+
+    [Fact]
+    public async Task A_terabyte_of_holes_is_made_and_cut_without_being_encoded()
+    {
+        const long Size = 1L << 40;
+        using var files = new StripedFiles("raid6");
+        var file = await files.StoreAsync([1, 2, 3]);
+        file = await files.ChangeAsync(file, async f => Assert.Null(await f.WriteAsync(Size, new([7]), default)));
+        var grown = file.Content.Checksum;
+        file = await files.ChangeAsync(file, async f => Assert.Null(await f.SetLengthAsync(2 * Size, default)));
+        file = await files.ChangeAsync(file, async f => Assert.Null(await f.SetLengthAsync(Size + 1, default)));
+
+        Assert.Equal(grown, file.Content.Checksum);
+        Assert.InRange(files.Gates.Sum(gate => gate.Meter.BytesWritten + gate.Meter.BytesRead), 1, 50 << 20);
+        files.Stop(0, 1);
+        Assert.Equal([0, 0, 7], (await files.ReadAsync(file, 2, Size - 2, 5)).Value);
     }
 
     [Theory]

@@ -15,10 +15,10 @@ internal sealed class StripedFiles : IDisposable
     private readonly LayoutId _layout;
     private ulong _files;
 
-    public StripedFiles(string layout)
+    public StripedFiles(string layout, ChecksumType type = ChecksumType.Adler32)
     {
         var coded = CodedLayout.Parse(layout)!;
-        _layout = LayoutId.CreateCoded(coded.Type, coded.Stripes, coded.Parities, ChecksumType.Adler32, 4);
+        _layout = LayoutId.CreateCoded(coded.Type, coded.Stripes, coded.Parities, type, 4);
         Gates =
         [
             .. Enumerable
@@ -66,7 +66,7 @@ internal sealed class StripedFiles : IDisposable
             new DirectoryId(9),
             "/eos/dev/x",
             [.. Gates.Select(gate => new ReplicaPlace(gate.Id, "here", 1))],
-            new CapabilityContent(_layout, new Checksum(ChecksumType.Adler32, ""), null, 0, 0, 0),
+            new CapabilityContent(_layout, new Checksum(_layout.Checksum, ""), null, 0, 0, 0),
             new CapabilityGrant(99, 99, SystemClock.Instance.Now + CapabilityGrant.UsualLife)
         );
 

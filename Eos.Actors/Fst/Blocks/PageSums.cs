@@ -52,16 +52,16 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
         }
     }
 
-    /// <summary>False: there is no row of the block as the table has it.</summary>
-    public bool TryRead(BlockTable blocks, long block, Span<uint> row)
+    /// <summary>False: there is no row of the block.</summary>
+    public bool TryRead(long block, Span<uint> row)
     {
-        if (block < FirstBlock || block >= blocks.Crcs.Length || _isUnusable)
+        if (block < FirstBlock || _isUnusable)
             return false;
         try
         {
             var (group, inGroup) = Math.DivRem(block, RowsReadTogether);
             ReadRows(group).AsSpan((int)inGroup * PagesOfBlock, PagesOfBlock).CopyTo(row);
-            return ~row[^1] == blocks.Crcs[(int)block];
+            return true;
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {

@@ -7,7 +7,7 @@ namespace Eos.Fst;
 
 /// <summary>
 /// The checksums of the blocks that bytes on a disk consist of, in order. The last block may be shorter than the
-/// others.
+/// others. Holes, which are full blocks that nobody has written, are left out.
 /// </summary>
 /// <param name="BlockSize">Bytes of a block.</param>
 /// <param name="Crcs">The crc32c of each, which every read is checked against.</param>
@@ -39,20 +39,44 @@ public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, Immuta
         )
     );
 
+    internal BlockHoles Holes { get; init; } = BlockHoles.None;
+
+    /// <summary>Checksums that were left on the disk, while <see cref="Crcs"/> is empty; null: all are here.</summary>
+    internal UnreadSums? Unread { get; init; }
+
     /// <summary>Whether a block's bytes are those that were stored.</summary>
     public bool Matches(long number, ReadOnlySpan<byte> bytes) =>
-        number < Crcs.Length && Castagnoli.Compute(bytes) == Crcs[(int)number];
+        Holes.CountFrom(number) > 0
+            ? !bytes.ContainsAnyExcept((byte)0)
+            : IndexOf(number) < Crcs.Length && Castagnoli.Compute(bytes) == Crcs[(int)IndexOf(number)];
+
+    /// <summary>Where the checksums are of a block that is no hole.</summary>
+    internal long IndexOf(long block) => block - Holes.CountBefore(block);
+
+    /// <summary>All of <see cref="Crcs"/>, then all of <see cref="Sums"/>, lowest byte first.</summary>
+    internal byte[] Pack() =>
+        [.. Pack(Crcs.Length, CrcBytes, i => Crcs[i]), .. Pack(Sums.Length, SumBytes, i => Sums[i])];
+
+    /// <summary>The table with the checksums that were unread.</summary>
+    internal BlockTable Unpack(ReadOnlyMemory<byte> packed) =>
+        this with
+        {
+            Crcs = [.. Unpack(packed[..(Unread!.Count * CrcBytes)], CrcBytes).Select(crc => (uint)crc)],
+            Sums = [.. Unpack(packed[(Unread.Count * CrcBytes)..], Unread.SumBytes)],
+            Unread = null,
+        };
 
     public bool Equals(BlockTable? other) =>
         other is not null
         && BlockSize == other.BlockSize
+        && Holes.Runs.SequenceEqual(other.Holes.Runs)
         && Crcs.SequenceEqual(other.Crcs)
         && Sums.SequenceEqual(other.Sums);
 
     public override int GetHashCode() => HashCode.Combine(BlockSize, Crcs.Length);
 
     /// <summary>Bytes that one of <see cref="Sums"/> takes on the disk.</summary>
-    private int SumBytes =>
+    internal int SumBytes =>
         Sums.IsEmpty ? 0
         : Sums.Any(sum => sum > uint.MaxValue) ? sizeof(ulong)
         : sizeof(uint);
@@ -76,4 +100,11 @@ public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, Immuta
                 ? BinaryPrimitives.ReadUInt32LittleEndian(bytes.Span[at..])
                 : BinaryPrimitives.ReadUInt64LittleEndian(bytes.Span[at..]);
     }
+}
+
+/// <param name="Count">Blocks that have checksums.</param>
+/// <param name="SumBytes">What each of <see cref="BlockTable.Sums"/> takes.</param>
+internal sealed record UnreadSums(int Count, int SumBytes)
+{
+    public long Bytes => (long)Count * (sizeof(uint) + SumBytes);
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Numerics;
 using Eos.Kernel;
 
@@ -12,10 +11,7 @@ namespace Eos.Fst;
 internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : IDisposable
 {
     private readonly uint[] _row = new uint[PageSums.PagesOfBlock];
-    private readonly ImmutableArray<uint>.Builder _crcs = ImmutableArray.CreateBuilder<uint>(1);
-    private readonly ImmutableArray<ulong>.Builder _sums = ImmutableArray.CreateBuilder<ulong>(1);
-    private readonly ChecksumJoiner _joiner = new(type);
-    private ulong _joined = ChecksumJoiner.Empty(type);
+    private readonly BlockTableBuilder _table = new(type);
 
     /// <summary>Of the block that is not full, or of everything where checksums can't be joined.</summary>
     private ChecksumStream? _sum;
@@ -25,8 +21,6 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
 
     /// <summary>A checksum of the bytes so far, which does not depend on the pieces that they came in.</summary>
     public uint SoFar => BitOperations.Crc32C(_crcOfCrcs, _crc);
-
-    private bool Joins => ChecksumJoiner.Joins(type);
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -42,14 +36,22 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
         }
     }
 
+    /// <summary>Blocks that nobody has written follow; the last one was full.</summary>
+    public void AppendHoles(long count)
+    {
+        if (!_table.Joins)
+            (_sum ??= ChecksumStream.Create(type)).AppendZeros(count * BlockTable.UsualBlockSize);
+        _table.AddHoles(count);
+    }
+
     /// <summary>All bytes have come: their checksum, and those of the blocks.</summary>
     public (Checksum Whole, BlockTable Blocks) Finish()
     {
         if (_inBlock > 0)
             EndBlock();
-        var blocks = new BlockTable(BlockTable.UsualBlockSize, _crcs.ToImmutable(), _sums.ToImmutable());
-        if (Joins)
-            return (ChecksumStream.FromNumber(type, _joined), blocks);
+        var blocks = _table.ToTable();
+        if (_table.Joins)
+            return (_table.Joined, blocks);
         using var whole = _sum ?? ChecksumStream.Create(type);
         _sum = null;
         return (whole.FinishValue(), blocks);
@@ -72,14 +74,9 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
     private void EndBlock()
     {
         if (_inBlock == BlockTable.UsualBlockSize)
-            pages?.Write(_crcs.Count, _row);
-        _crcs.Add(~_crc);
+            pages?.Write(_table.Count, _row);
+        _table.Add(~_crc, _table.NeedsSums ? TakeSum() : 0, _inBlock);
         _crcOfCrcs = SoFar;
-        if (Joins)
-        {
-            var sum = type == ChecksumType.Crc32C ? ~_crc : TakeSum();
-            _joined = _joiner.Join(_joined, sum, _inBlock);
-        }
         _crc = Castagnoli.Start;
         _inBlock = 0;
     }
@@ -88,8 +85,6 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
     {
         using var ofBlock = _sum!;
         _sum = null;
-        var sum = ofBlock.FinishNumber();
-        _sums.Add(sum);
-        return sum;
+        return ofBlock.FinishNumber();
     }
 }

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>Lists blocks in order, and joins their checksums to that of the whole. Not thread-safe.</summary>
+/// <param name="type">Of the whole's checksum.</param>
+internal sealed class BlockTableBuilder(ChecksumType type, int blockSize = BlockTable.UsualBlockSize)
+{
+    private readonly ImmutableArray<uint>.Builder _crcs = ImmutableArray.CreateBuilder<uint>(1);
+    private readonly ImmutableArray<ulong>.Builder _sums = ImmutableArray.CreateBuilder<ulong>(1);
+    private readonly ChecksumJoiner _joiner = new(type);
+    private List<ulong>? _holes;
+    private ulong _joined = ChecksumJoiner.Empty(type);
+
+    /// <summary>Blocks so far, with the holes.</summary>
+    public long Count { get; private set; }
+
+    public bool Joins => ChecksumJoiner.Joins(type);
+
+    /// <summary>A block needs a checksum of the whole's type beside its crc32c.</summary>
+    public bool NeedsSums => Joins && type != ChecksumType.Crc32C;
+
+    /// <summary>Of the whole, if its type <see cref="Joins"/>.</summary>
+    public Checksum Joined => ChecksumStream.FromNumber(type, _joined);
+
+    /// <param name="sum">Counts only if the table <see cref="NeedsSums"/>.</param>
+    public void Add(uint crc, ulong sum, int length)
+    {
+        _crcs.Add(crc);
+        if (NeedsSums)
+            _sums.Add(sum);
+        if (Joins)
+            _joined = _joiner.Join(_joined, NeedsSums ? sum : crc, length);
+        Count++;
+    }
+
+    public void AddHoles(long count)
+    {
+        _holes ??= [];
+        if (_holes.Count > 0 && _holes[^2] + _holes[^1] == (ulong)Count)
+            _holes[^1] += (ulong)count;
+        else
+            _holes.AddRange((ulong)Count, (ulong)count);
+        if (Joins)
+            _joined = _joiner.JoinZeros(_joined, count * blockSize);
+        Count += count;
+    }
+
+    public BlockTable ToTable() =>
+        new(blockSize, _crcs.ToImmutable(), _sums.ToImmutable())
+        {
+            Holes = _holes is null ? BlockHoles.None : new BlockHoles([.. _holes]),
+        };
+}

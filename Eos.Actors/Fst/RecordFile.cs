@@ -1,0 +1,107 @@
+using System.Buffers.Binary;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// A record on its disk. Of a long one only the head is read, and the checksums of blocks when they are needed; it
+/// stays open for that, and so stays the same when another takes its name. Not thread-safe.
+/// </summary>
+/// <remarks>Nothing checks a checksum that is read alone: a damaged one makes its block count as bad.</remarks>
+internal sealed class RecordFile : IDisposable
+{
+    /// <summary>Bytes that are read at once.</summary>
+    private const int PageSize = 4096;
+
+    private readonly IVolumeFile? _file;
+    private readonly long _length;
+    private ReplicaRecord? _whole;
+    private byte[]? _page;
+    private long _pageStart = -1;
+
+    private RecordFile(ReplicaRecord head, IVolumeFile? file, long length)
+    {
+        Head = head;
+        _file = file;
+        _length = length;
+        _whole = file is null ? head : null;
+    }
+
+    /// <summary>The checksums of its blocks may be unread.</summary>
+    public ReplicaRecord Head { get; }
+
+    public ReplicaRecord Whole =>
+        _whole ??= ReplicaRecordWire.Read(Read(_file!, 0, _length))
+            ?? throw new DiskFault(Errno.InputOutput, $"the record of file {Head.File} is damaged");
+
+    /// <summary>Null: it is missing or damaged.</summary>
+    public static RecordFile? Open(IVolume volume, string path)
+    {
+        if (!volume.Exists(path))
+            return null;
+        IVolumeFile? file = null;
+        try
+        {
+            file = volume.Open(path, FileMode.Open, FileAccess.Read);
+            var length = file.Length;
+            if (ReadHead(file, length) is not { } head || head.Blocks?.Unread?.Bytes >= length)
+                return null;
+            if (head.Blocks?.Unread is null)
+                return new RecordFile(head, null, length);
+            var record = new RecordFile(head, file, length);
+            file = null;
+            return record;
+        }
+        catch (FileNotFoundException)
+        {
+            return null; // it was renamed just now
+        }
+        finally
+        {
+            file?.Dispose();
+        }
+    }
+
+    /// <summary>Of a block that is no hole; null: the table ends before it.</summary>
+    public uint? CrcOf(long block)
+    {
+        var table = Head.Blocks!;
+        var index = table.IndexOf(block);
+        if (table.Unread is not { } unread)
+            return index < table.Crcs.Length ? table.Crcs[(int)index] : null;
+        if (index >= unread.Count)
+            return null;
+        var (page, inPage) = Math.DivRem(index * sizeof(uint), PageSize);
+        var start = _length - ReplicaRecordWire.SumBytes - unread.Bytes + (page * PageSize);
+        if (start != _pageStart)
+            _page = Read(_file!, start, Math.Min(PageSize, _length - start));
+        _pageStart = start;
+        return BinaryPrimitives.ReadUInt32LittleEndian(_page.AsSpan((int)inPage));
+    }
+
+    public void Dispose() => _file?.Dispose();
+
+    private static ReplicaRecord? ReadHead(IVolumeFile file, long length)
+    {
+        const int lead = ReplicaRecordWire.LeadBytes;
+        if (length > PageSize && ReplicaRecordWire.HeadLength(Read(file, 0, lead)) is { } head)
+            return head > 0 && head < length - lead ? ReplicaRecordWire.Read(Read(file, lead, head)) : null;
+        return length < Array.MaxLength ? ReplicaRecordWire.Read(Read(file, 0, length)) : null;
+    }
+
+    /// <summary>Zeros where the file ends early.</summary>
+    private static byte[] Read(IVolumeFile file, long at, long length)
+    {
+        var bytes = new byte[length];
+        try
+        {
+            for (int done = 0, read = 1; done < bytes.Length && read > 0; done += read)
+                read = file.Read(bytes.AsSpan(done), at + done);
+            return bytes;
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            throw DiskFault.From(failure);
+        }
+    }
+}

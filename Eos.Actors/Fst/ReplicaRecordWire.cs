@@ -1,0 +1,136 @@
+using System.Buffers.Binary;
+using Eos.Kernel;
+using Eos.Wire;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// The bytes of a record, closed by a field with the crc32c of all before it, so that a torn record is known as one.
+/// </summary>
+/// <remarks>
+/// In format 1 the block table is field 9. Format 2 is for large files and those with holes: the length of the head
+/// (field 14), the head, the packed checksums of the blocks (field 22), and the closing field. The head is a record of
+/// format 1 that only describes its table (field 21), so a reader needs no more than the head and the checksums of what
+/// it reads. Earlier releases take such a record for one without a table, and make the table anew.
+/// </remarks>
+internal static class ReplicaRecordWire
+{
+    /// <summary>The bytes at the begin of a record of format 2 that say how long its head is.</summary>
+    public const int LeadBytes = 5;
+
+    /// <summary>The field at the end of a record.</summary>
+    public const int SumBytes = 5;
+
+    private const int Format = 2;
+    private const int MostInFormat1 = 1024;
+    private const byte LeadTag = 14 << 3 | (int)WireKind.Fixed32;
+    private const byte SumTag = 15 << 3 | (int)WireKind.Fixed32;
+
+    private static readonly Shape<BlockTable> Described = new(
+        "described-block-table",
+        (v, w) =>
+        {
+            w.UInt(1, Format);
+            w.UInt(2, (ulong)v.BlockSize);
+            w.UInt(3, (ulong)v.Crcs.Length);
+            w.UInt(4, (ulong)v.SumBytes);
+            w.UInts(5, v.Holes.Runs);
+        },
+        r =>
+            r.UInt(1) == Format
+                ? new BlockTable((int)r.UInt(2), [], [])
+                {
+                    Unread = new UnreadSums((int)r.UInt(3), (int)r.UInt(4)),
+                    Holes = new BlockHoles(r.UInts(5)),
+                }
+                : throw new DiskFault(
+                    Errno.NotSupported,
+                    $"a record has format {r.UInt(1)}, this version of Eos knows {Format}"
+                )
+    );
+
+    private static readonly Shape<ReadOnlyMemory<byte>> Packed = new(
+        "packed-block-sums",
+        (v, w) => w.Bytes(22, v.Span),
+        r => r.Bytes(22)
+    );
+
+    private static readonly Shape<ReplicaRecord> Shape = new(
+        "replica-record",
+        (v, w) =>
+        {
+            w.UInt(1, v.File.Value);
+            w.UInt(2, v.Directory.Value);
+            w.Value(3, KernelShapes.Open, v.Open);
+            w.UInt(4, v.Size);
+            w.Part(5, KernelShapes.Sum, v.Checksum);
+            w.UInt(6, v.Layout.Value);
+            w.At(7, v.Modified);
+            w.UInt(8, v.Uid);
+            w.Part(9, BlockTable.Shape, IsFormat2(v) ? null : v.Blocks);
+            w.UInt(10, v.Generation);
+            w.Optional(11, (ulong?)v.Stripe?.Index);
+            w.Optional(12, (ulong?)v.Stripe?.Format);
+            w.Flag(13, v.IsConversion);
+            w.Part(20, ReplicaUpdate.Shape, v.Update);
+            w.Part(21, Described, IsFormat2(v) ? v.Blocks : null);
+        },
+        r => new ReplicaRecord(
+            new FileId(r.UInt(1)),
+            new DirectoryId(r.UInt(2)),
+            r.Part(3, KernelShapes.Open),
+            r.UInt(4),
+            r.Part(5, KernelShapes.Sum),
+            new LayoutId(r.UInt32(6)),
+            r.At(7),
+            r.UInt32(8)
+        )
+        {
+            Blocks = r.OptionalPart(9, BlockTable.Shape) ?? r.OptionalPart(21, Described),
+            Generation = r.UInt32(10),
+            Stripe = r.Optional(11) is { } index ? new StripeMark((int)index, (int)r.UInt(12)) : null,
+            IsConversion = r.Flag(13),
+            Update = r.OptionalPart(20, ReplicaUpdate.Shape),
+        }
+    );
+
+    public static byte[] Write(ReplicaRecord record)
+    {
+        if (record.Blocks?.Unread is not null)
+            throw new InvalidOperationException("the checksums of its blocks were not read");
+        var head = Close(Shape.Encode(record));
+        if (!IsFormat2(record))
+            return head;
+        Span<byte> lead = [LeadTag, 0, 0, 0, 0];
+        BinaryPrimitives.WriteInt32LittleEndian(lead[1..], head.Length);
+        return Close([.. lead, .. head, .. Packed.Encode(record.Blocks!.Pack())]);
+    }
+
+    /// <summary>Null if the bytes are not a whole record. A head alone has its block checksums unread.</summary>
+    public static ReplicaRecord? Read(byte[] bytes)
+    {
+        if (bytes.Length <= SumBytes || bytes[^SumBytes] != SumTag)
+            return null;
+        var body = bytes.AsMemory(0, bytes.Length - SumBytes);
+        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(bytes.Length - 4)) != Castagnoli.Compute(body.Span))
+            return null;
+        var record = Shape.Decode(body);
+        return HeadLength(bytes) is null ? record : record with { Blocks = record.Blocks!.Unpack(Packed.Decode(body)) };
+    }
+
+    /// <summary>From the first bytes of a record; null: it has format 1.</summary>
+    public static int? HeadLength(ReadOnlySpan<byte> lead) =>
+        lead[0] == LeadTag ? BinaryPrimitives.ReadInt32LittleEndian(lead[1..]) : null;
+
+    private static bool IsFormat2(ReplicaRecord record) =>
+        record.Blocks is { Crcs.Length: > MostInFormat1 } or { Holes.Runs.IsEmpty: false };
+
+    private static byte[] Close(ReadOnlySpan<byte> body)
+    {
+        var bytes = new byte[body.Length + SumBytes];
+        body.CopyTo(bytes);
+        bytes[body.Length] = SumTag;
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(body.Length + 1), Castagnoli.Compute(body));
+        return bytes;
+    }
+}
