@@ -31,6 +31,8 @@ public static class Manifests
         .. MoverWire.Manifests,
         .. IdWire.Manifests,
         .. FstWire.Manifests,
+        .. OrderWire.Manifests,
+        .. FileLookupWire.Manifests,
         .. ClientMessages.All,
         .. FilesystemWire.Manifests,
         .. RaftWire.Manifests,
@@ -39,6 +41,7 @@ public static class Manifests
         .. InstanceWire.Manifests,
         .. LogWire.Manifests,
         .. UpkeepWire.Manifests,
+        .. RunnerWire.Manifests,
     ];
 
     public static ManifestTable Table { get; } = new(All);

@@ -67,7 +67,7 @@ internal sealed class Incarnation(
     private volatile bool _mayCommit;
     private volatile CapabilityKeys? _keys;
     private volatile RaftNodeProtocol.MemberStatus? _member;
-    private volatile WrongClocks? _clocks;
+    private volatile EosHandles? _eos;
     private string _step = "starting";
     private volatile bool _isServing;
     private volatile Func<bool>? _isMaster;
@@ -97,7 +97,7 @@ internal sealed class Incarnation(
             if (eos.Gateway is { } gateway)
             {
                 _isMaster = eos.IsMaster;
-                _clocks = eos.Clocks;
+                _eos = eos;
                 _client = EosNode.Connect(
                     system,
                     eos,
@@ -186,9 +186,11 @@ internal sealed class Incarnation(
         parts.AddRange(
             _filesystems
                 .Keys.Order()
-                .Select(id => KeyValuePair.Create($"filesystem {id}", _isServing ? "booted" : "booting"))
+                .Select(id => KeyValuePair.Create($"filesystem {id}", _filesystems[id].Gate.Meter.State))
         );
-        parts.AddRange(_clocks?.Now ?? []);
+        parts.AddRange(_eos?.Clocks.Now ?? []);
+        if (_eos is { } eos)
+            parts.Add(new("instance", eos.Health()));
         return new Health(options.Name, options.Roles, State, parts);
     }
 

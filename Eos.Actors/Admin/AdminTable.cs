@@ -26,6 +26,8 @@ public static class AdminTable
         NsVerbs.All,
         RecycleVerbs.All,
         MotdVerbs.All,
+        ServiceVerbs.All,
+        HealthVerbs.All,
     }
         .SelectMany(verbs => verbs)
         .ToFrozenDictionary(v => (v.Noun, v.Verb));

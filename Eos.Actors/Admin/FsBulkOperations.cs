@@ -21,40 +21,30 @@ internal sealed class FsCloneOperation(
     OperationFacts facts
 ) : FsRowsOperation(request, source, who, facts)
 {
-    protected override Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
+    /// <summary>The service that makes the copies.</summary>
+    public const string Service = "clone";
+
+    protected override async Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
     {
-        var orders = ImmutableArray.CreateBuilder<FstProtocol.IOrder>();
+        var jobs = new List<(FsFile File, StoredJob Job)>();
         foreach (var file in files)
         {
-            if (
-                file.Record is not { } record
-                || EosPath.Parse(file.Path).Path is not { } path
-                || record.Content.Locations.Contains(target)
-            )
+            if (file.Record is not { } record || record.Content.Locations.Contains(target))
                 continue;
             if (WhyNot(record, Fs, target) is { } refusal)
                 Lines.Add($"error: {file.Path}: {refusal.Text}");
             else
-            {
-                // a stripe is stored once: it moves
-                var isStripe = record.Content.Layout.IsCoded;
-                var sources = SourcesOf(record, Fs, moves: isStripe);
-                orders.Add(
-                    new FstProtocol.RestoreReplica(
-                        target,
-                        Capability(path, file.Parent, record, sources),
-                        isStripe ? Fs : null
-                    )
-                );
-                Lines.Add(
-                    $"success: scheduled replication from source fs={Fs} => target fs={target} "
-                        + $"path={PlainText.Name(file.Path)}"
-                );
-            }
+                jobs.Add((file, new StoredJob(file.Id, target.ToString(), Fs.ToString(), record.Open, Op)));
         }
-        if (orders.Count > 0)
-            Context.Order(orders.ToImmutable());
-        return Task.CompletedTask;
+
+        var change = new RunnerProtocol.ChangeJobs(Service, [.. jobs.Select(queued => queued.Job)], []);
+        var isQueued = jobs.Count == 0 || await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience);
+        Lines.AddRange(
+            from queued in jobs
+            select isQueued
+                ? $"success: scheduled replication from source fs={Fs} => target fs={target} path={PlainText.Name(queued.File.Path)}"
+                : $"error: {queued.File.Path}: the master has not answered"
+        );
     }
 }
 

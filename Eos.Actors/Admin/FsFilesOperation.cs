@@ -3,6 +3,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Operations;
+using Eos.Scheduling;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -52,33 +53,25 @@ internal static class FsFiles
         ulong waiting
     )
     {
-        var readable = ViewRules
-            .Filesystems(facts.View(), facts.Now, facts.Settings.OfflineAfter)
-            .Where(ViewRules.IsReadable)
-            .Select(v => v.Id)
-            .ToHashSet();
+        var places = facts.Places;
         var judged = files
             .Where(file => file.Record is not null)
-            .Select(file =>
-                (
-                    file.Path,
-                    Has: file.Record!.Content.Locations.Count(readable.Contains),
-                    Wants: file.Record.Content.Layout.Stripes
-                )
-            )
+            .Select(file => (file.Path, places.Judge(file.Record!.Content, file.Findings).State))
             .ToList();
         var record = AdminRecord
             .Empty.Add("files", (ulong)judged.Count)
-            .Add("healthy", (ulong)judged.Count(j => j.Has >= j.Wants))
-            .Add("risk", (ulong)judged.Count(j => j.Has > 0 && j.Has < j.Wants))
-            .Add("inaccessible", (ulong)judged.Count(j => j.Has == 0))
+            .Add("healthy", (ulong)judged.Count(j => j.State > FileState.Degraded))
+            .Add("risk", (ulong)judged.Count(j => j.State == FileState.Degraded))
+            .Add("inaccessible", (ulong)judged.Count(j => j.State < FileState.Degraded))
             .Add("pending", waiting);
         return (
             [record],
             f.Has("l")
                 ? judged
-                    .Where(j => j.Has < j.Wants)
-                    .Select(j => $"{(j.Has == 0 ? "inaccessible" : "at risk     ")} {PlainText.Name(j.Path)}")
+                    .Where(j => j.State <= FileState.Degraded)
+                    .Select(j =>
+                        $"{(j.State < FileState.Degraded ? "inaccessible" : "at risk     ")} {PlainText.Name(j.Path)}"
+                    )
                 : []
         );
     }

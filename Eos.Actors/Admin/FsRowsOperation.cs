@@ -4,6 +4,7 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
@@ -16,6 +17,8 @@ internal sealed record FsFile(FileId Id, string Path, DirectoryId Parent, FileRe
 {
     /// <summary>Filesystems that are to delete it.</summary>
     public ImmutableArray<FsId> Unlinked { get; init; } = [];
+
+    public ImmutableArray<Finding> Findings { get; init; } = [];
 
     /// <summary>Its name, or its number where nobody knows one.</summary>
     public string Name => Path[(Path.LastIndexOf('/') + 1)..];
@@ -48,6 +51,8 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
         var files = new List<FsFile>();
         foreach (var row in page.Rows)
             files.Add(await LookAsync(NamespaceIndex.FileOf(row.Key.Span), NamespaceIndex.DirectoryOf(row.Value.Span)));
+        var findings = await ServiceRows.ReadFindingsAsync(Context, files.Select(file => file.Id));
+        files = files.ConvertAll(file => file with { Findings = [.. findings[file.Id]] });
         await HandleAsync(files, isLast: !page.More);
         return new Report(Op, [.. Records], [.. Lines], page.More ? files[^1].Id.Value : 0);
     }

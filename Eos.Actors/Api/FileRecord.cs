@@ -30,6 +30,9 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
     internal bool IsIncomplete =>
         LacksStripes || (AwaitsReplicas && !Locations.IsEmpty && Locations.Length < Layout.Stripes);
 
+    /// <summary>The file has bytes, and more or fewer places than its layout.</summary>
+    internal bool IsIrregular => Locations.Length != Layout.Stripes && (Size > 0 || !Locations.IsEmpty);
+
     /// <summary>How often they were changed since the file was uploaded.</summary>
     public uint Generation { get; init; }
 }

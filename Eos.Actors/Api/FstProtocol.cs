@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -72,6 +73,12 @@ public static partial class FstProtocol
     )
     {
         public FsSystem System { get; init; } = FsSystem.None;
+
+        /// <summary>Some replicas that are gone, and that the filesystem could not make again by itself.</summary>
+        internal ImmutableArray<FileId> Missing { get; init; } = [];
+
+        /// <summary>The same of damaged ones.</summary>
+        internal ImmutableArray<FileId> Broken { get; init; } = [];
     }
 
     /// <summary>The process that serves a filesystem, and its machine.</summary>

@@ -197,6 +197,18 @@ public static partial class GatewayProtocol
         /// <summary>Filesystems that were told to delete the file and have not said that they have.</summary>
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
 
+        /// <summary>Places whose copies were found missing or broken, and are not repaired yet.</summary>
+        public ImmutableArray<FsId> Damaged { get; init; } = [];
+
+        /// <summary>Places that do not serve now.</summary>
+        public ImmutableArray<FsId> Absent { get; init; } = [];
+
+        /// <summary>Places that an administrator has given up.</summary>
+        public ImmutableArray<FsId> Dead { get; init; } = [];
+
+        /// <summary>The number of places that have a copy to read.</summary>
+        public int GoodCopies => File.Content.Locations.Length - Damaged.Length - Absent.Length - Dead.Length;
+
         public bool IsDetached => Parent == default;
     }
 

@@ -81,6 +81,9 @@ public static partial class GatewayWire
                     w.Part(4, RecordShapes.File, m.File);
                     w.Parts(5, ViewWire.Fs, m.Replicas);
                     w.Filesystems(6, m.Unlinked);
+                    w.Filesystems(7, m.Damaged);
+                    w.Filesystems(8, m.Absent);
+                    w.Filesystems(9, m.Dead);
                 },
                 r => new FileInformation(
                     OpOf(r),
@@ -91,6 +94,9 @@ public static partial class GatewayWire
                 )
                 {
                     Unlinked = r.Filesystems(6),
+                    Damaged = r.Filesystems(7),
+                    Absent = r.Filesystems(8),
+                    Dead = r.Filesystems(9),
                 }
             ),
             Reply<DirectoryInformation>(

@@ -123,6 +123,8 @@ public static class ReportShapes
             w.UInt(7, v.Sequence);
             w.At(8, v.At);
             w.Part(9, System, v.System);
+            w.Files(10, v.Missing);
+            w.Files(11, v.Broken);
         },
         r => new FsReport(
             r.Part(1, IdentityShape),
@@ -136,6 +138,8 @@ public static class ReportShapes
         )
         {
             System = r.Part(9, System),
+            Missing = r.Files(10),
+            Broken = r.Files(11),
         }
     );
 }

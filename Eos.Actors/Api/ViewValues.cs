@@ -20,6 +20,9 @@ public sealed record FsView(FstProtocol.FsReport Report, Activity Active)
     public FsConfiguration Configured { get; init; } = FsConfiguration.None;
 
     public FsId Id => Report.Identity.Id;
+
+    /// <summary>Whether bytes can be read from it now. `draindead` counts as lost, `empty` has nothing.</summary>
+    public bool Serves => Active == Activity.Online && Report.Status >= FstProtocol.ConfigStatus.GroupDrain;
 }
 
 /// <summary>One node, summed over its filesystems.</summary>

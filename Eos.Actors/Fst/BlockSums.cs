@@ -21,6 +21,7 @@ internal static class BlockSums
         {
             for (long at = 0; ReadBehindHoles(ref at) is var read and > 0; at += read)
             {
+                cancel.ThrowIfCancellationRequested();
                 summer.Append(buffer.AsSpan(0, read));
                 meter.Read(read);
                 await pacer.WentAsync(read, cancel);

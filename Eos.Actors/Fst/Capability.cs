@@ -52,6 +52,9 @@ public sealed record Capability(
     /// <summary>A write: its bearer may not read the file.</summary>
     internal bool IsWriteOnly { get; init; }
 
+    /// <summary>No user waits for the bytes: a service moves them, and yields to users.</summary>
+    internal bool IsBackground { get; init; }
+
     /// <summary>The largest size that the quota of the file's owner leaves; null: any.</summary>
     internal ulong? Allowed { get; init; }
 
@@ -99,6 +102,7 @@ public sealed record Capability(
         && Updates == other.Updates
         && IsConversion == other.IsConversion
         && IsWriteOnly == other.IsWriteOnly
+        && IsBackground == other.IsBackground
         && Allowed == other.Allowed
         && Handle == other.Handle
         && Generation == other.Generation;

@@ -94,6 +94,7 @@ internal static class CapabilityWire
             w.Flag(15, c.IsWriteOnly);
             w.Optional(16, c.Allowed);
             w.Part(17, Handle, c.Handle);
+            w.Flag(30, c.IsBackground);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -114,6 +115,7 @@ internal static class CapabilityWire
             IsWriteOnly = r.Flag(15),
             Allowed = r.Optional(16),
             Handle = r.OptionalPart(17, Handle),
+            IsBackground = r.Flag(30),
         }
     );
 }

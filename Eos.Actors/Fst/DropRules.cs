@@ -81,6 +81,7 @@ public static class DropRules
             {
                 Begun = s.Begun + 1,
                 Replicas = s.Replicas - Math.Min(s.Replicas, (ulong)x.Replicas),
+                Unrepaired = s.Unrepaired.RemoveRange(x.Files),
                 Notices = s.Notices.Add(message.Op, new Notice(message, facts.Now)),
             },
             new FilesystemEffect.ToDirectory(message)

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Pattern;
 using Akka.Persistence;
+using Eos.Api;
 using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
@@ -202,15 +203,11 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         var health = _state.Health;
         var step = FilesystemRules.Next(_state, input, Facts);
         _state = step.State;
+        if (input is Begin or RetryTick && _state.Transfers.Values.Any(open => !open.Capability.IsBackground))
+            _parts.Meter.Throttle.NoteUser();
         _parts.Disk.Headroom = Facts.HeadroomOf(_state);
         if (_state.Health != health)
-            Log.Info(
-                "filesystem {0} on {1}: {2} {3}",
-                _parts.Identity.Id,
-                _parts.Disk.Root,
-                _state.Health.Boot,
-                _state.Health.Text
-            );
+            NoteHealth(_state.Health);
         if (step.Events.IsEmpty)
         {
             Perform(step.Effects);
@@ -229,6 +226,13 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             _unsaved = 0;
             SaveSnapshot(memory);
         });
+    }
+
+    private void NoteHealth(FstProtocol.FsHealth health)
+    {
+        var word = FsConfiguration.WordOf(health.Boot);
+        _parts.Meter.State = health.Error == Errno.None ? word : $"{word}: {health.Text}";
+        Log.Info("filesystem {0} on {1}: {2} {3}", _parts.Identity.Id, _parts.Disk.Root, health.Boot, health.Text);
     }
 
     private void Perform(IEnumerable<FilesystemEffect> effects)

@@ -76,6 +76,12 @@ public sealed class FilesystemMeter
     private long _read;
     private long _written;
 
+    /// <summary>Holds background work back while users have transfers here.</summary>
+    internal Throttle Throttle { get; } = new();
+
+    /// <summary>How the filesystem is, in words: `booted`, or what keeps it from serving.</summary>
+    public string State { get; internal set; } = "booting";
+
     public long BytesRead => Interlocked.Read(ref _read);
 
     public long BytesWritten => Interlocked.Read(ref _written);

@@ -34,6 +34,9 @@ public static class FilesystemProtocol
         /// <summary>Of a restored replica: the place that it takes over.</summary>
         public FsId? Replaces { get; init; }
 
+        /// <inheritdoc cref="FstProtocol.AttachReplica.Condition"/>
+        internal PlaceCondition? Condition { get; init; }
+
         /// <summary>Of an update: the open with which the client goes on.</summary>
         public OpenId? Next { get; init; }
 
@@ -61,6 +64,14 @@ public static class FilesystemProtocol
 
     /// <summary>A replica that was found bad is made good.</summary>
     public sealed record MadeGood(FileId File);
+
+    /// <summary>
+    /// A bad replica could not be made good from here. The reports name it until the master has looked.
+    /// </summary>
+    internal sealed record LeftBad(FileId File, ReplicaFault Fault);
+
+    /// <summary>The master has had a replica examined, and knows what it is.</summary>
+    internal sealed record Examined(FileId File);
 
     // signals: from the node
 

@@ -96,9 +96,12 @@ public static class FilesystemRules
             End x => TransferRules.End(s, x.Transfer, facts),
             Hold x => HoldRules.Hold(s, x, facts),
             Settle x => HoldRules.Settle(s, x),
-            FoundBad x => OnFoundBad(s, x),
+            FoundBad x => DamageRules.OnFoundBad(s, x),
             Correct x => FilesystemStep.To(s, new FilesystemEffect.ToDirectory(x.Correction)),
-            MadeGood x => OnMadeGood(s, x.File),
+            MadeGood x => DamageRules.OnMadeGood(s, x.File),
+            LeftBad x => DamageRules.OnLeftBad(s, x),
+            Examined x => DamageRules.OnExamined(s, x.File),
+            ReplicaOrder x => DamageRules.OnOrder(s, x),
             FstProtocol.RestoreReplica or FstProtocol.VerifyReplica or FstProtocol.ConvertFile => FilesystemStep.To(
                 s,
                 new FilesystemEffect.ToRestorer(input)
@@ -170,45 +173,9 @@ public static class FilesystemRules
         )
         {
             System = s.System,
+            Missing = DamageRules.Reported(s, ReplicaFault.Missing),
+            Broken = DamageRules.Reported(s, ReplicaFault.Broken),
         };
-
-    private static FilesystemStep OnFoundBad(FilesystemState s, FoundBad x)
-    {
-        var file = x.Replica.Capability.File;
-        if (s.Bad.Contains(file))
-            return FilesystemStep.To(s, new FilesystemEffect.ToRestorer(x));
-        var faults =
-            x.Fault == ReplicaFault.Missing
-                ? s.Faults with
-                {
-                    Missing = s.Faults.Missing + 1,
-                }
-                : s.Faults with
-                {
-                    Broken = s.Faults.Broken + 1,
-                };
-        return FilesystemStep.To(
-            s with
-            {
-                Bad = s.Bad.Add(file),
-                Faults = faults,
-            },
-            new FilesystemEffect.ToRestorer(x),
-            new FilesystemEffect.Report()
-        );
-    }
-
-    private static FilesystemStep OnMadeGood(FilesystemState s, FileId file) =>
-        s.Bad.Contains(file)
-            ? FilesystemStep.To(
-                s with
-                {
-                    Bad = s.Bad.Remove(file),
-                    Faults = s.Faults with { Restored = s.Faults.Restored + 1 },
-                },
-                new FilesystemEffect.Report()
-            )
-            : FilesystemStep.To(s);
 
     /// <summary>
     /// A disk that fails takes no new transfers until it can be attached again. EAGAIN is a shortage of the process.

@@ -111,6 +111,10 @@ public sealed record FilesystemState(
     /// <summary>Those of them that are not made good.</summary>
     public ImmutableHashSet<FileId> Bad { get; init; } = [];
 
+    /// <summary>Bad replicas that the master has to hear of.</summary>
+    internal ImmutableDictionary<FileId, ReplicaFault> Unrepaired { get; init; } =
+        ImmutableDictionary<FileId, ReplicaFault>.Empty;
+
     public Returns Returns { get; init; } = Returns.None;
 
     internal ImmutableDictionary<TransferId, FailedFold> FailedFolds { get; init; } =

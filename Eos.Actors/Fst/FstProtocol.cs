@@ -60,7 +60,11 @@ public static partial class FstProtocol
         Checksum Checksum,
         string Name,
         FsId? Replaces
-    ) : IForDirectory;
+    ) : IForDirectory
+    {
+        /// <summary>Of background work: EAGAIN if the places have changed, EBUSY while the file is updated.</summary>
+        internal PlaceCondition? Condition { get; init; }
+    }
 
     /// <summary>
     /// An administrator wants what a replica's bytes are to count in the namespace. Accepted for the file's current
@@ -184,16 +188,7 @@ public static partial class FstProtocol
 
         /// <summary>Bytes a second that are read at most; 0: as fast as it goes.</summary>
         public ulong Rate { get; init; }
-
-        /// <summary>
-        /// The request that waits for a <see cref="ReplicaVerified"/>. With one, all bytes are read and nothing is
-        /// repaired. A repetition gets the same answer.
-        /// </summary>
-        internal OpId? Asked { get; init; }
     }
-
-    /// <summary>Answers a <see cref="VerifyReplica"/> that a request waits for.</summary>
-    internal sealed record ReplicaVerified(OpId Asked, FsId Fs, FileId File, bool IsGood);
 
     /// <summary>
     /// Delete these replicas and answer <see cref="ReplicaDropped"/>. Unknown files count as dropped.

@@ -75,6 +75,7 @@ public static class FstWire
                     w.Part(6, KernelShapes.Sum, m.Checksum);
                     w.Text(7, m.Name);
                     w.Optional(8, m.Replaces?.Value);
+                    w.Part(9, OrderWire.Condition, m.Condition);
                 },
                 r => new AttachReplica(
                     To(r),
@@ -86,6 +87,9 @@ public static class FstWire
                     r.Text(7),
                     OptionalFs(r, 8)
                 )
+                {
+                    Condition = r.OptionalPart(9, OrderWire.Condition),
+                }
             ),
             Manifest.Create<RestoreReplica>(
                 "fst.restore",
@@ -117,26 +121,12 @@ public static class FstWire
                     w.Flag(3, m.Whole);
                     w.UInt(4, (ulong)m.Corrects);
                     w.UInt(5, m.Rate);
-                    if (m.Asked is { } asked)
-                        w.Value(6, KernelShapes.Op, asked);
                 },
                 r => new VerifyReplica(FsOf(r, 1), r.Text(2), r.Flag(3))
                 {
                     Corrects = (Correction)r.UInt(4),
                     Rate = r.UInt(5),
-                    Asked = r.OptionalValue(6, KernelShapes.Op),
                 }
-            ),
-            Manifest.Create<ReplicaVerified>(
-                "fst.verified",
-                (m, w) =>
-                {
-                    w.Value(1, KernelShapes.Op, m.Asked);
-                    w.UInt(2, m.Fs.Value);
-                    w.UInt(3, m.File.Value);
-                    w.Flag(4, m.IsGood);
-                },
-                r => new ReplicaVerified(OpOf(r, 1), FsOf(r, 2), new FileId(r.UInt(3)), r.Flag(4))
             ),
             Manifest.Create<CorrectFile>(
                 "fst.correct",

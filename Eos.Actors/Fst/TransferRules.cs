@@ -94,7 +94,10 @@ public static class TransferRules
             x.Record.Checksum,
             c.Path[(c.Path.LastIndexOf('/') + 1)..],
             x.Replaces
-        );
+        )
+        {
+            Condition = x.Condition,
+        };
 
     /// <summary>
     /// A transfer is over. The head of a write that left nothing tells the directory, once; the open expires anyway.
@@ -232,6 +235,12 @@ public static class TransferRules
                 : new Refusal(Errno.AccessDenied, $"filesystem {fs} is {facts.StatusOf(s)}");
         if (s.Memory.Drops.ContainsKey(c.File) || (c.MayReturn && s.Returns.Doubted.ContainsKey(c.File)))
             return new Refusal(Errno.Busy, $"filesystem {fs} has orders to delete file {c.File}");
+        // the refusal of the earlier one would discard the bytes of both
+        if (
+            c.Operation == CapabilityOperation.Restore
+            && s.Transfers.Values.Any(other => other.Restores && other.Capability.File == c.File)
+        )
+            return new Refusal(Errno.Busy, $"filesystem {fs} is making a copy of file {c.File}");
         return facts.StatusOf(s) < FstProtocol.ConfigStatus.WriteOnce
             ? new Refusal(Errno.ReadOnly, $"filesystem {fs} is {facts.StatusOf(s)}")
             : null;

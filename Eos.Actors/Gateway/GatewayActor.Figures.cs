@@ -2,6 +2,9 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using Eos.Identity;
+using Eos.Kernel;
+using Eos.Master;
+using Eos.Namespace;
 using Eos.Operations;
 
 namespace Eos.Gateway;
@@ -29,6 +32,32 @@ public sealed partial class GatewayActor
             _sessions.Read(_parts.Clock.Now).CountBy(s => s.Uid).ToDictionary(),
             uid => _access.ThreadsOf((_users ?? UserBook.Empty).User(uid), uid)
         );
+
+    private GatewayProtocol.Statistics Statistics(OpId op, Instant now)
+    {
+        using var process = Process.GetCurrentProcess();
+        var made = new GatewayProtocol.NamespaceCounts(
+            _statistics.Total("OpenWrite") + _statistics.Total("Touch"),
+            _statistics.Total("Mkdir"),
+            new FileId(_numbers[IdProtocol.Counter.File].Stock.Highest),
+            new DirectoryId(_numbers[IdProtocol.Counter.Directory].Stock.Highest)
+        );
+        var counts = new GatewayProtocol.ProcessCounts(
+            now - _begun,
+            _bootTime,
+            (ulong)process.WorkingSet64,
+            (ulong)process.VirtualMemorySize64,
+            (uint)process.Threads.Count,
+            (uint)process.HandleCount
+        );
+        return new GatewayProtocol.Statistics(op, made, counts, _statistics.Read(now), LeadershipOf(_standing))
+        {
+            Figures = Figures(),
+        };
+    }
+
+    private static GatewayProtocol.Leadership LeadershipOf(MasterProtocol.Standing s) =>
+        new(s.Local, s.Master, s.Followers, s.QdbLeader, s.QdbFollowers);
 
     private static string Milliseconds(TimeSpan time) =>
         Math.Round(time.TotalMilliseconds, 1).ToString(CultureInfo.InvariantCulture);

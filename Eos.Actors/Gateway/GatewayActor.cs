@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Admin;
@@ -70,6 +69,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
 
         Receive<IRequest>(_ => IsServing, request => HandleRequest(request, Sender));
         Receive<IRequest>(_ => { }); // not ready: the client repeats
+        Receive<GatewaySignals.RunForService>(RunForService);
         Receive<Acknowledge>(a =>
         {
             if (_workers.TryGetValue(a.Op, out var worker))
@@ -225,16 +225,35 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
                 : Routes.FindOperation(request, who, facts);
         if (operation is not null)
         {
-            var op = request.Head.Op;
-            var name = Routes.NameOf(request);
-            if (!_freeWorkers.TryPop(out var worker))
-                worker = Context.ActorOf(_workerProps);
-            _workers[op] = worker;
-            worker.Tell(new GatewaySignals.Run(operation, op, name, client, facts));
+            Run(new GatewaySignals.Run(operation, request.Head.Op, Routes.NameOf(request), client, facts));
             return;
         }
         client.Tell(AnswerFromHere(request, who));
         Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), _parts.Clock.Now - begun, true));
+    }
+
+    private void RunForService(GatewaySignals.RunForService request)
+    {
+        if (!IsServing)
+        {
+            Sender.Tell(new Unknown(request.Op, "the gateway is starting"));
+            return;
+        }
+
+        var facts = _facts with { Turn = ++_turn };
+        var head = new Head(request.Op, 0, new Claim(0, 0, "root", "localhost", "service"));
+        Run(
+            new GatewaySignals.Run(request.Create(head, facts), request.Op, request.Command, Sender, facts)
+            {
+                IsForService = true,
+            }
+        );
+    }
+
+    private void Run(GatewaySignals.Run run)
+    {
+        _workers[run.Op] = _freeWorkers.TryPop(out var free) ? free : Context.ActorOf(_workerProps);
+        _workers[run.Op].Tell(run);
     }
 
     /// <summary>What the rules of access say before anything else; null: the request is let in.</summary>
@@ -302,7 +321,8 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Booted(done.IsDone);
             return;
         }
-        _statistics.Add(done.Command, _parts.Clock.Now, done.Took, caller, done.IsDone);
+        if (done.Command.Length > 0)
+            _statistics.Add(done.Command, _parts.Clock.Now, done.Took, caller, done.IsDone);
         if (done is { Why: Errno.QuotaExceeded, Command: "OpenWrite" or "Touch" })
             _statistics.Add("OpenFailedQuota", _parts.Clock.Now, done.Took, caller);
         Book(done);
@@ -331,29 +351,6 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             _ => new Refused(op, Errno.NotSupported, $"{request.GetType().Name} is not known here"),
         };
     }
-
-    private Statistics Statistics(OpId op, Instant now)
-    {
-        using var process = Process.GetCurrentProcess();
-        var made = new NamespaceCounts(
-            _statistics.Total("OpenWrite") + _statistics.Total("Touch"),
-            _statistics.Total("Mkdir"),
-            new FileId(_numbers[IdProtocol.Counter.File].Stock.Highest),
-            new DirectoryId(_numbers[IdProtocol.Counter.Directory].Stock.Highest)
-        );
-        var counts = new ProcessCounts(
-            now - _begun,
-            _bootTime,
-            (ulong)process.WorkingSet64,
-            (ulong)process.VirtualMemorySize64,
-            (uint)process.Threads.Count,
-            (uint)process.HandleCount
-        );
-        return new Statistics(op, made, counts, _statistics.Read(now), LeadershipOf(_standing)) { Figures = Figures() };
-    }
-
-    private static Leadership LeadershipOf(MasterProtocol.Standing s) =>
-        new(s.Local, s.Master, s.Followers, s.QdbLeader, s.QdbFollowers);
 
     /// <summary>The directories that every instance has, one after the other; then the gateway serves.</summary>
     private void MakeNext()

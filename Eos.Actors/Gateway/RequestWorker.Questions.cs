@@ -20,7 +20,7 @@ internal sealed partial class RequestWorker : IOperationContext
 {
     private readonly Dictionary<(DirectoryId, OpId), DirectoryQuestion> _open = [];
     private readonly Queue<TreePart> _unacknowledged = new();
-    private readonly Dictionary<(FileId File, FsId Fs), FstProtocol.VerifyReplica> _verifying = [];
+    private OpenOrders? _orders;
     private TaskCompletionSource? _nextAnswer;
     private TaskCompletionSource? _clientIsReady;
     private NodeSurvey? _survey;
@@ -99,7 +99,7 @@ internal sealed partial class RequestWorker : IOperationContext
         _mayHearMore = true;
         _survey = new NodeSurvey(nodes.Length, isEnough);
         foreach (var node in nodes)
-            Context.ActorSelection(new RootActorPath(node) / "user" / actor).Tell(message, Self);
+            Context.ActorSelection($"{node}/user/{actor}").Tell(message, Self);
         Timers.StartSingleTimer(NodesTimer, new GatewaySignals.NodesTimeout(), patience);
         return _survey.Replies.Task;
     }
@@ -144,22 +144,24 @@ internal sealed partial class RequestWorker : IOperationContext
             _parts.Views.Tell(new ViewProtocol.Deliver(order, Self), Self);
     }
 
-    async Task<ImmutableHashSet<(FileId File, FsId Fs)>> IOperationContext.VerifyAsync(
-        ImmutableArray<FstProtocol.VerifyReplica> orders
+    Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
+        ImmutableArray<ReplicaOrder> orders,
+        TimeSpan? patience
     )
     {
-        _mayHearMore = true;
-        foreach (var order in orders)
-            _verifying[(SignedCapability.Peek(order.Capability)!.File, order.Fs)] = order;
         Order([.. orders]);
-        var good = ImmutableHashSet<(FileId, FsId)>.Empty;
-        while (_verifying.Count > 0)
+        var open = new OpenOrders(orders);
+        if (orders.IsEmpty || patience == TimeSpan.Zero)
         {
-            var result = await ReceiveAsync<FstProtocol.ReplicaVerified>();
-            if (_verifying.Remove((result.File, result.Fs)) && result.IsGood)
-                good = good.Add((result.File, result.Fs));
+            open.End();
+            return open.Results;
         }
-        return good;
+
+        _orders = open;
+        _hasAsked = true;
+        if (patience is { } time)
+            Timers.StartSingleTimer(OrdersTimer, new GatewaySignals.OrdersTimeout(), time);
+        return open.Results;
     }
 
     public Task SendPartAsync(TreePart part)
@@ -239,6 +241,24 @@ internal sealed partial class RequestWorker : IOperationContext
             EndSurvey();
     }
 
+    private void Complete(OrderResult result)
+    {
+        if (_orders?.Note(result) != true)
+            return;
+
+        _hasAsked = true;
+        if (!_orders.Unanswered.Any())
+            EndOrders();
+    }
+
+    private void EndOrders()
+    {
+        var orders = _orders;
+        _orders = null;
+        Timers.Cancel(OrdersTimer);
+        orders?.End();
+    }
+
     private void EndSurvey()
     {
         var survey = _survey;
@@ -257,7 +277,7 @@ internal sealed partial class RequestWorker : IOperationContext
             _parts.Directories.Tell(question.Message, Self);
         if (_moving is { } order)
             _parts.Mover.Tell(order, Self);
-        Order([.. _verifying.Values]);
+        Order([.. _orders?.Unanswered ?? []]);
         _pause = _hasAsked ? _settings.RetryInterval : _pause * 1.5;
         _hasAsked = false;
         RepeatAfter(_pause);

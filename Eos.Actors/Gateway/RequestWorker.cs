@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -15,6 +16,7 @@ namespace Eos.Gateway;
 internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, IWithTimers
 {
     private const string NodesTimer = "nodes";
+    private const string OrdersTimer = "orders";
 
     private readonly GatewayParts _parts = parts;
     private readonly GatewaySettings _settings = parts.Settings;
@@ -57,6 +59,10 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
 
     private void Handle(object message)
     {
+        // no client asks again for a service: its operation lives as long as it is answered
+        if (_request!.IsForService && message is not DirectoryProtocol.Unknown)
+            StartDeadline();
+
         switch (message)
         {
             case DirectoryProtocol.IReply reply:
@@ -67,6 +73,14 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
                 break;
             case INodeReply reply:
                 Complete(reply);
+                break;
+            case OrderResult result:
+                Complete(result);
+                break;
+            case FstProtocol.Noted:
+                break;
+            case GatewaySignals.OrdersTimeout:
+                EndOrders();
                 break;
             case GatewaySignals.NodesTimeout:
                 EndSurvey();

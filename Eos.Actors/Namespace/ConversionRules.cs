@@ -47,6 +47,8 @@ public static class ConversionRules
         if (content.Size != c.Size || content.Checksum != c.Checksum)
             return Refuse(Errno.Invalid, "the bytes are not those of the file");
 
+        if (c.Locations.Length < open.Plan.Locations.Length)
+            return Refuse(Errno.TryAgain, "not all new places have stored their stripes");
         ImmutableArray<FsId> left = [.. content.Locations.Except(c.Locations)];
         return Decision.Accept(
             new FileCommitted(new Stamp(c.Op, 0, facts.Now), c.Open, c.Size, c.Checksum, c.Locations, c.Modified),

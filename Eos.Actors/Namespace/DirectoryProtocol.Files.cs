@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -96,6 +97,9 @@ public static partial class DirectoryProtocol
     {
         /// <summary>EAGAIN if the file has other bytes now, or has lost one of these.</summary>
         internal VerifiedReplicas? Keeping { get; init; }
+
+        /// <inheritdoc cref="FstProtocol.AttachReplica.Condition"/>
+        internal PlaceCondition? Condition { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 

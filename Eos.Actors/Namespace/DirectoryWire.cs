@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Wire;
@@ -116,10 +117,12 @@ public static class DirectoryWire
                     w.Text(3, m.Name);
                     w.UInt(4, m.Fs.Value);
                     w.Part(5, Verified, m.Keeping);
+                    w.Part(6, OrderWire.Condition, m.Condition);
                 },
                 r => new DropReplica(To(r), CallOf(r), r.Text(3), new FsId(r.UInt32(4)))
                 {
                     Keeping = r.OptionalPart(5, Verified),
+                    Condition = r.OptionalPart(6, OrderWire.Condition),
                 }
             ),
             Command<AskRemoved>(

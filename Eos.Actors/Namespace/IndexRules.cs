@@ -103,6 +103,8 @@ public static class IndexRules
                     yield return (Replicas, Key(fs, file.File.Id), Key(directory));
                 if (file.File.Content.IsIncomplete)
                     yield return (Incomplete, Key(file.File.Id), Key(directory));
+                if (file.File.Content.IsIrregular)
+                    yield return (Degraded, DegradedKey(file.File), Key(directory));
                 break;
             case ChildEntry child:
                 yield return (Directories, Key(child.Id), Value(new Spot(directory, child.Name)));

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -14,6 +15,7 @@ namespace Eos.Namespace;
 ///   fs        filesystem, file   directory          a replica of a file
 ///   unlinked  filesystem, file   directory          a replica that waits to be deleted
 ///   stripes   file               directory          stripes, or replicas of its upload, are missing
+///   degraded  spare, file        directory          more or fewer places than the layout has; nearest to loss first
 ///   due       directory          nothing            the parent may not know the last version of its totals
 ///   quota     directory          nothing            a quota node
 /// </code>
@@ -25,6 +27,7 @@ public static class NamespaceIndex
     public const string Replicas = "fs";
     public const string Unlinked = "unlinked";
     public const string Incomplete = "stripes";
+    internal const string Degraded = "degraded";
     public const string Due = "due";
     public const string QuotaNodes = "quota";
 
@@ -43,6 +46,15 @@ public static class NamespaceIndex
         if (file is { } id)
             BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(4), id.Value);
         return key;
+    }
+
+    /// <summary>
+    /// The key in <see cref="Degraded"/>: how many places the file can lose and one, then its number.
+    /// </summary>
+    internal static byte[] DegradedKey(FileRecord file)
+    {
+        var redundancy = file.Content.Layout.Redundancy(file.Content.Locations.Length);
+        return [(byte)Math.Min(redundancy, byte.MaxValue), .. Key(file.Id)];
     }
 
     public static byte[] Value(Spot spot)

@@ -29,6 +29,8 @@ public static class ReplicaRules
         var replaced = c.Replaces is { } lost && lost != c.Fs && content.Locations.Contains(lost) ? c.Replaces : null;
         if (content.Locations.Contains(c.Fs) && replaced is null)
             return Decision.Answer(done);
+        if (!content.Locations.Contains(c.Fs) && Against(c.Condition, s, entry, facts) is { } unmet)
+            return No(unmet.Why, unmet.Text);
         if (content.Layout.IsCoded && replaced is null && content.Locations.Length >= content.Layout.Stripes)
             return No(Errno.Exists, "the file has all its stripes");
         var attached = new ReplicaAttached(new Stamp(c.Op, 0, facts.Now), entry.Name, c.Replica.File, c.Fs, replaced);
@@ -76,6 +78,8 @@ public static class ReplicaRules
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' has no replica on filesystem {c.Fs}");
         if (c.Keeping is { } verified && !StillHas(entry.File, verified))
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' has changed since its replicas were verified");
+        if (Against(c.Condition, s, entry, facts) is { } unmet)
+            return c.Refuse(unmet);
         return WhyNeeded(entry.File, c.Name, c.Fs) is { } needed
             ? c.Refuse(needed)
             : Decision.Accept(
@@ -102,6 +106,20 @@ public static class ReplicaRules
         if (file.Content.Layout is { IsCoded: true } coded && count <= coded.Needed)
             return new Refusal(Errno.Busy, $"'{name}' has {count} stripes, and can't be read with fewer");
         return count == 1 ? new Refusal(Errno.Busy, $"filesystem {fs} has the last replica of '{name}'") : null;
+    }
+
+    /// <summary>An update commits to the places that it began with, so they stay for a while.</summary>
+    private static Refusal? Against(PlaceCondition? condition, DirectoryState s, FileEntry entry, Facts facts)
+    {
+        if (condition is null)
+            return null;
+        if (!entry.File.Content.Locations.ToHashSet().SetEquals(condition.Places))
+            return new Refusal(Errno.TryAgain, "the places of the file have changed meanwhile");
+        if (!s.Current.TryGetValue(entry.Name, out var id) || s.Opens[id] is not { Plan.Updates: not null } update)
+            return null;
+
+        var began = update.Expires - facts.Settings.OpenExpiry;
+        return facts.Now - began < condition.YieldFor ? new Refusal(Errno.Busy, "the file is being written") : null;
     }
 
     private static bool StillHas(FileRecord file, VerifiedReplicas verified) =>

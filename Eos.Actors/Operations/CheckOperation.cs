@@ -39,7 +39,7 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
         var read = Indexes.ToDictionary(i => i, _ => new RowSums());
         var onDisk = new SortedDictionary<uint, ulong>();
 
-        await WalkAsync(report, (index, key, value) => walked[index].Add(key, value));
+        await WalkAsync(report, (index, key, value) => walked.GetValueOrDefault(index)?.Add(key, value));
         var hasRows = await ScanAsync(
             (index, key, value) =>
             {

@@ -19,11 +19,12 @@ internal sealed class DropGuard(IOperationContext context, OpId request)
         params IReadOnlyList<DropRequest> drops
     )
     {
-        var good = await context.VerifyAsync([
+        var results = await context.OrderAsync([
             .. from drop in drops
             from fs in drop.Candidates
-            select new FstProtocol.VerifyReplica(fs, drop.Capability, Whole: true) { Asked = request },
+            select new ReplicaOrder(fs, request, OrderKind.Verify, drop.File.Id, drop.Capability),
         ]);
+        var good = results.Where(result => result.IsGood).Select(result => (result.File, result.Fs)).ToHashSet();
         return
         [
             .. drops.Select(drop => new DirectoryProtocol.VerifiedReplicas(

@@ -16,7 +16,10 @@ public static class GatewaySignals
         string Command,
         IActorRef Client,
         Operations.OperationFacts Facts
-    );
+    )
+    {
+        public bool IsForService { get; init; }
+    }
 
     /// <summary>The client asked again, perhaps from another place: answer there.</summary>
     internal sealed record AskedAgain(IActorRef Client);
@@ -64,6 +67,20 @@ public static class GatewaySignals
 
     /// <summary>The patience with nodes is over: what has come is all.</summary>
     internal sealed record NodesTimeout;
+
+    /// <summary>The same with filesystems.</summary>
+    internal sealed record OrdersTimeout;
+
+    /// <summary>
+    /// Runs an operation as root for a service of this node, which is told the answer. Limits and rules of access are
+    /// for clients; services have limits of their own.
+    /// </summary>
+    /// <param name="Command">Its name in the statistics; empty: it is not counted.</param>
+    internal sealed record RunForService(
+        OpId Op,
+        string Command,
+        Func<GatewayProtocol.Head, OperationFacts, Operation> Create
+    ) : INoSerializationVerificationNeeded;
 
     /// <summary>
     /// Counters of commands, answered <see cref="Counts"/>; those that were asked for are then forgotten, if that is

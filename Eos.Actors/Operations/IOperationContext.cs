@@ -82,11 +82,19 @@ public interface IOperationContext
     /// <summary>Gives orders to filesystems. They are not answered.</summary>
     void Order(ImmutableArray<FstProtocol.IOrder> orders);
 
-    /// <summary>Gives orders that name this request, and repeats each until its filesystem has answered.</summary>
-    /// <returns>The replicas that are good.</returns>
-    internal Task<ImmutableHashSet<(FileId File, FsId Fs)>> VerifyAsync(
-        ImmutableArray<FstProtocol.VerifyReplica> orders
-    ) => Task.FromResult(ImmutableHashSet<(FileId, FsId)>.Empty);
+    /// <summary>Gives orders, and repeats each until its filesystem has answered.</summary>
+    /// <param name="patience">What has no result by then is pending, and goes on. Null: all are waited for.</param>
+    /// <returns>The results in the order of the orders.</returns>
+    internal Task<ImmutableArray<OrderResult>> OrderAsync(
+        ImmutableArray<ReplicaOrder> orders,
+        TimeSpan? patience = null
+    )
+    {
+        Order([.. orders]);
+        return Task.FromResult<ImmutableArray<OrderResult>>([
+            .. orders.Select(order => OrderResult.Of(order) with { IsPending = true }),
+        ]);
+    }
 
     /// <summary>Sends the client a part of the answer. Waits if the client has not taken the parts before it.</summary>
     Task SendPartAsync(TreePart part);

@@ -131,19 +131,25 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
         var (found, end) = await FindAsync(path);
         return found switch
         {
-            FoundFile file => InformationOf(path, file),
+            FoundFile file => await InformationOfAsync(path, file),
             FoundDirectory directory => InformationOf(path, directory),
             _ => end!,
         };
     }
 
-    private FileInformation InformationOf(EosPath path, FoundFile file)
+    private async Task<FileInformation> InformationOfAsync(EosPath path, FoundFile file)
     {
+        var content = file.Record.Content;
+        var findings = content.Locations.IsEmpty ? [] : await ServiceRows.ReadFindingsAsync(Context, file.Record.Id);
+        var health = Facts.Places.Judge(content, findings);
         var views = ViewRules.Filesystems(Facts.View(), Facts.Now, Facts.Settings.OfflineAfter);
         var replicas = file.Record.Content.Locations.SelectMany(fs => views.Where(view => view.Id == fs));
         return new FileInformation(Op, path.ToString(), file.Parent, file.Record, [.. replicas])
         {
             Unlinked = file.Entry.Unlinked,
+            Damaged = [.. health.Bad.Select(place => place.Fs)],
+            Absent = [.. health.Away.Select(place => place.Fs)],
+            Dead = [.. health.Dead.Select(place => place.Fs)],
         };
     }
 

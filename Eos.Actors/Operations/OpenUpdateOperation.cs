@@ -130,7 +130,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     private async Task<bool> ReplaceLostAsync(EosPath file)
     {
         var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true) { Excluded = [.. Lost] };
-        var answer = await new AdjustOperation(adjust, HeldFileOperation.Finder, Facts).RunAsync(Context);
+        var answer = await new AdjustOperation(adjust, HeldFileOperation.Finder, Facts)
+        {
+            Patience = TimeSpan.Zero,
+        }.RunAsync(Context);
         return answer is Arranged { Work.IsEmpty: false };
     }
 

@@ -56,6 +56,9 @@ public sealed record OperationFacts(
     /// <summary>Filesystems for new files, as they are now.</summary>
     public ImmutableArray<Candidate> Candidates => Placement.Candidates(View(), Now);
 
+    /// <summary>The filesystems of files, as they are now. Only the master knows whose grace time is over.</summary>
+    internal Places Places => new(View(), Now, Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
+
     /// <summary>How a file is stored of which its client says nothing, in a directory with these attributes.</summary>
     public LayoutQuestion QuestionOf(IReadOnlyDictionary<string, string> attributes) =>
         new(Settings.UsualIn(View()), RequestOptions.None, attributes, Placement.Spaces(View(), Now), MayPass: false);

@@ -17,6 +17,15 @@ namespace Eos.Operations;
 public abstract class ReplicaOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
+    /// <summary>How long a command waits for what it has ordered. What takes longer goes on by itself.</summary>
+    internal TimeSpan Patience { get; init; } = facts.Settings.RequestDeadline / 2;
+
+    /// <summary>Of a service: its transfers yield to users.</summary>
+    private protected virtual bool IsBackground => false;
+
+    /// <summary>Of a service: bytes a second of each transfer at most; 0: any number.</summary>
+    private protected virtual ulong Bandwidth => 0;
+
     /// <summary>The path that a text means, and the file there. Only root may arrange replicas.</summary>
     protected async Task<Result<(EosPath Path, FoundFile File)>> FindFileAsync(string text)
     {
@@ -62,8 +71,18 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             )
             {
                 Generation = file.Content.Generation,
+                IsBackground = IsBackground,
+                Pace = new CapabilityPace(Bandwidth, SyncsEach: false),
             }
         );
+
+    /// <summary>Gives the orders of a command and waits for them.</summary>
+    /// <returns>The first failure; null: all are done, or go on.</returns>
+    private protected async Task<Refusal?> AwaitOrdersAsync(params ImmutableArray<ReplicaOrder> orders)
+    {
+        var failed = (await Context.OrderAsync(orders, Patience)).FirstOrDefault(result => result.Why != Errno.None);
+        return failed is null ? null : new Refusal(failed.Why, $"filesystem {failed.Fs}: {failed.Text}");
+    }
 
     /// <summary>Where a new replica or stripe is read from, the first choice first.</summary>
     /// <param name="moves">The source comes last then: a repair of it would bring it back after the move.</param>
@@ -131,12 +150,18 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
         if (!plan.Drops.IsEmpty)
             return await DropSurplusAsync(path, found, new DropRequest(file, serving, text));
 
-        Context.Order([
-            .. plan.Restorations.Select(
-                (r, i) => new FstProtocol.RestoreReplica(r.Target, text, r.Replaces) { Ordinal = (uint)i }
-            ),
-            .. serving.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: false)),
-        ]);
+        Context.Order([.. serving.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: false))]);
+        var copies = plan.Restorations.Select(
+            (r, i) =>
+                new ReplicaOrder(r.Target, Op, OrderKind.Copy, file.Id, text)
+                {
+                    Replaces = r.Replaces,
+                    Ordinal = (uint)i,
+                }
+        );
+        if (await AwaitOrdersAsync([.. copies]) is { } failure)
+            return Refuse(failure, path);
+
         return new Arranged(
             Op,
             [.. plan.Restorations.Select(r => new ReplicaWork(ReplicaDeed.Make, r.Target, serving[0]))]
@@ -220,7 +245,13 @@ public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity wh
         if (isStripe && !request.Moves)
             return Refuse(Errno.NotSupported, $"{path}: each stripe is stored once; it can be moved");
         var text = Capability(path, found.Parent, found.Record, SourcesOf(found.Record, source, request.Moves));
-        Context.Order([new FstProtocol.RestoreReplica(target, text, request.Moves ? source : null)]);
+        var order = new ReplicaOrder(target, Op, OrderKind.Copy, found.Record.Id, text)
+        {
+            Replaces = request.Moves ? source : null,
+        };
+        if (await AwaitOrdersAsync(order) is { } failure)
+            return Refuse(failure, path);
+
         var work = new ReplicaWork(request.Moves ? ReplicaDeed.Move : ReplicaDeed.Make, target, source);
         return new Arranged(Op, [work]);
     }

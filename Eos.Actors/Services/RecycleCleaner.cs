@@ -13,6 +13,7 @@ namespace Eos.Services;
 /// A service of the master: has the recycle bin emptied of what is too old, at the intervals of `recycle config`. The
 /// work is a request to this node's gateway, which may take any time; an order that is lost is given again.
 /// </summary>
+[Obsolete("The master runs this work by itself; see `eos service ls`.")]
 public sealed class RecycleCleaner : ReceiveActor, IWithTimers
 {
     public const string Name = "recycle-cleaner";

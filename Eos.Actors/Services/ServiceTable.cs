@@ -53,6 +53,9 @@ public sealed record ServiceParts(
     /// <summary>As <see cref="UpkeepParts"/> has it.</summary>
     public Action<Action<ulong, ulong, string>>? Compact { get; init; }
 
+    /// <summary>How the instance is, as this node has last seen it.</summary>
+    internal LastHealth Health { get; init; } = new();
+
     internal Settings Section(string path) => new(System.Settings.Config, path);
 }
 
@@ -69,9 +72,7 @@ public static class ServiceTable
         [
             new(SweepOrders.Name, token => SweepOrders.Props(parts.Views, token, parts.Holds)),
             new(ProcMaker.Name, _ => ProcMaker.Props(settings.Instance, parts.Holds, settings.RetryInterval)),
-            new(RecycleCleaner.Name, _ =>
-                RecycleCleaner.Props(parts.Instance, parts.Holds, parts.Clock, settings.RecycleInterval)
-            ),
+            Runner(parts, settings),
             .. parts.Rows is { } rows ? OnMasterWith(rows, parts) : [],
         ];
 
@@ -92,8 +93,35 @@ public static class ServiceTable
                     parts.Section("eos.views").Duration("offline-after")
                 )
             ),
+            new(
+                HealthWatch.Name,
+                HealthWatch.Props(
+                    parts.Gateway,
+                    parts.Health,
+                    ServiceSettings.From(parts.Section("eos.services")).Interval
+                )
+            ),
             new(RouteWatch.Name, RouteWatch.Props(parts.Instance, RouteSettings.From(parts.Section("eos.routes")))),
         ];
+
+    /// <summary>The services that go through files, in the order in which they are started.</summary>
+    private static IEnumerable<IService> Jobs(ServiceParts parts, GatewaySettings settings)
+    {
+        yield return new RecycleService(settings.RecycleInterval, parts.Clock);
+        if (parts.Rows is null)
+            yield break;
+
+        yield return new RepairService(WakeSettings.From(parts.Section("eos.namespace")).Stripes);
+        yield return new HealthService();
+        yield return new CloneService();
+    }
+
+    private static MasterProtocol.Service Runner(ServiceParts parts, GatewaySettings settings)
+    {
+        var services = ServiceSettings.From(parts.Section("eos.services")) with { Instance = settings.Instance };
+        var runner = new RunnerParts(parts, settings, services, () => Jobs(parts, settings), parts.Clock.Now);
+        return new(RunnerProtocol.Name, token => JobRunner.Props(runner, token));
+    }
 
     /// <summary>What reads the rows of indexes.</summary>
     private static MasterProtocol.Service[] OnMasterWith(KvClient rows, ServiceParts parts)
@@ -103,7 +131,6 @@ public static class ServiceTable
         [
             new(IndexWaker.Reports, _ => IndexWaker.OfReports(rows, () => parts.Directories, wake)),
             new(IndexWaker.Deletions, _ => IndexWaker.OfDeletions(rows, () => parts.Directories, wake)),
-            new(StripeKeeper.Name, _ => StripeKeeper.Props(rows, parts.Holds, parts.Clock, wake.Stripes)),
         ];
     }
 

@@ -16,6 +16,7 @@ namespace Eos.Services;
 /// changes with the files themselves, so that no order is lost. Each is asked for by this node's gateway as `file
 /// adjustreplica`, again and again until the index has the file no more, at intervals that grow.
 /// </summary>
+[Obsolete("The master runs this work by itself; see `eos service ls`.")]
 public sealed class StripeKeeper : ReceiveActor, IWithTimers
 {
     public const string Name = "stripe-keeper";

@@ -13,7 +13,7 @@ internal sealed class FileConverter(ActorGate gate, IPeers peers, TransferSettin
     /// <param name="from">A capability to read the file; this filesystem may have it or not.</param>
     /// <param name="to">A capability to write; this filesystem is the head.</param>
     /// <exception cref="EosException">Nothing has changed.</exception>
-    public async Task ConvertAsync(ChainGrant from, ChainGrant to)
+    public async Task ConvertAsync(ChainGrant from, ChainGrant to, CancellationToken cancel)
     {
         var elsewhere = new EosException(Errno.NoDevice, "the bytes of the file are on other filesystems");
         await using var source = await FileReader.OpenBytesAsync(
@@ -32,13 +32,14 @@ internal sealed class FileConverter(ActorGate gate, IPeers peers, TransferSettin
             null,
             CancellationToken.None
         );
-        await CopyAsync(source, target);
+        await CopyAsync(source, target, from.Capability.IsBackground, cancel);
         var stored = await target.CloseAsync(CancellationToken.None);
         ThrowIfRefused(stored.Refusal);
     }
 
-    private async Task CopyAsync(IFileBytes source, FileWriter target)
+    private async Task CopyAsync(IFileBytes source, FileWriter target, bool isBackground, CancellationToken cancel)
     {
+        var since = Throttle.Now;
         var buffer = ArrayPool<byte>.Shared.Rent(settings.BlockSize);
         try
         {
@@ -49,6 +50,9 @@ internal sealed class FileConverter(ActorGate gate, IPeers peers, TransferSettin
                 var bytes = new ReadOnlySequence<byte>(buffer.AsMemory(0, read));
                 ThrowIfRefused(await target.WriteAsync(at, bytes, CancellationToken.None));
                 at += read;
+                cancel.ThrowIfCancellationRequested();
+                if (isBackground)
+                    since = await gate.Meter.Throttle.YieldAsync(since, cancel);
             }
         }
         finally

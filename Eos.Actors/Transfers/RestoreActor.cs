@@ -6,58 +6,58 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Compares replicas and makes bad or missing ones anew, a few at a time, in the order of asking. Child `restorer` of
-/// the filesystem's actor, in memory only: what is lost with the process is asked for again by whoever meets it. A
-/// queue that is full takes nothing more. What is refused for the moment (the filesystem boots, or still deletes the
-/// replica that was there before) is tried again.
+/// Compares replicas and makes bad or missing ones anew, a few at a time. Child `restorer` of the filesystem's actor,
+/// in memory only: what is lost with the process is asked for again by whoever meets it. A queue that is full takes
+/// nothing more. What is refused for the moment (the filesystem boots, or still deletes the replica that was there
+/// before) is tried again.
 /// </summary>
 public sealed class RestoreActor : ReceiveActor, IWithTimers
 {
-    private readonly Queue<RestoreJob> _waiting = new();
+    private static readonly TimeSpan LeaseCheck = TimeSpan.FromSeconds(1);
+
+    private readonly RestoreQueue _queue;
+    private readonly OrderBook _orders = new();
     private readonly HashSet<(FileId, RestoreTask)> _known = [];
     private readonly List<(FileId File, IActorRef Door)> _askers = [];
     private readonly RestoreSettings _settings;
     private readonly IPeers _peers;
     private readonly Restorer _restorer;
     private readonly FileConverter _converter;
+    private readonly Throttle _throttle;
     private readonly FsId _fs;
     private readonly OpSource _ops = OpSource.Fresh();
-    private int _running;
 
     public RestoreActor(ActorGate gate, IPeers peers, RestoreSettings settings, TransferSettings transfers)
     {
         _fs = gate.Id;
         _peers = peers;
         _settings = settings;
+        _throttle = gate.Meter.Throttle;
+        _queue = new RestoreQueue(settings.InFlight);
         _restorer = new Restorer(gate, peers);
         _converter = new FileConverter(gate, peers, transfers);
+
         Receive<FilesystemProtocol.FoundBad>(x => Take(new RestoreJob(RestoreTask.Heal, x.Replica, null)));
         Receive<FilesystemProtocol.Repair>(x => AnswerWhenHealed(x.Found.Replica.Capability.File));
         Receive<FstProtocol.RestoreReplica>(x =>
-            Take(RestoreTask.Attach, x.Capability, x.Replaces, ordinal: (int)x.Ordinal)
-        );
-        var verifier = Context.ActorOf(VerifyActor.Props(_fs, _restorer, settings), "verifier");
-        Receive<FstProtocol.VerifyReplica>(x => x.Asked is not null, x => verifier.Forward(x));
-        Receive<FstProtocol.VerifyReplica>(x =>
             Take(
-                x.Corrects == 0
-                    ? x.Whole
-                        ? RestoreTask.Verify
-                        : RestoreTask.Look
-                    : RestoreTask.Correct,
-                x.Capability,
-                null,
-                x.Corrects,
-                x.Rate
+                JobOf(RestoreTask.Attach, x.Capability) is { } job
+                    ? job with
+                    {
+                        Replaces = x.Replaces,
+                        Ordinal = (int)x.Ordinal,
+                    }
+                    : null
             )
         );
-        Receive<FstProtocol.ConvertFile>(TakeConversion);
+        Receive<FstProtocol.VerifyReplica>(x =>
+            Take(JobOf(TaskOf(x), x.Capability) is { } job ? job with { Corrects = x.Corrects, Rate = x.Rate } : null)
+        );
+        Receive<FstProtocol.ConvertFile>(x => Take(JobOf(RestoreTask.Convert, x.Source, x.Target)));
+        Receive<ReplicaOrder>(TakeOrder);
+        Receive<CheckLeases>(_ => ExpireOrders());
         Receive<Ended>(OnEnded);
-        Receive<RestoreJob>(job =>
-        {
-            _waiting.Enqueue(job);
-            Next();
-        });
+        Receive<RestoreJob>(Enqueue);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -68,25 +68,89 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _peers.Dispose();
 
-    private void Take(
-        RestoreTask task,
-        string text,
-        FsId? replaces,
-        FstProtocol.Correction corrects = FstProtocol.Correction.None,
-        ulong rate = 0,
-        int ordinal = 0
-    )
+    private static RestoreTask TaskOf(FstProtocol.VerifyReplica order)
     {
-        if (SignedCapability.Peek(text) is not { Places.IsEmpty: false } capability)
+        if (order.Corrects != 0)
+            return RestoreTask.Correct;
+        return order.Whole ? RestoreTask.Verify : RestoreTask.Look;
+    }
+
+    private static RestoreTask TaskOf(ReplicaOrder order) =>
+        order.Kind switch
+        {
+            OrderKind.Copy => RestoreTask.Attach,
+            OrderKind.Repair => RestoreTask.Heal,
+            OrderKind.Convert => RestoreTask.Convert,
+            OrderKind.Verify => RestoreTask.Verify,
+            _ => RestoreTask.Look,
+        };
+
+    /// <summary>Null: a capability can't be read.</summary>
+    private RestoreJob? JobOf(RestoreTask task, string source, string target = "")
+    {
+        if (SignedCapability.Peek(source) is not { Places.IsEmpty: false } from)
+            return null;
+
+        var job = new RestoreJob(task, new ChainGrant(from, source, from.Locations.IndexOf(_fs)), null);
+        if (task != RestoreTask.Convert)
+            return job;
+        return SignedCapability.Peek(target) is { } to ? job with { Target = new ChainGrant(to, target, 0) } : null;
+    }
+
+    private void TakeOrder(ReplicaOrder order)
+    {
+        if (JobOf(TaskOf(order), order.Capability, order.Target) is not { } job)
+        {
+            Sender.Tell(OrderResult.Of(order, Errno.Invalid, "the order has no capability"));
             return;
-        Take(
-            new RestoreJob(task, new ChainGrant(capability, text, capability.Locations.IndexOf(_fs)), replaces)
-            {
-                Corrects = corrects,
-                Rate = rate,
-                Ordinal = ordinal,
-            }
-        );
+        }
+
+        // an order that finds the queue full is repeated
+        var now = BootClock.Instance.Now;
+        if (_orders.Answer(order, job.Grant.Capability, Sender, now) || _queue.Waiting >= _settings.Waiting)
+            return;
+
+        var cancel = _orders.Add(order, job.Grant.Capability, Sender, now);
+        if (!Timers.IsTimerActive(nameof(CheckLeases)))
+            Timers.StartPeriodicTimer(nameof(CheckLeases), new CheckLeases(), LeaseCheck);
+        Enqueue(job with { Order = order, Cancel = cancel, Replaces = order.Replaces, Ordinal = (int)order.Ordinal });
+    }
+
+    private void ExpireOrders()
+    {
+        _orders.Expire(BootClock.Instance.Now);
+        if (_orders.IsEmpty)
+            Timers.Cancel(nameof(CheckLeases));
+    }
+
+    private void Take(RestoreJob? job)
+    {
+        if (job is null)
+            return;
+
+        if (_queue.Waiting < _settings.Waiting)
+        {
+            if (_known.Add((job.File, job.Task)))
+                Enqueue(job);
+            return;
+        }
+
+        Context
+            .GetLogger()
+            .Warning(
+                "filesystem {0}: too many replicas wait to be looked after; {1} of file {2} is not done",
+                _fs,
+                job.Task,
+                job.File
+            );
+        if (job.Task == RestoreTask.Heal)
+            Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, ReplicaFault.Broken));
+    }
+
+    private void Enqueue(RestoreJob job)
+    {
+        _queue.Add(job);
+        StartNext();
     }
 
     /// <summary>The job has come just before: if it is not known, it has ended or was not taken.</summary>
@@ -105,136 +169,180 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         _askers.RemoveAll(asker => asker.File == file);
     }
 
-    private void TakeConversion(FstProtocol.ConvertFile order)
+    private void StartNext()
     {
-        if (
-            SignedCapability.Peek(order.Source) is not { } source
-            || SignedCapability.Peek(order.Target) is not { } target
-        )
-            return;
-        var from = new ChainGrant(source, order.Source, source.Locations.IndexOf(_fs));
-        Take(new RestoreJob(RestoreTask.Convert, from, null) { Target = new ChainGrant(target, order.Target, 0) });
-    }
-
-    private void Take(RestoreJob job)
-    {
-        if (_waiting.Count >= _settings.Waiting)
-            Context
-                .GetLogger()
-                .Warning(
-                    "filesystem {0}: too many replicas wait to be looked after; {1} of file {2} is not done",
-                    _fs,
-                    job.Task,
-                    job.File
-                );
-        else if (_known.Add((job.File, job.Task)))
-            _waiting.Enqueue(job);
-        Next();
-    }
-
-    private void Next()
-    {
-        while (_running < _settings.InFlight && _waiting.TryDequeue(out var job))
-        {
-            _running++;
+        while (_queue.Start() is { } job)
             RunAsync(job)
-                .PipeTo(Self, failure: fault => new Ended(job, RestoreOutcome.Failed, null, $"a fault: {fault}"));
-        }
+                .PipeTo(Self, failure: fault => new Ended(job, RestoreOutcome.Failed)
+                {
+                    Failure = new Refusal(Errno.InputOutput, $"a fault: {fault}"),
+                });
     }
 
     private async Task<Ended> RunAsync(RestoreJob job)
     {
+        // disks are not looked at in the actor's turn
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var verdict = default(CopyVerdict);
         try
         {
-            await Task.Yield(); // disks are not looked at in the actor's turn
+            job.Cancel.ThrowIfCancellationRequested();
             if (job.Target is { } target)
             {
-                await _converter.ConvertAsync(job.Grant, target);
-                return new Ended(job, RestoreOutcome.Made, null, "");
+                await _converter.ConvertAsync(job.Grant, target, job.Cancel);
+                return new Ended(job, RestoreOutcome.Made);
             }
+
             if (job.Task == RestoreTask.Correct)
-                return new Ended(job, RestoreOutcome.Corrected, null, "")
+                return new Ended(job, RestoreOutcome.Corrected)
                 {
                     Correction = await _restorer.CorrectAsync(job, _ops.Next()),
                 };
-            var fault = await _restorer.ExamineAsync(
-                job.Grant.Capability,
-                whole: job.Task != RestoreTask.Look,
-                job.Rate
-            );
-            switch (job.Task)
-            {
-                case RestoreTask.Look or RestoreTask.Verify:
-                    return new Ended(job, RestoreOutcome.Seen, fault, "");
-                case RestoreTask.Heal when fault is null:
-                    return new Ended(job, RestoreOutcome.Good, null, "");
-                case RestoreTask.Attach when fault is null && !job.IsStripe:
-                    await _restorer.AttachAsync(job);
-                    break;
-                default:
-                    await _restorer.MakeAsync(job, fault);
-                    break;
-            }
 
-            return new Ended(job, RestoreOutcome.Made, null, "");
+            verdict = await _restorer.JudgeAsync(
+                job.Grant.Capability,
+                job.Task != RestoreTask.Look,
+                job.Rate,
+                job.Cancel
+            );
+            var began = Throttle.Now;
+            var outcome = await MendAsync(job, verdict.Kind);
+            if (job.Grant.Capability.IsBackground)
+                await _throttle.YieldAsync(began, CancellationToken.None);
+            return new Ended(job, outcome) { Verdict = verdict };
         }
-        catch (EosException gone) when (gone.Why == Errno.NoEntry && job.Task == RestoreTask.Heal)
+        catch (Exception) when (job.Cancel.IsCancellationRequested)
         {
-            return new Ended(job, RestoreOutcome.Good, null, ""); // the directory has no such file: nothing is missing
+            return new Ended(job, RestoreOutcome.GivenUp);
         }
-        catch (EosException late) when (late.Why == Errno.Exists && job.IsStripe)
+        catch (EosException failure)
         {
-            return new Ended(job, RestoreOutcome.Good, null, ""); // somebody else has made the last missing one
+            return new Ended(job, OutcomeOf(job, failure.Why))
+            {
+                Verdict = verdict,
+                Failure = new Refusal(failure.Why, failure.Message),
+            };
         }
-        catch (EosException now)
-            when (now.Why is Errno.Busy or Errno.TryAgain && job.Target is null && job.Tries < _settings.Tries)
+        catch (DiskFault failure)
         {
-            return new Ended(job, RestoreOutcome.NotNow, null, now.Message);
+            return new Ended(job, RestoreOutcome.Failed)
+            {
+                Verdict = verdict,
+                Failure = new Refusal(failure.Why, failure.Message),
+            };
         }
-        catch (Exception failure) when (failure is EosException or DiskFault)
+        catch (PeerFault failure)
         {
-            return new Ended(job, RestoreOutcome.Failed, null, failure.Message);
+            return new Ended(job, RestoreOutcome.Failed)
+            {
+                Verdict = verdict,
+                Failure = new Refusal(failure.Why, failure.Message),
+            };
         }
     }
 
+    private async Task<RestoreOutcome> MendAsync(RestoreJob job, ReplicaFault? fault)
+    {
+        switch (job.Task)
+        {
+            case RestoreTask.Look or RestoreTask.Verify:
+                return RestoreOutcome.Seen;
+            case RestoreTask.Heal when fault is null:
+                return RestoreOutcome.Good;
+            case RestoreTask.Attach when fault is null && !job.IsStripe:
+                await _restorer.AttachAsync(job);
+                return RestoreOutcome.Made;
+            default:
+                await _restorer.MakeAsync(job, fault);
+                return RestoreOutcome.Made;
+        }
+    }
+
+    /// <summary>A service hears every refusal at once, and decides by itself when to try again.</summary>
+    private RestoreOutcome OutcomeOf(RestoreJob job, Errno why) =>
+        why switch
+        {
+            _ when job.Order?.Lease > TimeSpan.Zero => RestoreOutcome.Failed,
+            Errno.NoEntry when job.Task == RestoreTask.Heal => RestoreOutcome.Good, // the directory has no such file
+            Errno.Exists when job.IsStripe => RestoreOutcome.Good, // somebody else has made the last missing one
+            Errno.Busy or Errno.TryAgain when job.Target is null && job.Tries < _settings.Tries =>
+                RestoreOutcome.NotNow,
+            _ => RestoreOutcome.Failed,
+        };
+
     private void OnEnded(Ended x)
     {
-        _running--;
+        var job = x.Job;
+        _queue.End(job);
         if (x.Outcome == RestoreOutcome.NotNow)
             Timers.StartSingleTimer(
-                (x.Job.File, x.Job.Task),
-                x.Job with
+                (job.File, job.Task, job.Order?.Id),
+                job with
                 {
-                    Tries = x.Job.Tries + 1,
+                    Tries = job.Tries + 1,
                 },
                 _settings.RetryInterval
             );
         else
-            _known.Remove((x.Job.File, x.Job.Task));
+        {
+            if (job.Task == RestoreTask.Heal && x.Outcome is RestoreOutcome.Made or RestoreOutcome.Good)
+                Context.Parent.Tell(new FilesystemProtocol.MadeGood(job.File));
+            if (job.Order is { } order)
+                Answer(order, x);
+            else
+                Report(x);
+        }
+
+        StartNext();
+    }
+
+    private void Answer(ReplicaOrder order, Ended x)
+    {
+        var result = x.Outcome switch
+        {
+            RestoreOutcome.GivenUp => null,
+            RestoreOutcome.Failed => OrderResult.Of(order, x.Failure!.Why, x.Failure.Text),
+            RestoreOutcome.Seen => OrderResult.Of(order) with { Fault = x.Verdict.Fault, Stripe = x.Verdict.Stripe },
+            _ => OrderResult.Of(order),
+        };
+        _orders.End(x.Job.Grant.Capability, order, result);
+        if (x.Outcome == RestoreOutcome.Seen && order is { Kind: OrderKind.Verify, Token: not 0 })
+            Context.Parent.Tell(new FilesystemProtocol.Examined(order.File));
+        if (x.Outcome == RestoreOutcome.Failed && order.Lease == TimeSpan.Zero)
+            LogFailure(x);
+    }
+
+    private void Report(Ended x)
+    {
+        var job = x.Job;
+        _known.Remove((job.File, job.Task));
         switch (x.Outcome)
         {
-            case RestoreOutcome.Seen when x.Fault is { } fault:
-                Context.Parent.Tell(new FilesystemProtocol.FoundBad(x.Job.Grant, fault));
+            case RestoreOutcome.Seen when x.Verdict.Kind is { } fault:
+                Context.Parent.Tell(new FilesystemProtocol.FoundBad(job.Grant, fault));
                 break;
             case RestoreOutcome.Corrected when x.Correction is { } correction:
                 Context.Parent.Tell(new FilesystemProtocol.Correct(correction));
                 break;
             case RestoreOutcome.Made:
-                Context.GetLogger().Info("filesystem {0}: file {1} is done: {2}", _fs, x.Job.File, x.Job.Task);
+                Context.GetLogger().Info("filesystem {0}: file {1} is done: {2}", _fs, job.File, job.Task);
                 break;
             case RestoreOutcome.Failed:
-                Context
-                    .GetLogger()
-                    .Warning("filesystem {0}: file {1} is not done: {2}: {3}", _fs, x.Job.File, x.Job.Task, x.Text);
+                LogFailure(x);
                 break;
         }
 
-        if (x.Job.Task == RestoreTask.Heal && x.Outcome is RestoreOutcome.Made or RestoreOutcome.Good)
-            Context.Parent.Tell(new FilesystemProtocol.MadeGood(x.Job.File));
-        if (x.Job.Task == RestoreTask.Heal && x.Outcome != RestoreOutcome.NotNow)
-            AnswerAskers(x.Job.File);
-        Next();
+        if (job.Task != RestoreTask.Heal)
+            return;
+        if (x is { Outcome: RestoreOutcome.Failed, Verdict.Kind: { } left })
+            Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, left));
+        AnswerAskers(job.File);
     }
+
+    private void LogFailure(Ended x) =>
+        Context
+            .GetLogger()
+            .Warning("filesystem {0}: file {1} is not done: {2}: {3}", _fs, x.Job.File, x.Job.Task, x.Failure!.Text);
 
     private enum RestoreOutcome
     {
@@ -244,10 +352,17 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         Failed = 4,
         NotNow = 5,
         Corrected = 6,
+        GivenUp = 7,
     }
 
-    private sealed record Ended(RestoreJob Job, RestoreOutcome Outcome, ReplicaFault? Fault, string Text)
+    private sealed record Ended(RestoreJob Job, RestoreOutcome Outcome)
     {
+        public CopyVerdict Verdict { get; init; }
+
+        public Refusal? Failure { get; init; }
+
         public FstProtocol.CorrectFile? Correction { get; init; }
     }
+
+    private sealed record CheckLeases;
 }

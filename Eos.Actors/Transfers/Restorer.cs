@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -20,6 +21,12 @@ public sealed record RestoreJob(RestoreTask Task, ChainGrant Grant, FsId? Replac
 
     /// <summary>Of a conversion: a capability to write the file.</summary>
     public ChainGrant? Target { get; init; }
+
+    /// <summary>The order that waits for the result; null: nobody does.</summary>
+    internal ReplicaOrder? Order { get; init; }
+
+    /// <summary>Ends the work when its order is given up.</summary>
+    internal CancellationToken Cancel { get; init; }
 
     public FileId File => Grant.Capability.File;
 
@@ -60,13 +67,21 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     private readonly StripeMaker _stripes = new(gate, peers);
 
     /// <summary>What is wrong with this filesystem's replica; null: nothing.</summary>
-    public async Task<ReplicaFault?> ExamineAsync(Capability capability, bool whole, ulong rate = 0)
+    public async Task<ReplicaFault?> ExamineAsync(Capability capability, bool whole, ulong rate = 0) =>
+        (await JudgeAsync(capability, whole, rate, CancellationToken.None)).Kind;
+
+    /// <summary>The same in detail.</summary>
+    public async Task<CopyVerdict> JudgeAsync(Capability capability, bool whole, ulong rate, CancellationToken cancel)
     {
+        int? stripe = null;
         try
         {
             using var stored = gate.Disk.Open(capability.File, capability.Open);
-            var isRight = StoredBytesRules.WhyBroken(stored, capability.Content) is null;
-            return isRight && (!whole || await BytesAreRightAsync(stored, rate)) ? null : ReplicaFault.Broken;
+            stripe = stored.Record.Stripe?.Index;
+            var fault = FaultOfRecord(stored, capability.Content);
+            if (fault == CopyFault.None && whole)
+                fault = await FaultOfBytesAsync(stored, rate, cancel);
+            return Verdict(fault);
         }
         catch (DiskFault fault) when (fault.Why == Errno.TryAgain)
         {
@@ -74,8 +89,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
         catch (DiskFault fault)
         {
-            return fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
+            return Verdict(fault.Why == Errno.NoEntry ? CopyFault.Missing : CopyFault.DiskChecksum);
         }
+
+        CopyVerdict Verdict(CopyFault fault) =>
+            new(capability.Content.Layout.IsCoded && fault > CopyFault.Missing ? CopyFault.Stripe : fault, stripe);
     }
 
     /// <summary>
@@ -106,145 +124,134 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     }
 
     /// <summary>
-    /// Makes the replica from the first of the others that has the right bytes, and lets the directory know. EIO with
-    /// the last reason when none has, and the disk's errno when it does not store them.
+    /// Makes the replica from the first of the others that has the right bytes, or the stripe from the others, and lets
+    /// the directory know. EIO with the last reason when they do not give it, and the disk's errno when it does not
+    /// store it.
     /// </summary>
     /// <param name="fault">What <see cref="ExamineAsync"/> has found.</param>
-    public async Task MakeAsync(RestoreJob job, ReplicaFault? fault)
-    {
-        if (fault is not null && HasLeftover(job.Grant.Capability))
-            gate.Disk.Discard(job.File, job.Grant.Capability.Open);
-        if (job.IsStripe)
+    public Task MakeAsync(RestoreJob job, ReplicaFault? fault) => AttachAsync(job, () =>
         {
-            await MakeStripeAsync(job);
-            return;
-        }
+            var capability = job.Grant.Capability;
+            if (fault is not null && HasLeftover(capability))
+                gate.Disk.Discard(job.File, capability.Open);
+            return job.IsStripe ? MakeStripeAsync(job) : FetchAsync(job);
+        });
 
-        Exception last = new EosException(Errno.NoDevice, "there is no other replica to copy from");
-        foreach (var source in job.Grant.Others.Where(other => other.Place.Fs != gate.Id))
+    /// <summary>The bytes are here already: the directory is told.</summary>
+    public Task AttachAsync(RestoreJob job) => AttachAsync(job, () =>
         {
-            var transfer = await gate.BeginAsync(
-                job.Grant.Capability with
-                {
-                    Operation = CapabilityOperation.Restore,
-                },
-                CancellationToken.None
-            );
-            ReplicaRecord record;
-            try
-            {
-                record = await FetchAsync(source);
-            }
-            catch (DiskFault here) // no other source helps
-            {
-                gate.End(transfer);
-                throw new EosException(here.Why, here.Message);
-            }
-            catch (PeerFault failure)
-            {
-                gate.End(transfer);
-                last = failure;
-                continue;
-            }
+            using var stored = gate.Disk.Open(job.File, job.Grant.Capability.Open);
+            return Task.FromResult(stored.Record);
+        });
 
-            await gate.AttachAsync(transfer, record, job.Replaces);
-            return;
-        }
-
-        throw last as EosException ?? new EosException(Errno.InputOutput, last.Message);
-    }
-
-    /// <summary>The same of a stripe. The directory knows the file only, and is told of that.</summary>
-    private async Task MakeStripeAsync(RestoreJob job)
+    /// <summary>The disk is touched only within the transfer, of which a file has one at a time.</summary>
+    private async Task AttachAsync(RestoreJob job, Func<Task<ReplicaRecord>> store)
     {
-        var capability = job.Grant.Capability;
-        var content = capability.Content;
-        var transfer = await gate.BeginAsync(
-            capability with
-            {
-                Operation = CapabilityOperation.Restore,
-            },
-            CancellationToken.None
-        );
-        ReplicaRecord stripe;
+        var restore = job.Grant.Capability with { Operation = CapabilityOperation.Restore };
+        var transfer = await gate.BeginAsync(restore, CancellationToken.None);
+        ReplicaRecord record;
         try
         {
-            stripe = await _stripes.MakeAsync(job, HasLeftover(capability));
+            record = await store();
+        }
+        catch (DiskFault here)
+        {
+            gate.End(transfer);
+            throw new EosException(here.Why, here.Message);
         }
         catch
         {
             gate.End(transfer);
             throw;
         }
-        var file = stripe with { Size = content.Size ?? 0, Checksum = content.Checksum, Stripe = null };
-        await gate.AttachAsync(transfer, file, job.Replaces);
+
+        await gate.CommitAsync(
+            new FilesystemProtocol.Finish(transfer, record)
+            {
+                Replaces = job.Replaces,
+                Condition = job.Order?.Condition,
+            }
+        );
     }
 
-    /// <summary>The bytes are here already: the directory is told.</summary>
-    public async Task AttachAsync(RestoreJob job)
+    /// <summary>The directory knows the file only, and is told of that.</summary>
+    private async Task<ReplicaRecord> MakeStripeAsync(RestoreJob job)
     {
-        ReplicaRecord record;
-        using (var stored = gate.Disk.Open(job.File, job.Grant.Capability.Open))
-            record = stored.Record;
-        var transfer = await gate.BeginAsync(
-            job.Grant.Capability with
-            {
-                Operation = CapabilityOperation.Restore,
-            },
-            CancellationToken.None
-        );
-        await gate.AttachAsync(transfer, record, job.Replaces);
+        var content = job.Grant.Capability.Content;
+        var stripe = await _stripes.MakeAsync(job, HasLeftover(job.Grant.Capability));
+        return stripe with { Size = content.Size ?? 0, Checksum = content.Checksum, Stripe = null };
     }
 
     /// <summary>An earlier try has left complete bytes here, and the directory does not count them.</summary>
     private bool HasLeftover(Capability c) => !c.Locations.Contains(gate.Id) && gate.Disk.IsUnsettled(c.File, c.Open);
 
-    private async Task<ReplicaRecord> FetchAsync(ChainGrant source)
+    private async Task<ReplicaRecord> FetchAsync(RestoreJob job)
     {
-        var c = source.Capability;
-        var content = source.Capability.Content;
-        using var bytes = await peers.ReadAsync(source, 0, CancellationToken.None);
-        using var upload = gate.Disk.BeginAnew(c.File, c.Open, content.Size ?? 0, content.Checksum.Type);
-        var size = await CopyAsync(bytes, upload);
-        var value = upload.Sum();
-        if (size != content.Size || value != content.Checksum)
-            throw new PeerFault(
-                source.Place.Fs,
-                Errno.InputOutput,
-                $"filesystem {source.Place.Fs} gave {size} bytes with {value.Hex}, the file has {content.Size} "
-                    + $"with {content.Checksum.Hex}"
-            );
-        var record = new ReplicaRecord(
-            c.File,
-            c.Directory,
-            c.Open,
-            size,
-            value,
-            content.Layout,
-            bytes.Modified,
-            c.Grant.Uid
-        )
+        var last = new EosException(Errno.NoDevice, "there is no other replica to copy from");
+        foreach (var source in job.Grant.Others.Where(other => other.Place.Fs != gate.Id))
         {
-            Generation = c.Generation,
-        };
-        upload.Complete(record);
-        return record;
+            try
+            {
+                return await FetchAsync(job, source);
+            }
+            catch (PeerFault failure)
+            {
+                last = new EosException(Errno.InputOutput, failure.Message);
+            }
+        }
+
+        throw last;
     }
 
-    private async Task<ulong> CopyAsync(IPeerBytes from, IUpload upload)
+    private async Task<ReplicaRecord> FetchAsync(RestoreJob job, ChainGrant source)
+    {
+        var c = source.Capability;
+        var content = c.Content;
+        using var bytes = await peers.ReadAsync(source, 0, job.Cancel);
+        return await Copier.StoreAsync(
+            gate,
+            job,
+            (content.Size ?? 0, content.Checksum.Type),
+            PartsAsync(bytes, job.Cancel),
+            Finish
+        );
+
+        ReplicaRecord Finish(ulong size, Checksum sum)
+        {
+            if (size != content.Size || sum != content.Checksum)
+                throw new PeerFault(
+                    source.Place.Fs,
+                    Errno.InputOutput,
+                    $"filesystem {source.Place.Fs} gave {size} bytes with {sum.Hex}, the file has {content.Size} "
+                        + $"with {content.Checksum.Hex}"
+                );
+
+            return new ReplicaRecord(
+                c.File,
+                c.Directory,
+                c.Open,
+                size,
+                sum,
+                content.Layout,
+                bytes.Modified,
+                c.Grant.Uid
+            )
+            {
+                Generation = c.Generation,
+            };
+        }
+    }
+
+    private static async IAsyncEnumerable<ReadOnlyMemory<byte>> PartsAsync(
+        IPeerBytes from,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
         var buffer = ArrayPool<byte>.Shared.Rent(BlockSize);
         try
         {
-            for (long at = 0; ; )
-            {
-                var read = await from.ReadAsync(buffer, CancellationToken.None);
-                if (read == 0)
-                    return (ulong)at;
-                upload.Write(buffer.AsSpan(0, read), at);
-                gate.Meter.Wrote(read);
-                at += read;
-            }
+            while (await from.ReadAsync(buffer, cancel) is var read and > 0)
+                yield return buffer.AsMemory(0, read);
         }
         finally
         {
@@ -252,10 +259,35 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
     }
 
-    /// <summary>Bytes without a checksum of their own still have those of their blocks.</summary>
-    private async Task<bool> BytesAreRightAsync(IStoredBytes stored, ulong rate)
+    private static CopyFault FaultOfRecord(IStoredBytes stored, CapabilityContent content)
     {
-        var (sum, blocks) = await BlockSums.ReadAsync(stored, gate.Meter, new Pacer(rate, Burst), default);
-        return sum == stored.Record.Checksum && (stored.Record.Blocks is not { } known || known == blocks);
+        if (StoredBytesRules.WhyBroken(stored, content) is null)
+            return CopyFault.None;
+        if ((ulong)stored.Length != stored.Record.Size)
+            return CopyFault.DiskSize;
+        return content.Size != stored.Record.Size ? CopyFault.NamespaceSize : CopyFault.NamespaceChecksum;
     }
+
+    /// <summary>Bytes without a checksum of their own still have those of their blocks.</summary>
+    private async Task<CopyFault> FaultOfBytesAsync(IStoredBytes stored, ulong rate, CancellationToken cancel)
+    {
+        var (sum, blocks) = await BlockSums.ReadAsync(stored, gate.Meter, new Pacer(rate, Burst), cancel);
+        if (sum != stored.Record.Checksum)
+            return CopyFault.DiskChecksum;
+        return stored.Record.Blocks is { } known && known != blocks ? CopyFault.BlockChecksum : CopyFault.None;
+    }
+}
+
+/// <summary>What a filesystem has found of its replica or stripe.</summary>
+/// <param name="Stripe">Which stripe its record names.</param>
+internal readonly record struct CopyVerdict(CopyFault Fault, int? Stripe)
+{
+    /// <summary>Null: it is good.</summary>
+    public ReplicaFault? Kind =>
+        Fault switch
+        {
+            CopyFault.None => null,
+            CopyFault.Missing => ReplicaFault.Missing,
+            _ => ReplicaFault.Broken,
+        };
 }

@@ -41,52 +41,60 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         var sources = others.Zip(found).Where(place => place.Second.Index is not null).Select(place => place.First);
         using var set = new StripeSet(peers, gate, sources, capability.Content.Layout, peers.Patience, (_, _) => { });
         var isCopy = found.Any(place => place.Index == index);
-        return await StoreAsync(capability, set, index, isCopy);
+        return await StoreAsync(job, set, index, isCopy);
     }
 
-    private async Task<ReplicaRecord> StoreAsync(Capability capability, StripeSet set, int index, bool isCopy)
+    private async Task<ReplicaRecord> StoreAsync(RestoreJob job, StripeSet set, int index, bool isCopy)
     {
+        var capability = job.Grant.Capability;
         var content = capability.Content;
         var geometry = StripeGeometry.Of(content.Layout, content.Size ?? 0);
-        using var upload = gate.Disk.BeginAnew(
-            capability.File,
-            capability.Open,
-            (ulong)geometry.StripeLength,
-            StripeMark.Checksum
-        );
         using var fileSum = ChecksumStream.Create(content.Checksum.Type);
-        int[] wanted = isCopy ? [index] : [.. Enumerable.Range(0, geometry.Data).Append(index).Distinct()];
-        for (var at = 0L; at < geometry.StripeLength; at += PartSize)
+        return await Copier.StoreAsync(
+            gate,
+            job,
+            ((ulong)geometry.StripeLength, StripeMark.Checksum),
+            PartsAsync(),
+            Finish
+        );
+
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> PartsAsync()
         {
-            var length = (int)Math.Min(PartSize, geometry.StripeLength - at);
-            var stripes = await set.ReadAsync(at, length, wanted, CancellationToken.None);
-            foreach (var cell in isCopy ? [] : geometry.CellsIn(at, length))
-                fileSum.Append(stripes[cell.Stripe].Span.Slice(cell.Offset, cell.Length));
-            upload.Write(stripes[index].Span, at);
-            gate.Meter.Wrote(length);
+            int[] wanted = isCopy ? [index] : [.. Enumerable.Range(0, geometry.Data).Append(index).Distinct()];
+            for (var at = 0L; at < geometry.StripeLength; at += PartSize)
+            {
+                var length = (int)Math.Min(PartSize, geometry.StripeLength - at);
+                var stripes = await set.ReadAsync(at, length, wanted, job.Cancel);
+                foreach (var cell in isCopy ? [] : geometry.CellsIn(at, length))
+                    fileSum.Append(stripes[cell.Stripe].Span.Slice(cell.Offset, cell.Length));
+                yield return stripes[index];
+            }
         }
 
-        if (!isCopy && fileSum.FinishValue() is var sum && sum != content.Checksum)
-            throw new EosException(
-                Errno.InputOutput,
-                $"the other stripes give a file with checksum {sum.Hex}, it has {content.Checksum.Hex}"
-            );
-        var record = new ReplicaRecord(
-            capability.File,
-            capability.Directory,
-            capability.Open,
-            (ulong)geometry.StripeLength,
-            upload.Sum(),
-            content.Layout,
-            geometry.StripeLength == 0 ? Instant.Epoch : set.Modified,
-            capability.Grant.Uid
-        )
+        ReplicaRecord Finish(ulong length, Checksum stripeSum)
         {
-            Generation = capability.Generation,
-            Stripe = new StripeMark(index, StripeGeometry.Format),
-        };
-        upload.Complete(record);
-        return record;
+            if (!isCopy && fileSum.FinishValue() is var sum && sum != content.Checksum)
+                throw new EosException(
+                    Errno.InputOutput,
+                    $"the other stripes give a file with checksum {sum.Hex}, it has {content.Checksum.Hex}"
+                );
+
+            var modified = length == 0 ? Instant.Epoch : set.Modified;
+            return new ReplicaRecord(
+                capability.File,
+                capability.Directory,
+                capability.Open,
+                length,
+                stripeSum,
+                content.Layout,
+                modified,
+                capability.Grant.Uid
+            )
+            {
+                Generation = capability.Generation,
+                Stripe = new StripeMark(index, StripeGeometry.Format),
+            };
+        }
     }
 
     /// <summary>Which stripe another place has.</summary>

@@ -152,9 +152,8 @@ public static class ViewRules
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>
         s.Filesystems.Where(f => f.Value.LostAt is { } at && now - at < patience).Select(f => f.Key);
 
-    /// <summary>Whether bytes can be read from it now. `draindead` counts as lost, `empty` has nothing.</summary>
-    public static bool IsReadable(FsView fs) =>
-        fs.Active == Activity.Online && fs.Report.Status >= FstProtocol.ConfigStatus.GroupDrain;
+    /// <inheritdoc cref="FsView.Serves"/>
+    public static bool IsReadable(FsView fs) => fs.Serves;
 
     private static NodeView Node(
         ViewState s,
@@ -189,8 +188,12 @@ public static class ViewRules
         ByteCount.Parse(keys.GetValueOrDefault("nominalsize", "")) is { } nominal and > 0
         && members.Aggregate(0UL, (sum, h) => sum + h.Report.Usage.Used) > nominal;
 
-    private static bool IsWritable(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
+    internal static bool IsWritable(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
         Active(h, now, offlineAfter) == Activity.Online && TakesWrites(h);
+
+    /// <inheritdoc cref="IsReadable(FsView)"/>
+    internal static bool Serves(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
+        IsReadable(new FsView(h.Report, Active(h, now, offlineAfter)));
 
     private static bool TakesWrites(ViewState.Heard h) =>
         !h.IsGroupDraining && h.Report.Status >= FstProtocol.ConfigStatus.WriteOnce;

@@ -40,6 +40,7 @@ internal static class ArgumentTexts
         ["on|off"] = "The new state.",
         ["on|off|drain"] = "The new state; drain: only reading.",
         ["path"] = "A path in Eos, absolute or relative to the directory of `eos cd`; also fid:N or cid:N.",
+        ["service"] = "A service, as `service ls` names it.",
         ["source"] = "The path of the existing file.",
         ["space"] = "The name of a space.",
         ["space|group"] = "Where it belongs; default: the space default.",

@@ -32,6 +32,8 @@ internal static class Nouns
         new("node", NodeCommand.Build),
         new("group", GroupCommand.Build),
         new("space", SpaceCommand.Build),
+        new("health", HealthCommand.Build),
+        new("service", ServiceCommand.Build),
         new("recycle", RecycleCommand.Build),
         new("ns", NsCommand.Build),
         new("quota", QuotaCommand.Build),

@@ -97,6 +97,10 @@ internal static class Reports
             );
     }
 
+    /// <summary>Empty: the record has no such key.</summary>
+    public static string ValueOf(this AdminRecord record, string key) =>
+        record.Pairs.FirstOrDefault(pair => pair.Key == key).Value ?? "";
+
     public static Pairs PairsOf(AdminRecord record, bool isRow) =>
         record.Pairs.Aggregate(new Pairs { IsRow = isRow }, (pairs, p) => p switch
             {

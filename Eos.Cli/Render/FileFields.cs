@@ -51,24 +51,29 @@ internal static class FileFields
     public static ulong Clock(Instant changed) => (ulong)Math.Max(0, changed.Nanoseconds);
 
     /// <summary>What there is to say about a file and its replicas.</summary>
-    public static string Status(FileInformation info) => info.IsDetached ? "pending_deletion" : Status(info.File);
-
-    /// <summary>What the number of replicas says about the file.</summary>
-    private static string Status(FileRecord file) =>
-        file.Content.Locations.Length switch
+    public static string Status(FileInformation info)
+    {
+        var content = info.File.Content;
+        var layout = content.Layout;
+        return content.Locations.Length switch
         {
-            0 when file.IsLink => "healthy",
+            _ when info.IsDetached => "pending_deletion",
+            0 when info.File.IsLink => "healthy",
             0 => "locations::uncommitted",
-            var n when n < file.Content.Layout.Stripes => "locations::incomplete",
-            var n when n > file.Content.Layout.Stripes => "locations::overreplicated",
+            _ when info.GoodCopies + info.Absent.Length < layout.Needed => "locations::lost",
+            _ when info.GoodCopies < layout.Needed => "locations::offline",
+            _ when info.GoodCopies < layout.Stripes => "locations::incomplete",
+            var places when places > layout.Stripes => "locations::overreplicated",
             _ => "healthy",
         };
+    }
 
     public static string BlockSize(LayoutId layout) =>
         layout.BlockSize >= 1 << 20 ? $"{layout.BlockSize >> 20}M" : $"{layout.BlockSize >> 10}k";
 
     /// <summary>Copies on disk and on tape.</summary>
-    public static string Redundancy(Content content) => $"d{content.Layout.Redundancy(content.Locations.Length)}::t0";
+    public static string Redundancy(FileInformation info) =>
+        $"d{info.File.Content.Layout.Redundancy(info.GoodCopies)}::t0";
 
     public static FsView? View(FileInformation info, FsId fs) => info.Replicas.FirstOrDefault(v => v.Id == fs);
 

@@ -46,7 +46,7 @@ internal static class FileInfoText
         Line(
             $"Layout: {content.Layout.TypeName} Stripes: {content.Layout.Stripes} Blocksize: "
                 + $"{FileFields.BlockSize(content.Layout)} LayoutId: {content.Layout} Redundancy: "
-                + $"{FileFields.Redundancy(content)}"
+                + $"{FileFields.Redundancy(info)}"
         );
         Line($"  #Rep: {content.Locations.Length}");
         text.Append(

@@ -69,6 +69,7 @@ internal abstract class FindPrinter(TextWriter output)
             )
             {
                 Unlinked = row.Unlinked,
+                Absent = [.. file.Content.Locations.Where(fs => !views.Any(view => view.Id == fs && view.Serves))],
             }
             : new DirectoryInformation(
                 default,

@@ -77,6 +77,7 @@ public class SettingsTests
         WakeSettings.From(Section("eos.namespace"));
         MemorySettings.From(Section("eos.namespace").Section("memory"));
         ViewSettings.From(Section("eos.views"));
+        ServiceSettings.From(Section("eos.services"));
         UpkeepSettings.From(Section("eos.upkeep"));
         RouteSettings.From(Section("eos.routes"));
         LogSettings.From(Section("eos.log"));

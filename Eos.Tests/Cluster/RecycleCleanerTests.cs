@@ -10,6 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>When the cleaner of the recycle bin gives orders to its gateway, and when it does not.</summary>
+[Obsolete("Tests a type that is kept for programs which use it.")]
 public sealed class RecycleCleanerTests : ActorTest
 {
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(10);

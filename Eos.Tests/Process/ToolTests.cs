@@ -69,11 +69,14 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         "docs/operate.md",
         "docs/permissions.md",
         "docs/storage.md",
+        "docs/services.md",
+        "docs/repair.md",
     ];
 
     /// <summary>Some need more nodes; `ns check` finds differences until totals have come up.</summary>
     private static bool IsLeftOut(string example) =>
         example.Contains(" node2 ", StringComparison.Ordinal)
+        || example.Contains("=drain", StringComparison.Ordinal)
         || example.Contains(" file drop ", StringComparison.Ordinal)
         || example.Contains(" ns check", StringComparison.Ordinal);
 

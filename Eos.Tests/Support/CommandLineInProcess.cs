@@ -10,10 +10,12 @@ namespace Eos.Tests.Support;
 /// some hundred starts of that would cost minutes.
 /// </summary>
 /// <param name="patience">So long a command waits for an answer; null: a minute.</param>
-internal sealed class CommandLineInProcess(IEnumerable<string> places, string keytab, TimeSpan? patience = null)
-    : IAsyncDisposable
+internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? patience = null) : IAsyncDisposable
 {
-    private readonly GatewayLink _link = ClusterLink.To(places, keytab);
+    private readonly GatewayLink _link = link;
+
+    public CommandLineInProcess(IEnumerable<string> places, string keytab, TimeSpan? patience = null)
+        : this(ClusterLink.To(places, keytab), patience) { }
 
     public async Task<Outcome> RunAsync(IReadOnlyList<string> words, string input = "")
     {

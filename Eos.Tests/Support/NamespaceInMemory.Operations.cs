@@ -172,11 +172,15 @@ public sealed partial class NamespaceInMemory
 
         public void Order(ImmutableArray<FstProtocol.IOrder> orders) => eos.Ordered.AddRange(orders);
 
-        /// <summary>There are no bytes in memory, so every replica is good.</summary>
-        Task<ImmutableHashSet<(FileId File, FsId Fs)>> IOperationContext.VerifyAsync(
-            ImmutableArray<FstProtocol.VerifyReplica> orders
-        ) =>
-            Task.FromResult(orders.Select(o => (SignedCapability.Peek(o.Capability)!.File, o.Fs)).ToImmutableHashSet());
+        /// <summary>There are no bytes in memory, so every order is done and every replica is good.</summary>
+        Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
+            ImmutableArray<ReplicaOrder> orders,
+            TimeSpan? patience
+        )
+        {
+            eos.Ordered.AddRange(orders.Where(order => order.Kind > OrderKind.Verify));
+            return Task.FromResult<ImmutableArray<OrderResult>>([.. orders.Select(order => OrderResult.Of(order))]);
+        }
 
         public Task SendPartAsync(TreePart part)
         {

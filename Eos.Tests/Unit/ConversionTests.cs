@@ -60,9 +60,12 @@ public class ConversionTests
         Assert.Equal((before.Open, before.Content.Layout), (File.Open, File.Content.Layout));
         Assert.Equal(Errno.Busy, _directory.Ask<FstProtocol.CommitRefused>(_directory.CommitOf(given)).Why);
 
-        _directory.Ask<FstProtocol.Committed>(_directory.CommitOf(open));
+        var lacking = _directory.CommitOf(open) with { Locations = open.Plan.Locations[..^1] };
+        Assert.Equal(Errno.TryAgain, _directory.Ask<FstProtocol.CommitRefused>(lacking).Why);
+
+        _directory.Ask<FstProtocol.Committed>(_directory.CommitOf(open) with { Locations = open.Plan.Locations });
         Assert.Equal((before.Id, before.Times, open.Id), (File.Id, File.Times, File.Open));
-        Assert.Equal((open.Plan.Layout, 2), (File.Content.Layout, File.Content.Locations.Length));
+        Assert.Equal((open.Plan.Layout, 3), (File.Content.Layout, File.Content.Locations.Length));
     }
 
     [Fact]

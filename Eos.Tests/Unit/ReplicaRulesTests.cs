@@ -55,6 +55,34 @@ public class ReplicaRulesTests
     }
 
     [Fact]
+    public void Of_two_copies_that_were_planned_for_the_same_places_one_counts()
+    {
+        var condition = new PlaceCondition([One], TimeSpan.Zero);
+        var first = Attachment(Two, replaces: One) with { Condition = condition };
+        _directory.Ask<FstProtocol.Committed>(first);
+
+        Assert.Equal(Errno.TryAgain, Refused(Attachment(Three, replaces: One) with { Condition = condition }));
+        _directory.Ask<FstProtocol.Committed>(first);
+        Assert.Equal([Two], File().Content.Locations.ToArray());
+    }
+
+    [Fact]
+    public void Background_work_yields_to_an_update_for_a_while()
+    {
+        var file = File();
+        var plan = new OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null) { Updates = file.Open };
+        _directory.Ask<FileOpened>(new OpenFile(DirectoryModel.Id, _directory.Call(), "f", Overwrite: true, plan));
+        var move = Attachment(Two, replaces: One) with
+        {
+            Condition = new PlaceCondition([One], TimeSpan.FromSeconds(30)),
+        };
+
+        Assert.Equal(Errno.Busy, Refused(move));
+        _directory.Now += TimeSpan.FromSeconds(31);
+        _directory.Ask<FstProtocol.Committed>(move);
+    }
+
+    [Fact]
     public void What_a_replica_has_counts_when_an_administrator_says_so()
     {
         var file = File();

@@ -112,7 +112,7 @@ public class UpdateOperationTests
         StopThird();
 
         Assert.IsType<Unknown>(_eos.Do(h => new OpenUpdate(h, Path)));
-        Assert.Equal(new FsId(1), Assert.Single(_eos.Ordered.OfType<FstProtocol.RestoreReplica>()).Fs);
+        Assert.Equal(new FsId(1), Assert.Single(_eos.Ordered.OfType<ReplicaOrder>()).Fs);
         Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, Path) { Opening = Opening.Handle }));
     }
 

@@ -31,7 +31,23 @@ internal static class ClientOnly
                 "timing",
             ]
         ),
-        ("programs of EOS do not send it", ["node txgw", "ns check", "recycle project"]),
+        (
+            "programs of EOS do not send it",
+            [
+                "node txgw",
+                "ns check",
+                "recycle project",
+                "health",
+                "health all",
+                "health drain",
+                "health files",
+                "health nodes",
+                "health placement",
+                "service config",
+                "service ls",
+                "service status",
+            ]
+        ),
     ];
 
     /// <summary>Null: nodes run it, or there is no such command.</summary>

@@ -15,9 +15,10 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         var job = message switch
         {
             FilesystemProtocol.FoundBad x => new RestoreJob(RestoreTask.Heal, x.Replica, null),
-            FstProtocol.RestoreReplica x => new RestoreJob(RestoreTask.Attach, GrantOf(x.Capability), x.Replaces)
+            ReplicaOrder x => new RestoreJob(RestoreTask.Attach, GrantOf(x.Capability), x.Replaces)
             {
                 Ordinal = (int)x.Ordinal,
+                Order = x,
             },
             _ => new RestoreJob(RestoreTask.Heal, GrantOf(((FstProtocol.VerifyReplica)message).Capability), null),
         };

@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using Caller = Eos.Identity.Caller;
@@ -49,13 +50,19 @@ public sealed class FsDeedTests
         _eos.Put("/eos/dev/b");
         _eos.AddFilesystem(2);
         _eos.Must(h => new TagPlace(h, "/eos/dev/b", new FsId(2), PlaceTag.Add));
+        Assert.Equal("error: /eos/dev/a: the master has not answered", Lines("fs clone 1 2"));
+        List<StoredJob> queued = [];
+        _eos.Nodes = message =>
+        {
+            queued.AddRange(((RunnerProtocol.ChangeJobs)message).Added);
+            return [new RunnerProtocol.JobsChanged("master")];
+        };
         Assert.Equal(
             "success: scheduled replication from source fs=1 => target fs=2 path=/eos/dev/a",
             Lines("fs clone 1 2")
         );
-        var order = Assert.IsType<FstProtocol.RestoreReplica>(Assert.Single(_eos.Ordered));
-        Assert.Equal((new FsId(2), null), (order.Fs, order.Replaces));
-        Assert.Equal(File("/eos/dev/a").Id, SignedCapability.Peek(order.Capability)!.File);
+        var job = Assert.Single(queued);
+        Assert.Equal((File("/eos/dev/a").Id, "1", "2"), (job.File, job.Text, job.Slot));
         Lines("fs config 2 configstatus=ro");
         Assert.StartsWith(
             "error: /eos/dev/a: filesystem 2 takes nothing",

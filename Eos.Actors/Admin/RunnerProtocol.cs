@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Master;
+using Eos.Operations;
+using Eos.Wire;
+
+namespace Eos.Admin;
+
+/// <summary>What commands tell the runner of services. All nodes are told, and only the master has one.</summary>
+internal static class RunnerProtocol
+{
+    /// <summary>The runner's name among the services of the master.</summary>
+    public const string Name = "jobs";
+
+    /// <summary>Changes the queue of a service. Answered <see cref="JobsChanged"/> when that is stored.</summary>
+    public sealed record ChangeJobs(string Service, ImmutableArray<StoredJob> Added, ImmutableArray<StoredJob> Removed);
+
+    public sealed record JobsChanged(string Node) : INodeReply;
+
+    /// <summary>False: no master has answered in time. Sending it again is harmless.</summary>
+    public static async Task<bool> SendAsync(IOperationContext context, ChangeJobs change, TimeSpan patience) =>
+        !(await context.AskNodesAsync($"{MasterProtocol.Name}/*/{Name}", change, patience, _ => true)).IsEmpty;
+}
+
+/// <summary>The bytes of <see cref="RunnerProtocol"/>.</summary>
+internal static class RunnerWire
+{
+    public static IEnumerable<Manifest> Manifests =>
+        [
+            Manifest.Create<RunnerProtocol.ChangeJobs>(
+                "jobs.change",
+                (m, w) =>
+                {
+                    w.Text(1, m.Service);
+                    w.Parts(2, StoredJob.Shape, m.Added);
+                    w.Parts(3, StoredJob.Shape, m.Removed);
+                },
+                r => new RunnerProtocol.ChangeJobs(r.Text(1), r.Parts(2, StoredJob.Shape), r.Parts(3, StoredJob.Shape))
+            ),
+            Manifest.Create<RunnerProtocol.JobsChanged>(
+                "jobs.changed",
+                (m, w) => w.Text(1, m.Node),
+                r => new RunnerProtocol.JobsChanged(r.Text(1))
+            ),
+        ];
+}

@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+internal enum HealthLevel
+{
+    Ok = 0,
+
+    /// <summary>All files can be read, and something needs a look.</summary>
+    Warning = 1,
+
+    /// <summary>Files can't be read or written.</summary>
+    Fail = 2,
+}
+
+/// <summary>One thing that is wrong.</summary>
+/// <param name="Section">`files`, `nodes`, `drain` or `placement`.</param>
+internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice);
+
+/// <summary>What is wrong with the instance, and what to do. Never leaves the process.</summary>
+internal sealed record HealthReport(
+    OpId Op,
+    ImmutableArray<ServiceStatus> Services,
+    ImmutableArray<HealthProblem> Problems
+) : IFinal, INoSerializationVerificationNeeded
+{
+    /// <summary>The service that counts the files.</summary>
+    public const string Service = "health";
+
+    public HealthLevel Level => Problems.IsEmpty ? HealthLevel.Ok : Problems.Max(problem => problem.Level);
+
+    public IEnumerable<string> Lines =>
+        [
+            $"health: {WordOf(Level)}",
+            .. Problems.Select(problem => $"{WordOf(problem.Level)}: {problem.Text}. {problem.Advice}"),
+        ];
+
+    public IEnumerable<AdminRecord> Records =>
+        [
+            Enum.GetValues<FileState>()
+                .Where(state => state != FileState.Healthy)
+                .Aggregate(AdminRecord.Empty.Add("type", "summary").Add("status", WordOf(Level)), (record, state) =>
+                    record.Add($"files.{DegradedFiles.WordOf(state)}", (ulong)FilesThatAre(state))
+                ),
+            .. Problems.Select(problem =>
+                AdminRecord
+                    .Empty.Add("type", problem.Section)
+                    .Add("status", WordOf(problem.Level))
+                    .Add("text", problem.Text)
+                    .Add("advice", problem.Advice)
+            ),
+        ];
+
+    public long FilesThatAre(FileState state) =>
+        Find(Service)?.Counts.GetValueOrDefault(DegradedFiles.WordOf(state)) ?? 0;
+
+    public ServiceStatus? Find(string service) => Services.FirstOrDefault(status => status.Name == service);
+
+    private static string WordOf(HealthLevel level) => level.ToString().ToUpperInvariant();
+}
+
+/// <summary>Answers with a <see cref="HealthReport"/>.</summary>
+internal sealed class HealthOperation(Head head, OperationFacts facts) : Operation(head, RecycleBin.Keeper, facts)
+{
+    /// <summary>Filesystems that do not serve, also those that only the master's rows know.</summary>
+    public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(IOperationContext context, Places places)
+    {
+        var known = new SortedSet<FsId>(places.View.Filesystems.Keys);
+        for (
+            var after = default(ReadOnlyMemory<byte>);
+            await context.ReadRowsAsync(ServiceRows.Absences, default, after, 10_000) is { } page;
+            after = page.Rows[^1].Key
+        )
+        {
+            known.UnionWith(page.Rows.Select(row => NamespaceIndex.FsOf(row.Key.Span)));
+            if (!page.More)
+                break;
+        }
+
+        return [.. known.Where(fs => places.PresenceOf(fs) != Presence.Online)];
+    }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var report = new HealthReport(Op, await ServiceRows.ReadServicesAsync(Context) ?? [], []);
+        var places = Facts.Places;
+        var absent = await ReadAbsentAsync(Context, places);
+        return report with
+        {
+            Problems = [.. HealthRules.Problems(report, places, absent).OrderByDescending(problem => problem.Level)],
+        };
+    }
+}

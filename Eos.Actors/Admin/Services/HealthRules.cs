@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Scheduling;
+using Eos.Views;
+
+namespace Eos.Admin;
+
+/// <summary>What `eos health` says. Each kind of problem takes one line, however many things have it. Pure.</summary>
+internal static class HealthRules
+{
+    private const int MostNamed = 5;
+
+    /// <summary>Of a group's capacity.</summary>
+    private const double NearlyFull = 0.95;
+
+    /// <param name="absent">The filesystems that do not serve.</param>
+    public static IEnumerable<HealthProblem> Problems(
+        HealthReport report,
+        Places places,
+        ImmutableArray<FsId> absent
+    ) => [.. OfFiles(report), .. OfFilesystems(places, absent), .. OfGroups(places)];
+
+    private static IEnumerable<HealthProblem> OfFiles(HealthReport report)
+    {
+        if (report.FilesThatAre(FileState.Lost) is > 0 and var lost)
+            yield return new(
+                HealthLevel.Fail,
+                "files",
+                $"{Files(lost)} lost",
+                "List them with 'eos health files lost', and restore them from a backup."
+            );
+        if (report.FilesThatAre(FileState.Offline) is > 0 and var offline)
+            yield return new(
+                HealthLevel.Fail,
+                "files",
+                $"{Files(offline)} unreadable until filesystems return",
+                "List them with 'eos health files offline'."
+            );
+
+        var repair = report.Find("repair");
+        if (report.FilesThatAre(FileState.Degraded) is > 0 and var degraded)
+        {
+            var advice = repair switch
+            {
+                { State: "running" } => "The repair is running: 'eos service ls'.",
+                { State: "idle", Failures: [.., var last] } => $"The last repair has failed: {last.Text}.",
+                _ => "List them with 'eos health files'.",
+            };
+            yield return new(HealthLevel.Warning, "files", $"{Files(degraded)} degraded", advice);
+        }
+
+        if (repair?.State == "off")
+            yield return new(
+                HealthLevel.Warning,
+                "files",
+                "the repair is off",
+                "Run 'eos service config repair status=on'."
+            );
+    }
+
+    private static IEnumerable<HealthProblem> OfFilesystems(Places places, ImmutableArray<FsId> absent)
+    {
+        var away = absent
+            .Where(fs => places.PresenceOf(fs) == Presence.Away)
+            .ToLookup(fs => places.View.Filesystems.GetValueOrDefault(fs)?.Report.Health is { Error: not Errno.None });
+        if (away[true].Any())
+        {
+            var first = places.View.Filesystems[away[true].First()].Report.Health.Text;
+            yield return new(
+                HealthLevel.Warning,
+                "nodes",
+                $"{Named("filesystem", away[true])} broken: {first}",
+                "Mend the mount, or give the disk up: 'eos fs config ID configstatus=draindead'."
+            );
+        }
+
+        if (away[false].Any())
+            yield return new(
+                HealthLevel.Warning,
+                "nodes",
+                $"{Named("filesystem", away[false])} offline",
+                "Start the node; else the repair begins after the grace time."
+            );
+    }
+
+    private static IEnumerable<HealthProblem> OfGroups(Places places)
+    {
+        var groups = ViewRules
+            .Groups(places.View, places.Now, places.OfflineAfter)
+            .Where(group => group is { Status: "on", Sums.Capacity: > 0 });
+        var full = groups
+            .Where(group => group.Sums.Used >= NearlyFull * group.Sums.Capacity)
+            .Select(group => group.Name)
+            .ToList();
+        if (full.Count > 0)
+            yield return new(
+                HealthLevel.Warning,
+                "placement",
+                $"{Named("group", full)} nearly full",
+                "Add filesystems, or remove files."
+            );
+        if (!places.View.Filesystems.Keys.Any(fs => places.Of(fs).IsWritable))
+            yield return new(HealthLevel.Fail, "placement", "no filesystem takes new files", "See 'eos fs ls'.");
+    }
+
+    private static string Files(long count) => count == 1 ? "1 file is" : $"{count} files are";
+
+    /// <summary>`filesystem 3 is`, `filesystems 1, 2, 3, 4, 5 and 7 more are`.</summary>
+    private static string Named<T>(string kind, IEnumerable<T> things)
+    {
+        var all = things.ToList();
+        var more = all.Count > MostNamed ? $" and {all.Count - MostNamed} more" : "";
+        return all.Count == 1 ? $"{kind} {all[0]} is" : $"{kind}s {string.Join(", ", all.Take(MostNamed))}{more} are";
+    }
+}

@@ -1,0 +1,108 @@
+using System.Globalization;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`health`: what is wrong, and which files suffer.</summary>
+internal static class HealthVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        .. from section in new[] { "", "all", "nodes", "drain", "placement" }
+        select new AdminVerb("health", section, AdminRight.Administrator, f =>
+            Run(facts => new SummaryOperation(f, facts))
+        ),
+        new("health", "files", AdminRight.Administrator, f => Run(facts => new DegradedListOperation(f, facts))),
+    ];
+
+    private sealed class SummaryOperation(AdminFacts asked, OperationFacts facts)
+        : Operation(asked.Request.Head, asked.Who, facts)
+    {
+        protected override async Task<IFinal> RunAsync()
+        {
+            var report = (HealthReport)await new HealthOperation(asked.Request.Head, Facts).RunAsync(Context);
+            if (asked.Request.Verb is not ("" or "all") and var section)
+                report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
+            return new Report(Op, [.. report.Records], [.. report.Lines]);
+        }
+    }
+
+    /// <summary>
+    /// One page of the files that are not healthy, a record each. The one line is the value of `--after` for the next
+    /// page; the last page has none.
+    /// </summary>
+    private sealed class DegradedListOperation(AdminFacts asked, OperationFacts facts)
+        : Operation(asked.Request.Head, asked.Who, facts)
+    {
+        /// <summary>Characters of paths in a page, so that it fits into a message.</summary>
+        private const int Room = 40_000;
+
+        private readonly Dictionary<DirectoryId, EosPath?> _paths = [];
+
+        protected override async Task<IFinal> RunAsync()
+        {
+            var places = Facts.Places;
+            var sources = DegradedFiles.Sources(await HealthOperation.ReadAbsentAsync(Context, places)).ToList();
+            if (
+                asked.Option("after").Split('/') is not [var name, var hex, var count]
+                || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var skipped)
+                || hex.Length % 2 != 0
+                || !hex.All(char.IsAsciiHexDigit)
+            )
+                (name, hex, skipped) = (DegradedFiles.NameOf(sources[0]), "", 0);
+
+            var at = sources.FindIndex(source => DegradedFiles.NameOf(source) == name);
+            if (at < 0)
+                return Refuse(Errno.TryAgain, "a filesystem has returned meanwhile: list the files again");
+
+            var page = (SourcePage)
+                await new SourceReader(sources[at], Convert.FromHexString(hex), asked.Request.Head, Facts).RunAsync(
+                    Context
+                );
+            var records = new List<AdminRecord>();
+            var room = Room;
+            for (; skipped < page.Items.Length && room > 0; skipped++)
+            {
+                if (DegradedFiles.Judge(sources[at], page.Items[skipped], places) is not { } health)
+                    continue;
+                records.Add(await RecordOfAsync(page.Items[skipped], health));
+                room -= records[^1].Pairs.Sum(pair => pair.Key.Length + pair.Value.Length);
+            }
+
+            if (skipped < page.Items.Length)
+                return new Report(Op, [.. records], [$"{name}/{hex}/{skipped}"]);
+            if (page.Next is { } next)
+                return new Report(Op, [.. records], [$"{name}/{Convert.ToHexString(next)}/0"]);
+            return new Report(
+                Op,
+                [.. records],
+                at + 1 < sources.Count ? [$"{DegradedFiles.NameOf(sources[at + 1])}//0"] : []
+            );
+        }
+
+        private async Task<AdminRecord> RecordOfAsync(SourceItem item, FileHealth health)
+        {
+            if (!_paths.TryGetValue(item.Directory, out var directory))
+                _paths[item.Directory] = directory = await AscendAsync(item.Directory, new Stack<string>());
+
+            var faults = health
+                .Bad.Select(place => new Finding(place.Fs, place.Fault))
+                .Concat(health.Away.Concat(health.Dead).Select(place => new Finding(place.Fs, CopyFault.Offline)));
+            return AdminRecord
+                .Empty.Add("state", DegradedFiles.WordOf(health.State))
+                .Add("fxid", item.File.ToString())
+                .Add("good", (ulong)health.Good.Length)
+                .Add("nrep", (ulong)health.All.Count())
+                .Add("nstripes", (ulong)health.Layout.Stripes)
+                .Add("faults", string.Join(',', faults.Select(found => $"{found.Fs}:{found.Tag}")))
+                .Add("path", directory?.Child(item.Entry!.Name).ToString() ?? item.Entry!.Name);
+        }
+    }
+}

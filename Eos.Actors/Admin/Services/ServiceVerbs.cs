@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Views;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`service ls|status|config`: what runs by itself.</summary>
+internal static class ServiceVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        new("service", "ls", AdminRight.Administrator, f => Read(f, all => Rows(all.Select(RecordOf)))),
+        new("service", "status", AdminRight.Administrator, f => Read(f, all => Describe(f, all))),
+        new("service", "config", AdminRight.Root, f => Configure(f.Word(0), f.Word(1))),
+    ];
+
+    /// <summary>Decides by what the master has last stored of its services.</summary>
+    public static AdminVerdict Read(AdminFacts f, Func<ImmutableArray<ServiceStatus>, AdminVerdict> decide) =>
+        Run(facts => new StatusOperation(f, decide, facts));
+
+    /// <summary>The same of one service.</summary>
+    public static AdminVerdict Read(AdminFacts f, string service, Func<ServiceStatus, AdminVerdict> decide) =>
+        Read(f, all =>
+            decide(all.FirstOrDefault(status => status.Name == service) ?? new ServiceStatus(service, "off"))
+        );
+
+    /// <param name="setting">`KEY=VALUE`.</param>
+    public static AdminVerdict Configure(string service, string setting)
+    {
+        if (setting.Split('=', 2) is not [var key, var value])
+            return Refuse(Errno.Invalid, $"'{setting}' is not KEY=VALUE");
+        if (ServiceKeys.Check(service, key, value) is { } bad)
+            return Refuse(bad.Why, bad.Text);
+        return Change(now => ServiceKeys.Set(now, service, key, value), $"success: {service} has {key}={value}");
+    }
+
+    public static AdminRecord RecordOf(JobNote note, string type) =>
+        AdminRecord
+            .Empty.Add("type", type)
+            .Add("time", (ulong)note.At)
+            .Add("fxid", new FileId(note.File).ToString())
+            .Add("source", note.Source)
+            .Add("errc", (ulong)note.Why)
+            .Add("text", note.Text);
+
+    private static AdminRecord RecordOf(ServiceStatus status) =>
+        AdminRecord
+            .Empty.Add("service", status.Name)
+            .Add("state", status.State)
+            .Add("queued", status.Queued)
+            .Add("running", status.Running)
+            .Add("done", status.Done)
+            .Add("failed", status.Failed)
+            .Add("bytes", status.Bytes)
+            .Add("files/s", status.FileRate)
+            .Add("MB/s", status.ByteRate / 1e6)
+            .Add("timeleft", status.FileRate > 0 ? (ulong)Math.Ceiling(status.Queued / status.FileRate) : 0)
+            .Add("lastfailure", status.Failures is [.., var last] ? $"fxid={new FileId(last.File)}: {last.Text}" : "");
+
+    private static AdminVerdict Describe(AdminFacts f, ImmutableArray<ServiceStatus> all)
+    {
+        if (all.FirstOrDefault(known => known.Name == f.Word(0)) is not { } status)
+            return Refuse(Errno.NoEntry, $"there is no service '{f.Word(0)}': see 'service ls'");
+
+        var record = ServiceKeys
+            .KeysOf(status.Name)
+            .Aggregate(RecordOf(status), (some, key) =>
+                some.Add($"cfg.{key}", ServiceKeys.Text(f.Instance, $"{status.Name}.{key}"))
+            );
+        return Rows(
+            [
+                record,
+                .. status.Jobs.Select(note => RecordOf(note, "job")),
+                .. status.Failures.Select(note => RecordOf(note, "failure")),
+            ],
+            [
+                .. record.Pairs.Where(pair => pair.Value.Length > 0).Select(pair => $"{pair.Key, -32} := {pair.Value}"),
+                .. status.Jobs.Select(note => LineOf(note, "running")),
+                .. status.Failures.Select(note => LineOf(note, "failed ")),
+            ]
+        );
+    }
+
+    private static string LineOf(JobNote note, string what)
+    {
+        var time = InstanceRows.Date(Instant.Epoch + TimeSpan.FromSeconds(note.At), "yyyy-MM-dd HH:mm:ss");
+        return $"{what} {time} fxid={new FileId(note.File)} {note.Source}: {PlainText.OneLine(note.Text)}";
+    }
+
+    private sealed class StatusOperation(
+        AdminFacts asked,
+        Func<ImmutableArray<ServiceStatus>, AdminVerdict> decide,
+        OperationFacts facts
+    ) : Operation(asked.Request.Head, asked.Who, facts)
+    {
+        protected override async Task<IFinal> RunAsync() =>
+            await ServiceRows.ReadServicesAsync(Context) is { } all
+                ? await new AdminOperation(asked.Request, decide(all), Who, Facts).RunAsync(Context)
+                : Refuse(Errno.NotSupported, "this instance has no indexes, so no service goes through its files");
+    }
+}

@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>Asks for files by their numbers, at most <see cref="Most"/>. Answered <see cref="FilesFound"/>.</summary>
+internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArray<FileId> Files) : IQuery
+{
+    public const int Most = 32;
+
+    IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
+
+    IReply IQuery.Answer(DirectoryState directory) =>
+        new FilesFound(
+            Directory,
+            Op,
+            [.. Files.Take(Most).Select(directory.Entries.FileOf).OfType<FileEntry>().Select(Bare)]
+        );
+
+    private static FileEntry Bare(FileEntry entry) =>
+        entry with
+        {
+            File = entry.File with { Attributes = entry.File.Attributes.Clear() },
+        };
+}
+
+/// <param name="Files">Those that are here, without their attributes.</param>
+internal sealed record FilesFound(DirectoryId Directory, OpId Op, ImmutableArray<FileEntry> Files) : IReply;
+
+/// <summary>The bytes of <see cref="LookupFiles"/>.</summary>
+internal static class FileLookupWire
+{
+    public static IEnumerable<Manifest> Manifests =>
+        [
+            DirectoryWire.Query<LookupFiles>(
+                "dir.lookup-files",
+                (m, w) => w.Files(3, m.Files),
+                r => new LookupFiles(DirectoryWire.To(r), DirectoryWire.OpOf(r), r.Files(3))
+            ),
+            DirectoryWire.Reply<FilesFound>(
+                "dir.files-found",
+                (m, w) => w.Parts<DirectoryEntry>(3, EntryShapes.Entry, m.Files),
+                r => new FilesFound(
+                    DirectoryWire.To(r),
+                    DirectoryWire.OpOf(r),
+                    [.. r.Parts(3, EntryShapes.Entry).OfType<FileEntry>()]
+                )
+            ),
+        ];
+}

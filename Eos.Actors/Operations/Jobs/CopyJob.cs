@@ -1,0 +1,40 @@
+using Eos.Kernel;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Copies or moves the replica or stripe of one filesystem to another. What is done already is no failure.
+/// </summary>
+internal sealed class CopyJob(SourceItem item, FsId source, FsId target, bool moves, JobStart start)
+    : JobOperation(item, start)
+{
+    /// <summary>A move that would weaken the file, or meets one that is not healthy, is left undone.</summary>
+    public bool IsOptional { get; init; }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        if (await FindAsync() is not { Record.Content: var content } found)
+            return Ended();
+        if (!content.Locations.Contains(source) || content.Locations.Contains(target))
+            return Ended();
+
+        var places = Places;
+        var health = places.Judge(content);
+        if (
+            IsOptional
+            && (
+                health.State != FileState.Healthy
+                || !RepairPlan.KeepsSpread(health, places.Of(source), places.Of(target).Node)
+            )
+        )
+            return Ended();
+        if (places.PresenceOf(source) != Presence.Online || places.PresenceOf(target) != Presence.Online)
+            return Ended(new Refusal(Errno.NetworkUnreachable, $"filesystem {source} or {target} is offline"));
+
+        // a stripe is stored once
+        return Ended(await CopyAsync(found, health, target, moves || content.Layout.IsCoded ? source : null));
+    }
+}

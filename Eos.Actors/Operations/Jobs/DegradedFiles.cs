@@ -1,0 +1,41 @@
+using Eos.Kernel;
+using Eos.Scheduling;
+using Eos.Views;
+
+namespace Eos.Operations;
+
+/// <summary>Where files that are not healthy are found without a walk, and which source counts each. Pure.</summary>
+internal static class DegradedFiles
+{
+    public static readonly FileSource Damaged = new FileSource.Findings();
+
+    /// <param name="absent">The filesystems that do not serve.</param>
+    public static IEnumerable<FileSource> Sources(IEnumerable<FsId> absent) =>
+        [.. absent.Order().Select(FileSource.OnFilesystem), Damaged, FileSource.Degraded];
+
+    public static string NameOf(FileSource source) =>
+        source switch
+        {
+            FileSource.Rows { Fs: { } fs } => $"absent:{fs}",
+            FileSource.Rows rows => rows.Index,
+            _ => ServiceRows.Findings,
+        };
+
+    /// <summary>The health of a file, if it is not healthy and this is the first of its sources; else null.</summary>
+    public static FileHealth? Judge(FileSource source, SourceItem item, Places places)
+    {
+        if (item.Entry is not { File.Content: var content })
+            return null;
+
+        var health = places.Judge(content, item.Findings);
+        var first = FileSource.Degraded;
+        if (!health.Away.IsEmpty || !health.Dead.IsEmpty)
+            first = FileSource.OnFilesystem(health.Away.Concat(health.Dead).Min(place => place.Fs));
+        else if (!item.Findings.IsEmpty)
+            first = Damaged;
+        return health.State != FileState.Healthy && source == first ? health : null;
+    }
+
+    /// <summary>As `eos health` and the counts of its service say it.</summary>
+    public static string WordOf(FileState state) => state.ToString().ToLowerInvariant();
+}

@@ -1,0 +1,37 @@
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Where the files of a service come from. A source is read in pages, so no list of all files is held.
+/// </summary>
+internal abstract record FileSource
+{
+    /// <summary>Files that lack copies since they were written or lost a stripe.</summary>
+    public static readonly FileSource Incomplete = new Rows(NamespaceIndex.Incomplete, null);
+
+    /// <summary>Files with more or fewer places than their layouts, those nearest to loss first.</summary>
+    public static readonly FileSource Degraded = new Rows(NamespaceIndex.Degraded, null);
+
+    public static FileSource OnFilesystem(FsId fs) => new Rows(NamespaceIndex.Replicas, fs);
+
+    /// <summary>An index whose keys end with a file, and whose values are its directory.</summary>
+    public sealed record Rows(string Index, FsId? Fs) : FileSource;
+
+    /// <summary>Files of which a copy was found bad.</summary>
+    public sealed record Findings : FileSource;
+
+    /// <summary>Jobs that were asked of a service.</summary>
+    public sealed record Queue(string Service) : FileSource;
+
+    /// <summary>All files, directory by directory. Directories that sleep are not woken.</summary>
+    /// <param name="Attribute">
+    /// Only directories that have an attribute which begins so, each followed by its files. Empty: all files.
+    /// </param>
+    public sealed record Walk(string Attribute = "") : FileSource;
+
+    /// <summary>One item, for work that is about no file.</summary>
+    public sealed record Once : FileSource;
+}

@@ -1,0 +1,195 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Brings one file to its layout, by the steps of <see cref="RepairPlan"/>. The file is judged again before each, and
+/// nothing is dropped before the copies that stay were read whole.
+/// </summary>
+internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(item, start)
+{
+    /// <summary>Far more than a file of the widest layout needs: it keeps changing.</summary>
+    private const int MostSteps = 100;
+
+    /// <summary>Filesystems that may fail to store a copy before the job gives up.</summary>
+    private const int MostFailedTargets = 3;
+
+    private readonly Dictionary<FsId, (OrderResult Found, OrderKind By)> _verdicts = [];
+    private readonly List<FsId> _failedTargets = [];
+    private OpenId _judged;
+    private OrderKind? _examination;
+    private Refusal? _lastFailure;
+
+    /// <summary>How the copies are examined first; null: not at all. Stripes are always asked which they are.</summary>
+    public OrderKind? Examines { get; init; }
+
+    /// <summary>False: the job only says what it has found.</summary>
+    public bool Repairs { get; init; } = true;
+
+    /// <summary>A filesystem that the file has to leave.</summary>
+    public FsId? Leaves { get; init; }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        _examination = Examines;
+        for (var steps = 0; steps < MostSteps; steps++)
+        {
+            if (await FindAsync() is not { } found)
+                return Ended() with { Findings = [] };
+            if (found.Record.Open != _judged)
+                _verdicts.Clear();
+            _judged = found.Record.Open;
+
+            var health = Judge(found.Record.Content);
+            var kind = _examination ?? (health.Layout.IsCoded ? OrderKind.Look : null);
+            var result =
+                kind is { } how && Unexamined(health.All, how) is { Count: > 0 } places
+                    ? await ExamineAsync(found, places, how)
+                    : await StepAsync(found, health);
+            if (result is not null)
+                return result;
+        }
+
+        return Ended(new Refusal(Errno.TryAgain, "the file keeps changing"));
+    }
+
+    private FileHealth Judge(Content content)
+    {
+        var places = Places;
+        return ReplicaHealth.Judge(content, [.. content.Locations.Select(fs => WithVerdict(places.Of(fs)))]);
+
+        FilePlace WithVerdict(FilePlace place) =>
+            _verdicts.TryGetValue(place.Fs, out var verdict)
+                ? place with
+                {
+                    Fault = verdict.Found.Fault,
+                    Stripe = verdict.Found.Stripe,
+                }
+                : place;
+    }
+
+    private List<FsId> Unexamined(IEnumerable<FilePlace> places, OrderKind kind) =>
+        [
+            .. from place in places
+            where place.Presence == Presence.Online
+            where !_verdicts.TryGetValue(place.Fs, out var verdict) || (verdict.By < kind && verdict.Found.IsGood)
+            select place.Fs,
+        ];
+
+    /// <returns>Null: the job goes on.</returns>
+    private async Task<JobResult?> ExamineAsync(FoundFile found, List<FsId> places, OrderKind kind)
+    {
+        var order = OrderFor(places[0], kind, found, places);
+        var results = await Context.OrderAsync([.. places.Select(fs => order with { Fs = fs })]);
+        foreach (var result in results.Where(result => result.IsDone))
+            _verdicts[result.Fs] = (result, kind);
+        return results.FirstOrDefault(result => !result.IsDone) is { } silent ? Ended(FailureOf(silent)) : null;
+    }
+
+    /// <returns>Null: the job goes on.</returns>
+    private async Task<JobResult?> StepAsync(FoundFile found, FileHealth health)
+    {
+        var content = found.Record.Content;
+        switch (Repairs ? RepairPlan.Next(QuestionOf(found, health)) : null)
+        {
+            case RepairStep.Copy copy:
+                return AfterWrite(copy.Target, await CopyAsync(found, health, copy.Target, copy.Replaces));
+            case RepairStep.Repair { Fs: var fs }:
+                var order = OrderFor(fs, OrderKind.Repair, found, [fs, .. SourcesOf(health, fs)]);
+                return AfterWrite(fs, await RunOrderAsync(order, content.Size / (ulong)content.Layout.Needed));
+            case RepairStep.Drop when Unexamined(health.Good, OrderKind.Verify) is { Count: > 0 } staying:
+                return await ExamineAsync(found, staying, OrderKind.Verify);
+            case RepairStep.Drop drop:
+                return await DropAsync(found, health, drop.Fs) is { } refusal ? Concluded(health, refusal) : null;
+            case RepairStep.Stuck stuck:
+                return Concluded(health, WhyStuck(found, health, stuck.Why));
+            default:
+                return Concluded(health, null);
+        }
+    }
+
+    private RepairQuestion QuestionOf(FoundFile found, FileHealth health)
+    {
+        var groups = health.All.Select(place => place.Group).ToHashSet();
+        var candidates = Facts.Candidates.Where(candidate => groups.Contains(candidate.Group));
+        return new RepairQuestion(health, found.Record.Content.Size, [.. candidates], Facts.Turn)
+        {
+            Leaves = Leaves,
+            Excluded = [.. _failedTargets, .. found.Entry.Unlinked],
+        };
+    }
+
+    /// <summary>A copy that fails may have a bad source: then all are read before the next one is tried.</summary>
+    private JobResult? AfterWrite(FsId target, Refusal? failure)
+    {
+        JobResult? end = null;
+        if (failure is null)
+            _verdicts.Remove(target);
+        else if (JobResult.MayPass(failure.Why) || _failedTargets.Count == MostFailedTargets)
+            end = Ended(failure);
+        else if (failure.Why == Errno.InputOutput && _examination != OrderKind.Verify)
+            _examination = OrderKind.Verify;
+        else
+            _failedTargets.Add(target);
+
+        _lastFailure = failure ?? _lastFailure;
+        return end;
+    }
+
+    private async Task<Refusal?> DropAsync(FoundFile found, FileHealth health, FsId fs)
+    {
+        var file = found.Record;
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.DropReplica(
+            found.Parent,
+            call,
+            found.Entry.Name,
+            fs
+        )
+        {
+            Keeping = new(file.Id, file.Open, file.Content.Generation, [.. health.Good.Select(place => place.Fs)]),
+            Condition = new PlaceCondition(
+                file.Content.Locations,
+                health.State == FileState.Degraded ? RepairYield : MoveYield
+            ),
+        });
+        return reply is DirectoryProtocol.Refused { Why: not Errno.NoEntry } refused
+            ? new Refusal(refused.Why, refused.Text)
+            : null;
+    }
+
+    private Refusal WhyStuck(FoundFile found, FileHealth health, Refusal why)
+    {
+        if (health.Spare < 0)
+            return why;
+        if (_failedTargets.Count > 0)
+            return _lastFailure!;
+
+        var places = Places;
+        var isDeleting = found.Entry.Unlinked.Any(fs => places.Of(fs).IsWritable);
+        return isDeleting ? new Refusal(Errno.Busy, "an earlier copy is not deleted yet") : why;
+    }
+
+    /// <summary>
+    /// A stripe that was made while another was away may be the same as that one. The finding has the file looked at
+    /// when all are back.
+    /// </summary>
+    private JobResult Concluded(FileHealth health, Refusal? failure)
+    {
+        var isInDoubt =
+            health.Layout.IsCoded && (Written > 0 || Item.Findings.Any(found => found.Fault == CopyFault.Offline));
+        var bad = health.Bad.Select(place => new Finding(place.Fs, place.Fault));
+        var unseen = health.Away.Select(place =>
+            Item.Findings.FirstOrDefault(found => found.Fs == place.Fs, new Finding(place.Fs, CopyFault.Offline))
+        );
+        return Ended(failure) with
+        {
+            Findings = [.. bad, .. unseen.Where(found => isInDoubt || found.Fault != CopyFault.Offline)],
+        };
+    }
+}

@@ -1,0 +1,188 @@
+using System.Buffers.Binary;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Reads one page of a <see cref="FileSource"/>, as root.</summary>
+/// <param name="after">Where the page before has ended; empty: at the beginning.</param>
+internal sealed class SourceReader(FileSource source, byte[] after, Head head, OperationFacts facts)
+    : Operation(head, RecycleBin.Keeper, facts)
+{
+    private const int PageSize = 256;
+
+    /// <summary>A page of a walk ends after so many directories, or so many files.</summary>
+    private const int WalkDirectories = 64,
+        WalkFiles = 1000;
+
+    protected override async Task<IFinal> RunAsync() =>
+        source switch
+        {
+            FileSource.Rows rows => await ReadRowsAsync(rows),
+            FileSource.Findings => await ReadFindingsAsync(),
+            FileSource.Queue queue => await ReadQueueAsync(queue.Service),
+            FileSource.Walk walk => await WalkAsync(walk.Attribute),
+            _ => new SourcePage(Op, [new SourceItem(default, default, null)], null),
+        };
+
+    private async Task<SystemProtocol.IndexRows> ScanAsync(
+        string index,
+        byte[] prefix,
+        byte[] from,
+        int limit = PageSize
+    ) => await Context.ReadRowsAsync(index, prefix, from, limit) ?? new SystemProtocol.IndexRows([], More: false);
+
+    private SourcePage PageOf(IEnumerable<SourceItem> items, SystemProtocol.IndexRows rows) =>
+        new(Op, [.. items], rows.More ? rows.Rows[^1].Key.ToArray() : null);
+
+    private async Task<SourcePage> ReadRowsAsync(FileSource.Rows index)
+    {
+        var page = await ScanAsync(index.Index, index.Fs is { } fs ? NamespaceIndex.Key(fs) : [], after);
+        var rows = page
+            .Rows.Select(row =>
+                (
+                    File: new FileId(BinaryPrimitives.ReadUInt64BigEndian(row.Key.Span[^8..])),
+                    Directory: NamespaceIndex.DirectoryOf(row.Value.Span)
+                )
+            )
+            .ToList();
+        var replies = await AskAllAsync(
+            from directory in rows.GroupBy(row => row.Directory, row => row.File)
+            from files in directory.Chunk(LookupFiles.Most)
+            select new LookupFiles(directory.Key, Facts.NewOp(), [.. files])
+        );
+        var entries = replies.OfType<FilesFound>().SelectMany(found => found.Files).ToLookup(entry => entry.File.Id);
+        var findings = await ServiceRows.ReadFindingsAsync(Context, rows.Select(row => row.File));
+        return PageOf(
+            rows.Select(row => new SourceItem(row.File, row.Directory, entries[row.File].FirstOrDefault())
+            {
+                Findings = [.. findings[row.File]],
+            }),
+            page
+        );
+    }
+
+    private async Task<SourcePage> ReadFindingsAsync()
+    {
+        var page = await ScanAsync(ServiceRows.Findings, [], after);
+        var files = page.Rows.Select(ServiceRows.FindingOf).GroupBy(row => row.File, row => row.Finding).ToList();
+        if (page.More)
+            files.RemoveAt(files.Count - 1); // it may have more rows, and begins the next page
+
+        var items = new List<SourceItem>();
+        foreach (var file in files)
+            items.Add(await FindAsync(file.Key) with { Findings = [.. file] });
+        return new SourcePage(
+            Op,
+            [.. items],
+            page.More ? ServiceRows.Key(files[^1].Key, new FsId(uint.MaxValue)) : null
+        );
+    }
+
+    private async Task<SourceItem> FindAsync(FileId file)
+    {
+        if (await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is not { } spot)
+            return new SourceItem(file, default, null);
+
+        var found =
+            await Context.AskDirectoryAsync(new LookupFiles(spot.Directory, Facts.NewOp(), [file])) as FilesFound;
+        return new SourceItem(file, spot.Directory, found?.Files.FirstOrDefault());
+    }
+
+    private async Task<SourcePage> ReadQueueAsync(string service)
+    {
+        var page = await ScanAsync(ServiceRows.Jobs, ServiceRows.Key(service), after);
+        var jobs = page.Rows.Select(row => StoredJob.Shape.Decode(row.Value));
+        return PageOf(jobs.Select(job => new SourceItem(job.File, default, null) { Job = job }), page);
+    }
+
+    /// <summary>The cursor is a directory, and the name after which it goes on; without a name it is done.</summary>
+    private async Task<SourcePage> WalkAsync(string attribute)
+    {
+        var at = after.Length == 0 ? new NamespaceIndex.Spot(DirectoryId.Root, "") : NamespaceIndex.SpotOf(after);
+        var rows = await ScanAsync(NamespaceIndex.Directories, [], NamespaceIndex.Key(at.Directory), WalkDirectories);
+        var directories = rows
+            .Rows.Select(row => new NamespaceIndex.Spot(NamespaceIndex.DirectoryOf(row.Key.Span), ""))
+            .ToList();
+        if (after.Length == 0 || at.Name.Length > 0)
+            directories.Insert(0, at);
+
+        var items = new List<SourceItem>();
+        foreach (var directory in directories)
+        {
+            at = directory with { Name = await ReadDirectoryAsync(directory, attribute, items) };
+            if (items.Count >= WalkFiles)
+                return new SourcePage(Op, [.. items], NamespaceIndex.Value(at));
+        }
+
+        return new SourcePage(Op, [.. items], rows.More ? NamespaceIndex.Value(at) : null);
+    }
+
+    /// <returns>The name after which the directory goes on; empty: it is done.</returns>
+    private async Task<string> ReadDirectoryAsync(NamespaceIndex.Spot at, string attribute, List<SourceItem> items)
+    {
+        WalkedDirectory? walked = null;
+        if (attribute.Length > 0)
+        {
+            walked = await DescribeAsync(at.Directory, attribute);
+            if (walked is null)
+                return "";
+            if (at.Name.Length == 0)
+                items.Add(new SourceItem(default, at.Directory, null) { Walked = walked });
+        }
+
+        for (
+            var name = at.Name;
+            await PeekAsync(at.Directory, name, EntryPages.MaxEntries) is DirectoryProtocol.Page page;
+
+        )
+        {
+            items.AddRange(
+                page.Entries.OfType<FileEntry>()
+                    .Select(entry => new SourceItem(entry.File.Id, at.Directory, entry) { Walked = walked })
+            );
+            if (!page.More)
+                break;
+
+            name = page.Entries[^1].Name;
+            if (items.Count >= WalkFiles)
+                return name;
+        }
+
+        return "";
+    }
+
+    /// <summary>Null: it is gone, or has no such attribute.</summary>
+    private async Task<WalkedDirectory?> DescribeAsync(DirectoryId directory, string attribute)
+    {
+        var reply = await PeekAsync(directory, "", 1);
+        var page = reply as DirectoryProtocol.Page;
+        if ((reply is DirectoryProtocol.Unborn ? await SeedOfAsync(directory) : page?.Self) is not { } record)
+            return null;
+
+        var attributes = await EffectiveAsync(record);
+        if (!attributes.Keys.Any(key => key.StartsWith(attribute, StringComparison.Ordinal)))
+            return null;
+
+        var path = await AscendAsync(directory, new Stack<string>());
+        return path is null ? null : new WalkedDirectory(path, record, attributes, page?.Entries.IsEmpty ?? true);
+    }
+
+    /// <summary>A directory that was never used is known to its parent only.</summary>
+    private async Task<DirectoryRecord?> SeedOfAsync(DirectoryId directory)
+    {
+        if (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot)
+            return null;
+
+        var reply = await Context.AskDirectoryAsync(Lookup(spot.Directory, spot.Name));
+        return reply is DirectoryProtocol.Found { Entry: ChildEntry child } && child.Id == directory
+            ? child.Seed
+            : null;
+    }
+
+    private Task<DirectoryProtocol.IReply?> PeekAsync(DirectoryId directory, string name, uint limit) =>
+        Context.AskDirectoryAsync(new DirectoryProtocol.Peek(directory, Facts.NewOp(), name, limit));
+}

@@ -1,0 +1,151 @@
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Scheduling;
+
+/// <summary>A file that may need work, and where copies of it can go.</summary>
+/// <param name="Candidates">The filesystems of the file's groups.</param>
+internal sealed record RepairQuestion(
+    FileHealth Health,
+    ulong Size,
+    IReadOnlyCollection<Candidate> Candidates,
+    ulong Turn
+)
+{
+    /// <summary>A filesystem that the file has to leave.</summary>
+    public FsId? Leaves { get; init; }
+
+    /// <summary>Filesystems that get no copy now: they have failed to, or still delete an earlier one.</summary>
+    public ImmutableArray<FsId> Excluded { get; init; } = [];
+}
+
+/// <summary>One step towards a file's layout.</summary>
+internal abstract record RepairStep
+{
+    /// <summary>Nothing is to be done, or filesystems that are away are waited for.</summary>
+    public sealed record None : RepairStep;
+
+    public sealed record Copy(FsId Target, FsId? Replaces) : RepairStep;
+
+    /// <summary>The filesystem makes its own copy again.</summary>
+    public sealed record Repair(FsId Fs) : RepairStep;
+
+    /// <summary>Only after all good copies were read whole.</summary>
+    public sealed record Drop(FsId Fs) : RepairStep;
+
+    public sealed record Stuck(Refusal Why) : RepairStep;
+}
+
+/// <summary>
+/// What is done next for a file. No step lowers the number of its good copies below the layout, and a file that can't
+/// be made good keeps all that it has. Pure.
+/// </summary>
+internal static class RepairPlan
+{
+    public static RepairStep Next(RepairQuestion q)
+    {
+        var health = q.Health;
+        if (health.IsEmpty)
+            return new RepairStep.None();
+        if (health.Spare < 0)
+            return Unreadable(q);
+
+        // a stripe that is there twice takes the place of a missing one
+        var isWhole = health.Good.Length >= health.Layout.Stripes;
+        if ((isWhole ? health.All.Except(health.Good) : health.Surplus).FirstOrDefault() is { } surplus)
+            return new RepairStep.Drop(surplus.Fs);
+
+        var steps = Wanted(q).ToList();
+        return steps.Find(step => step is not RepairStep.Stuck) ?? steps.FirstOrDefault() ?? Spread(q);
+    }
+
+    /// <summary>Whether a move to that node leaves the file as safe against the loss of a node as it is.</summary>
+    public static bool KeepsSpread(FileHealth health, FilePlace from, string node)
+    {
+        var there = health.All.Count(place => place.Node == node && place != from);
+        var allowed = health.Layout.IsCoded ? health.Layout.Parities : 1;
+        return node == from.Node || there < allowed || there + 1 < health.All.Count(place => place.Node == from.Node);
+    }
+
+    private static IEnumerable<RepairStep> Wanted(RepairQuestion q)
+    {
+        var health = q.Health;
+        if (health.Good.Length + health.Bad.Length + health.Away.Length < health.Layout.Stripes)
+            yield return CopyFor(q, health.Dead.OrderBy(place => place.Fs != q.Leaves).FirstOrDefault());
+        foreach (var bad in health.Bad)
+            yield return CanRepair(q, bad) ? new RepairStep.Repair(bad.Fs) : CopyFor(q, bad);
+        if (health.All.FirstOrDefault(place => place.Fs == q.Leaves) is { } leaving)
+            yield return CopyFor(q, leaving);
+    }
+
+    /// <summary>Stripes that are damaged in different blocks may still give each other.</summary>
+    private static RepairStep Unreadable(RepairQuestion q)
+    {
+        var health = q.Health;
+        var damaged = health.Bad.Where(place => place.Fault == CopyFault.Stripe).ToList();
+        if (health.Spare + damaged.Count >= 0 && damaged.Find(place => CanRepair(q, place)) is { } stripe)
+            return new RepairStep.Repair(stripe.Fs);
+
+        var text =
+            $"{health.Good.Length} good {(health.Layout.IsCoded ? "stripes" : "replicas")} online, {health.Layout.Needed} needed to read it";
+        return new RepairStep.Stuck(
+            new Refusal(health.State == FileState.Lost ? Errno.InputOutput : Errno.NetworkUnreachable, text)
+        );
+    }
+
+    private static bool CanRepair(RepairQuestion q, FilePlace bad) => bad.IsWritable && !q.Excluded.Contains(bad.Fs);
+
+    /// <summary>A misplaced copy moves only to a node that has fewer.</summary>
+    private static RepairStep Spread(RepairQuestion q)
+    {
+        var health = q.Health;
+        if (
+            health.State != FileState.Healthy
+            || health.Misplaced is not { } misplaced
+            || CopyFor(q, misplaced) is not RepairStep.Copy copy
+        )
+            return new RepairStep.None();
+
+        var node = q.Candidates.First(candidate => candidate.Fs == copy.Target).Node;
+        var isBetter =
+            health.Good.Count(place => place.Node == node) + 1
+            < health.Good.Count(place => place.Node == misplaced.Node);
+        return isBetter ? copy : new RepairStep.None();
+    }
+
+    private static RepairStep CopyFor(RepairQuestion q, FilePlace? replaced)
+    {
+        var health = q.Health;
+        var staying = health.All.Except(health.Dead).Where(place => place != replaced).ToList();
+        var home = health.Good[0];
+        if (q.Candidates.FirstOrDefault(candidate => candidate.Fs == home.Fs) is not { Space: var space })
+            return new RepairStep.Stuck(new Refusal(Errno.TryAgain, $"filesystem {home.Fs} is in no group"));
+
+        var wanted = PlacementRequest.For(space, health.Layout, q.Size, q.Turn) with
+        {
+            Replicas = 1,
+            Group = staying.Count == 0 ? home.Group : "",
+            Beside = [.. staying.Select(place => place.Fs)],
+            Excluded = [.. health.All.Select(place => place.Fs), .. q.Excluded],
+        };
+        if (Placement.Choose(wanted, q.Candidates) is ([var target], null))
+            return new RepairStep.Copy(target, replaced?.Fs);
+
+        // a server that is restarted will take it
+        var later = q.Candidates.Select(candidate =>
+            candidate with
+            {
+                Writable = candidate.Writable || candidate.IsDown,
+            }
+        );
+        var mayPass = Placement.Choose(wanted, [.. later]).Refusal is null;
+        var where = health.Layout.IsCoded ? "" : " on another node";
+        return new RepairStep.Stuck(
+            new Refusal(
+                mayPass ? Errno.NetworkUnreachable : Errno.NoSpace,
+                $"group {home.Group} has no further writable filesystem{where} with room for it"
+            )
+        );
+    }
+}

@@ -1,0 +1,293 @@
+using System.Collections.Immutable;
+using System.Text;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Pattern;
+using Eos.Admin;
+using Eos.Fst;
+using Eos.Gateway;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>What the runner is given by its node.</summary>
+/// <param name="Services">Makes them anew for each master.</param>
+/// <param name="Started">
+/// When the node started: until it has learned, a filesystem that it has not heard is not away.
+/// </param>
+internal sealed record RunnerParts(
+    ServiceParts Node,
+    GatewaySettings Gateway,
+    ServiceSettings Settings,
+    Func<IEnumerable<IService>> Services,
+    Instant Started
+);
+
+/// <summary>
+/// Runs all services where the master is. Their jobs are operations of this node's gateway; the bytes go from server to
+/// server. Queues, cursors and counts are rows in the group, so the next master goes on where this one stops.
+/// </summary>
+internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
+{
+    /// <summary>Damage that filesystems report again and again is stored once.</summary>
+    private const int MostReported = 100_000;
+
+    private readonly RunnerParts _parts;
+    private readonly ulong _token;
+    private readonly ServiceStore _store;
+    private readonly ICanTell _gateway;
+    private readonly OpSource _ops = OpSource.Fresh();
+    private readonly Dictionary<OpId, Action<IFinal>> _asked = [];
+    private readonly Dictionary<string, byte[]> _storedStatus = [];
+    private HashSet<(FileId, FsId)> _reported = [];
+    private ImmutableArray<ServiceRun> _runs = [];
+    private Absences? _absences;
+    private ViewState? _view;
+    private InstanceState? _instance;
+    private int _usable;
+
+    public JobRunner(RunnerParts parts, ulong token)
+    {
+        _parts = parts;
+        _token = token;
+        _gateway = Context.System.ActorSelection(GatewayProtocol.Path);
+        var self = Self;
+        _store = new ServiceStore(parts.Node.Rows, token, act => self.Tell(new InTurn(act)));
+        _store.Refused += Stop;
+
+        Receive<InTurn>(turn => turn.Act());
+        Receive<ViewProtocol.Published>(published => _view = published.View);
+        Receive<InstanceProtocol.Published>(published =>
+        {
+            _instance = published.State;
+            _view = _view?.AtLeast(ViewConfiguration.Parse(published.State));
+            Refresh();
+        });
+        Receive<InstanceProtocol.IReply>(_ => { });
+        Receive<Tick>(_ => Refresh());
+        Receive<RunnerProtocol.ChangeJobs>(ChangeJobs);
+        Receive<IFinal>(answer =>
+        {
+            if (_asked.Remove(answer.Op, out var answered))
+                answered(answer);
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public ServiceFacts Facts { get; private set; } = null!;
+
+    public Instant Now => _parts.Node.Clock.Now;
+
+    public HashSet<FileId> Claims { get; } = [];
+
+    /// <summary>It stops when the group refuses its writes, and starts again from what is stored.</summary>
+    public static Props Props(RunnerParts parts, ulong token) =>
+        BackoffSupervisor.Props(
+            Backoff
+                .OnStop(
+                    Akka.Actor.Props.Create(() => new JobRunner(parts, token)),
+                    "runner",
+                    parts.Settings.Tick,
+                    parts.Settings.Interval + parts.Settings.Tick,
+                    randomFactor: 0,
+                    maxNrOfRetries: -1
+                )
+                .WithSupervisorStrategy(new OneForOneStrategy(_ => Directive.Stop))
+        );
+
+    public OpId Run(string command, Func<JobStart, Operation> create, Action<IFinal> answered)
+    {
+        var op = _ops.Next();
+        var terms = new JobTerms(_token, _parts.Settings.OrderLease, Facts.Places.Overdue);
+        _asked[op] = answered;
+        if (_parts.Node.Holds())
+            _gateway.Tell(
+                new GatewaySignals.RunForService(op, command, (head, facts) =>
+                    create(new JobStart(head, facts, terms))
+                ),
+                Self
+            );
+        else
+            Timers.StartSingleTimer(op, new Unknown(op, "this node has no session"), _parts.Settings.Tick);
+        return op;
+    }
+
+    public void Abandon(OpId op) => _gateway.Tell(new Abandon(op), Self);
+
+    public void After(TimeSpan pause, Action act) =>
+        Timers.StartSingleTimer(_ops.Next(), new InTurn(act), pause > TimeSpan.Zero ? pause : TimeSpan.Zero);
+
+    public void Store(string index, byte[] key, byte[]? value) => _store.Set(index, key, value);
+
+    public void Record(SourceItem item, ImmutableArray<Finding> findings)
+    {
+        var gone = item.Findings.ExceptBy(findings.Select(found => found.Fs), known => known.Fs).ToList();
+        var fresh = findings.Except(item.Findings).ToList();
+        gone.ForEach(known => Store(ServiceRows.Findings, ServiceRows.Key(item.File, known.Fs), null));
+        fresh.ForEach(found => Store(ServiceRows.Findings, ServiceRows.Key(item.File, found.Fs), [(byte)found.Fault]));
+        if (gone.Count + fresh.Count > 0)
+            _store.WhenStored(() => WakeAll(DegradedFiles.Damaged));
+    }
+
+    public void Revise(Func<InstanceState, Revision> revise) =>
+        _parts.Node.Instance.Tell(new InstanceProtocol.Change(_ops.Next(), revise), Self);
+
+    protected override void PreStart()
+    {
+        _parts.Node.Views.Tell(new ViewProtocol.Subscribe());
+        _parts.Node.Instance.Tell(new InstanceProtocol.Subscribe());
+        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), _parts.Settings.Tick);
+        _store
+            .OpenAsync(ServiceRows.Services, ServiceRows.Passes, ServiceRows.Absences)
+            .PipeTo(
+                Self,
+                success: rows => new InTurn(() => Resume(rows)),
+                failure: cause => new InTurn(() => Stop(cause.Message))
+            );
+    }
+
+    protected override void PostStop()
+    {
+        foreach (var op in _asked.Keys)
+            _gateway.Tell(new Abandon(op), ActorRefs.NoSender);
+    }
+
+    private void Stop(string why)
+    {
+        Context.GetLogger().Info("services pause: {0}", why);
+        Context.Stop(Self);
+    }
+
+    private void Resume(ILookup<string, KvRow> rows)
+    {
+        foreach (var row in rows[ServiceRows.Services])
+            _storedStatus[Encoding.UTF8.GetString(row.Key.Span)] = row.Value.ToArray();
+        var statuses = rows[ServiceRows.Services]
+            .Select(ServiceRows.Decode<ServiceStatus>)
+            .ToDictionary(status => status.Name);
+        var passes = rows[ServiceRows.Passes]
+            .Select(row =>
+                (Key: Encoding.UTF8.GetString(row.Key.Span).Split('/', 2), Record: ServiceRows.Decode<PassRecord>(row))
+            )
+            .ToLookup(pass => pass.Key[0]);
+        _runs =
+        [
+            .. from service in _parts.Services()
+            let status = statuses.GetValueOrDefault(service.Name) ?? new ServiceStatus(service.Name, "off")
+            select new ServiceRun(
+                service,
+                this,
+                status,
+                passes[service.Name].ToDictionary(pass => pass.Key[1], pass => pass.Record)
+            ),
+        ];
+        _absences = new Absences(rows[ServiceRows.Absences], (key, value) => Store(ServiceRows.Absences, key, value));
+        Refresh();
+    }
+
+    private void Refresh()
+    {
+        if (_absences is null || _view is null || _instance is null || !_parts.Node.Holds())
+            return;
+
+        Facts = FactsOf(_view, _instance, _absences);
+        TakeReportedDamage(_view);
+        var usable = _view
+            .Filesystems.Keys.Select(Facts.Places.Of)
+            .Aggregate(0, (sum, place) => HashCode.Combine(sum, place.Fs, place.Presence, place.IsWritable));
+        foreach (var run in _runs)
+        {
+            if (usable != _usable)
+                run.EndRests();
+            run.Refresh();
+            StoreStatus(run.Status);
+        }
+
+        _usable = usable;
+    }
+
+    private ServiceFacts FactsOf(ViewState view, InstanceState instance, Absences absences)
+    {
+        var places = new Places(view, Now, _parts.Gateway.OfflineAfter, ImmutableHashSet<FsId>.Empty);
+        var away = absences.Update(places);
+        if (Now - _parts.Started < _parts.Gateway.Learning)
+            away = away.RemoveRange(away.Keys.Where(fs => !view.Reported.ContainsKey(fs)));
+
+        var grace = ServiceKeys.Number(instance, "repair.grace") is { } seconds
+            ? TimeSpan.FromSeconds(seconds)
+            : _parts.Settings.Grace;
+        var overdue = away.Where(fs => places.Now - fs.Value >= grace).Select(fs => fs.Key).ToImmutableHashSet();
+        return new ServiceFacts(places with { Overdue = overdue }, instance, [.. away.Keys.Order()], _parts.Settings)
+        {
+            AwaySince = away,
+        };
+    }
+
+    /// <summary>What a filesystem could not repair by itself becomes a finding.</summary>
+    private void TakeReportedDamage(ViewState view)
+    {
+        var reported = new HashSet<(FileId, FsId)>();
+        foreach (var (fs, heard) in view.Filesystems)
+        {
+            var damage = heard
+                .Report.Missing.Select(file => (file, CopyFault.Missing))
+                .Concat(heard.Report.Broken.Select(file => (file, CopyFault.DiskChecksum)));
+            foreach (var (file, fault) in damage.TakeWhile(_ => reported.Count < MostReported))
+            {
+                if (reported.Add((file, fs)) && !_reported.Contains((file, fs)))
+                    Record(new SourceItem(file, default, null), [new Finding(fs, fault)]);
+            }
+        }
+
+        _reported = reported;
+    }
+
+    private void StoreStatus(ServiceStatus status)
+    {
+        var bytes = ServiceRows.Encode(status);
+        if (_storedStatus.TryGetValue(status.Name, out var stored) && stored.AsSpan().SequenceEqual(bytes))
+            return;
+
+        _storedStatus[status.Name] = bytes;
+        Store(ServiceRows.Services, Encoding.UTF8.GetBytes(status.Name), bytes);
+    }
+
+    private void WakeAll(FileSource files)
+    {
+        foreach (var run in _runs)
+            run.Wake(files);
+    }
+
+    /// <summary>Before the rows are read it is not answered, and comes again.</summary>
+    private void ChangeJobs(RunnerProtocol.ChangeJobs change)
+    {
+        if (_runs.FirstOrDefault(known => known.Name == change.Service) is not { } run)
+            return;
+
+        foreach (var job in change.Removed)
+            Store(ServiceRows.Jobs, ServiceRows.Key(run.Name, job.File, job.Slot), null);
+        foreach (var job in change.Added)
+            Store(ServiceRows.Jobs, ServiceRows.Key(run.Name, job.File, job.Slot), StoredJob.Shape.Encode(job));
+
+        var asker = Sender;
+        _store.WhenStored(() =>
+        {
+            asker.Tell(new RunnerProtocol.JobsChanged(_parts.Node.Place));
+            if (!change.Removed.IsEmpty)
+                run.Withdraw(change.Removed);
+            run.Wake(new FileSource.Queue(run.Name), (ulong)change.Added.Length);
+            Refresh();
+        });
+    }
+
+    private sealed record Tick;
+
+    private sealed record InTurn(Action Act) : INoSerializationVerificationNeeded;
+}

@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Views;
+
+namespace Eos.Services;
+
+/// <summary>What services plan by.</summary>
+/// <param name="Absent">Filesystems that do not serve, also those that only an earlier master has known.</param>
+internal sealed record ServiceFacts(
+    Places Places,
+    InstanceState Instance,
+    ImmutableArray<FsId> Absent,
+    ServiceSettings Settings
+)
+{
+    public ViewState View => Places.View;
+
+    public Instant Now => Places.Now;
+
+    /// <summary>Since when each of the absent filesystems is away.</summary>
+    public ImmutableDictionary<FsId, Instant> AwaySince { get; init; } = ImmutableDictionary<FsId, Instant>.Empty;
+
+    public bool IsOn(string key) => ServiceKeys.IsOn(Instance, key);
+
+    public int Number(string key) => (int)(ServiceKeys.Number(Instance, key) ?? 0);
+
+    /// <summary>Replicas and stripes that a filesystem has last reported.</summary>
+    public ulong FilesOn(FsId fs) => View.Filesystems.GetValueOrDefault(fs)?.Report.Usage.Replicas ?? 0;
+}

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Operations;
+
+namespace Eos.Services;
+
+/// <summary>The counts, rates and last failures of one service.</summary>
+/// <param name="stored">As the last master has left them.</param>
+internal sealed class ServiceLedger(ServiceStatus stored)
+{
+    private const int MostFailures = 20;
+    private const int LongestReason = 400;
+
+    /// <summary>Files that are left alone. Others are simply tried at each pass.</summary>
+    private const int MostResting = 100_000;
+
+    private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestRest = TimeSpan.FromHours(1);
+
+    private readonly Queue<(Instant At, ulong Seen, ulong Bytes)> _samples = new();
+    private readonly Dictionary<FileId, (Instant Until, TimeSpan Pause)> _resting = [];
+    private ServiceStatus _status = stored;
+    private ulong _seen;
+
+    public void NoteSeen() => _seen++;
+
+    public void NoteDone(FileId file, ulong bytes)
+    {
+        _resting.Remove(file);
+        _status = _status with { Done = _status.Done + 1, Bytes = _status.Bytes + bytes, Failures = Without(file) };
+    }
+
+    /// <param name="isFinal">Else the job will be tried again, and does not count as failed.</param>
+    public void NoteFailure(FileId file, string source, Refusal why, bool isFinal, Instant now)
+    {
+        var note = new JobNote(
+            now.Seconds,
+            file.Value,
+            source,
+            why.Text[..Math.Min(why.Text.Length, LongestReason)],
+            why.Why
+        );
+        _status = _status with
+        {
+            Failed = _status.Failed + (isFinal ? 1u : 0),
+            Failures = [.. Without(file).TakeLast(MostFailures - 1), note],
+        };
+    }
+
+    /// <summary>Leaves a file alone for twice as long as the last time.</summary>
+    public void Rest(FileId file, TimeSpan first, Instant now)
+    {
+        var isKnown = _resting.TryGetValue(file, out var last);
+        if (!isKnown && _resting.Count >= MostResting)
+            return;
+
+        var rest = isKnown ? TimeSpan.FromTicks(Math.Min(last.Pause.Ticks * 2, LongestRest.Ticks)) : first;
+        _resting[file] = (now + rest, rest);
+    }
+
+    public bool IsResting(FileId file, Instant now) => _resting.TryGetValue(file, out var last) && now < last.Until;
+
+    public void EndRests() => _resting.Clear();
+
+    /// <summary>The status with the rates of the last seconds. Without work they are 0.</summary>
+    public ServiceStatus Read(bool isRunning, Instant now)
+    {
+        if (!isRunning)
+            _samples.Clear();
+        _samples.Enqueue((now, _seen, _status.Bytes));
+        while (now - _samples.Peek().At > RateWindow)
+            _samples.Dequeue();
+
+        var (at, seen, bytes) = _samples.Peek();
+        var seconds = Math.Max((now - at).TotalSeconds, 0.001);
+        return _status with
+        {
+            FileRate = Math.Round((_seen - seen) / seconds, 1),
+            ByteRate = Math.Round((_status.Bytes - bytes) / seconds),
+        };
+    }
+
+    private ImmutableArray<JobNote> Without(FileId file) => _status.Failures.RemoveAll(note => note.File == file.Value);
+}

@@ -1,0 +1,321 @@
+using System.Collections.Immutable;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>
+/// One service while this node is master: reads its sources page by page, and starts its jobs within the limits.
+/// Mutable; belongs to the runner.
+/// </summary>
+/// <param name="storedPasses">By the names of their sources, as the last master has left them.</param>
+internal sealed class ServiceRun(
+    IService service,
+    IJobHost host,
+    ServiceStatus stored,
+    Dictionary<string, PassRecord> storedPasses
+)
+{
+    /// <summary>Each pass that is under way holds a page in memory.</summary>
+    private const int MostPasses = 64;
+
+    private const int MostShown = 20;
+
+    /// <summary>A queued job that fails for a reason that may pass is given up after so many tries.</summary>
+    private const int MostTries = 100;
+
+    private readonly ServiceLedger _ledger = new(stored);
+    private readonly Dictionary<OpId, RunningJob> _running = [];
+    private readonly Dictionary<string, int> _lanes = [];
+    private readonly string _command = $"{char.ToUpperInvariant(service.Name[0])}{service.Name[1..]}Job";
+    private OrderedDictionary<string, Pass> _passes = [];
+    private List<Pass> _underWay = [];
+    private bool _isOn;
+    private int _width;
+
+    public string Name => service.Name;
+
+    public ServiceStatus Status
+    {
+        get
+        {
+            var isRunning = _running.Count > 0 || _underWay.Exists(pass => pass.Report.Seen > 0);
+            var counts = _passes.Values.Where(pass => !pass.Source.IsRemembered).SelectMany(pass => pass.LastCounts);
+            var state = isRunning ? "running" : "idle";
+            return _ledger.Read(isRunning, host.Now) with
+            {
+                State = _isOn ? state : "off",
+                Queued = isRunning
+                    ? _underWay.DistinctBy(pass => pass.Source.Files).Aggregate(0ul, (sum, pass) => sum + pass.Queued)
+                    : 0,
+                Running = (ulong)_running.Count,
+                Jobs = [.. _running.Values.Take(MostShown).Select(job => job.Note)],
+                Counts = counts
+                    .AggregateBy(count => count.Key, 0L, (sum, count) => sum + count.Value)
+                    .ToImmutableSortedDictionary(),
+            };
+        }
+    }
+
+    /// <summary>Takes the sources as they are now, and begins the passes that are due.</summary>
+    public void Refresh()
+    {
+        var facts = host.Facts;
+        _isOn = service.IsOn(facts);
+        _width = service.Width(facts);
+        var before = _passes;
+        _passes = [];
+        foreach (var source in _isOn ? service.Sources(facts) : [])
+        {
+            var pass = before.GetValueOrDefault(source.Name) ?? NewPass(source);
+            pass.Source = source;
+            _passes[source.Name] = pass;
+        }
+
+        foreach (var gone in before.Values.Where(pass => !_passes.ContainsKey(pass.Source.Name)))
+            Forget(gone);
+        Abandon(job => !_isOn || !(IsCurrent(job.Pass) || job.Pass.Source.LetsJobsFinish));
+        if (_isOn && service.Revise(facts) is { Values.IsEmpty: false } revision)
+            host.Revise(now => now.Changes == facts.Instance.Changes ? revision : Revision.None);
+
+        BeginPasses();
+        Pump();
+    }
+
+    /// <summary>Sources of that kind have new items.</summary>
+    public void Wake(FileSource files, ulong items = 0)
+    {
+        foreach (var pass in _passes.Values.Where(pass => pass.Source.Files == files))
+            pass.Wake(items);
+    }
+
+    /// <summary>Filesystems have come or gone: what has failed may work now.</summary>
+    public void EndRests() => _ledger.EndRests();
+
+    /// <summary>Jobs were taken out of the queue: none of them starts, and those that run are given up.</summary>
+    public void Withdraw(IEnumerable<StoredJob> jobs)
+    {
+        var withdrawn = jobs.Select(job => (job.File, job.Slot)).ToHashSet();
+        Abandon(running => running.Item.Job is { } job && withdrawn.Contains((job.File, job.Slot)));
+        foreach (var pass in _passes.Values.Where(pass => pass.Source.Files is FileSource.Queue).ToList())
+        {
+            Forget(pass);
+            _passes[pass.Source.Name] = new Pass(pass.Source, null, host.Now);
+        }
+
+        BeginPasses();
+    }
+
+    private Pass NewPass(Source source)
+    {
+        var pass = new Pass(source, storedPasses.Remove(source.Name, out var record) ? record : null, host.Now);
+        if (source.StartsLate && !pass.IsStored)
+            Store(pass);
+        return pass;
+    }
+
+    private bool IsCurrent(Pass pass) => _passes.GetValueOrDefault(pass.Source.Name) == pass;
+
+    private void Forget(Pass pass)
+    {
+        if (pass.Source.IsRemembered)
+            storedPasses[pass.Source.Name] = pass.Record with { Cursor = null };
+        else if (pass.IsStored)
+            host.Store(ServiceRows.Passes, ServiceRows.Key(Name, pass.Source.Name), null);
+    }
+
+    private void Abandon(Func<RunningJob, bool> isUnwanted)
+    {
+        foreach (var (op, job) in _running.Where(running => !running.Value.IsAbandoned && isUnwanted(running.Value)))
+        {
+            job.IsAbandoned = true;
+            host.Abandon(op);
+        }
+    }
+
+    private void BeginPasses()
+    {
+        var room = MostPasses - _passes.Values.Count(pass => pass.IsUnderWay);
+        foreach (var pass in _passes.Values.Where(pass => pass.IsDue(host.Now)).Take(room))
+            pass.Begin(host.Now);
+        _underWay = [.. _passes.Values.Where(pass => pass.IsUnderWay)];
+    }
+
+    private void Pump()
+    {
+        foreach (var pass in _underWay)
+        {
+            StartJobs(pass);
+            if (pass is { Waiting.Count: 0, IsReading: false, Cursor: { } cursor })
+                Read(pass, cursor);
+        }
+
+        var finished = _underWay.FindAll(pass => pass.IsFinished);
+        if (finished.Count == 0)
+            return;
+
+        finished.ForEach(Conclude);
+        BeginPasses();
+        Pump();
+    }
+
+    private void Read(Pass pass, byte[] cursor)
+    {
+        if (cursor.Length > 0)
+            Store(pass);
+
+        pass.IsReading = true;
+        var began = host.Now;
+        var files = pass.Source.Files;
+        host.Run(
+            "",
+            start => new SourceReader(files, cursor, start.Head, start.Facts),
+            answer =>
+            {
+                if (answer is not SourcePage page)
+                    host.After(host.Facts.Settings.Tick, () => TakePage(pass, [], cursor));
+                else if (files is FileSource.Walk) // a walk leaves half of the time to others
+                    host.After(host.Now - began, () => TakePage(pass, page.Items, page.Next));
+                else
+                    TakePage(pass, page.Items, page.Next);
+            }
+        );
+    }
+
+    private void TakePage(Pass pass, ImmutableArray<SourceItem> items, byte[]? next)
+    {
+        pass.IsReading = false;
+        pass.Cursor = next;
+        foreach (var item in items)
+            pass.Waiting.Enqueue(item);
+        Pump();
+    }
+
+    private void Conclude(Pass pass)
+    {
+        var report = pass.Report;
+        if (pass.Begun!.Conclude is { } conclude)
+            host.Revise(now => conclude(report, now));
+
+        pass.End(host.Now);
+        if (pass.Source.IsRemembered)
+            Store(pass);
+        else
+            Forget(pass);
+        pass.IsStored = pass.Source.IsRemembered;
+    }
+
+    private void Store(Pass pass)
+    {
+        pass.IsStored = true;
+        host.Store(ServiceRows.Passes, ServiceRows.Key(Name, pass.Source.Name), ServiceRows.Encode(pass.Record));
+    }
+
+    private void StartJobs(Pass pass)
+    {
+        while (
+            _running.Count < _width
+            && pass.Running < pass.Source.Width
+            && (pass.Held ?? PlanNext(pass)) is var (item, job)
+        )
+        {
+            pass.Held = job.Lanes.Any(lane => _lanes.GetValueOrDefault(lane.Name) >= lane.Most) ? (item, job) : null;
+            if (pass.Held is not null)
+                return;
+
+            if (item.File == default || host.Claims.Add(item.File))
+                Start(pass, item, job);
+            else
+                pass.Report = pass.Report with { Deferred = pass.Report.Deferred + 1 };
+        }
+    }
+
+    private (SourceItem, Job)? PlanNext(Pass pass)
+    {
+        while (pass.Waiting.TryDequeue(out var item))
+        {
+            _ledger.NoteSeen();
+            pass.Report = pass.Report with { Seen = pass.Report.Seen + 1 };
+            if (!_ledger.IsResting(item.File, host.Now) && pass.Source.Plan(item, host.Facts, pass.Tally) is { } job)
+                return (item, job);
+        }
+
+        return null;
+    }
+
+    private void Start(Pass pass, SourceItem item, Job job)
+    {
+        var rate = (ulong)host.Facts.Number($"{Name}.rate") * 1_000_000;
+        var op = host.Run(
+            _command,
+            start => job.Start(start with { Terms = start.Terms with { Bandwidth = rate } }),
+            End
+        );
+        _running[op] = new RunningJob(
+            pass,
+            item,
+            job,
+            new JobNote(host.Now.Seconds, item.File.Value, pass.Source.Name, job.Text, Errno.None)
+        );
+        pass.Running++;
+        foreach (var (lane, _) in job.Lanes)
+            _lanes[lane] = _lanes.GetValueOrDefault(lane) + 1;
+    }
+
+    private void End(IFinal answer)
+    {
+        _running.Remove(answer.Op, out var running);
+        var (pass, item, job, _) = running!;
+        host.Claims.Remove(item.File);
+        pass.Running--;
+        foreach (var (lane, _) in job.Lanes)
+            _lanes[lane]--;
+
+        job.Ended?.Invoke(answer);
+        if (!running.IsAbandoned)
+            Account(pass, item, JobResult.Of(answer));
+        Pump();
+    }
+
+    private void Account(Pass pass, SourceItem item, JobResult result)
+    {
+        if (result.Findings is { } findings)
+            host.Record(item, findings);
+
+        var report = pass.Report;
+        var mayPass =
+            result.Failure is { } why && JobResult.MayPass(why.Why) && item.Job is not { Tries: >= MostTries };
+        if (item.Job is { } queued)
+        {
+            var again = mayPass ? StoredJob.Shape.Encode(queued with { Tries = queued.Tries + 1 }) : null;
+            host.Store(ServiceRows.Jobs, ServiceRows.Key(Name, queued.File, queued.Slot), again);
+        }
+
+        if (result.Failure is not { } failure)
+        {
+            pass.Report = report with { Done = report.Done + 1 };
+            _ledger.NoteDone(item.File, result.Bytes);
+            return;
+        }
+
+        pass.Report = mayPass
+            ? report with
+            {
+                Deferred = report.Deferred + 1,
+            }
+            : report with
+            {
+                Failed = report.Failed + 1,
+            };
+        _ledger.NoteFailure(item.File, pass.Source.Name, failure, isFinal: !mayPass, host.Now);
+        if (service.BacksOff && (!mayPass || failure.Why == Errno.NetworkUnreachable))
+            _ledger.Rest(item.File, host.Facts.Settings.Interval, host.Now);
+    }
+
+    private sealed record RunningJob(Pass Pass, SourceItem Item, Job Job, JobNote Note)
+    {
+        public bool IsAbandoned { get; set; }
+    }
+}

@@ -1,0 +1,34 @@
+using Eos.Kernel;
+
+namespace Eos.Services;
+
+/// <summary>Knobs of the services: `eos.services` in eos.reference.conf.</summary>
+internal sealed record ServiceSettings(
+    TimeSpan Tick,
+    TimeSpan Interval,
+    TimeSpan Grace,
+    TimeSpan ReviewInterval,
+    TimeSpan OrderLease
+)
+{
+    /// <summary>The name of the instance, as in `/eos/dev`.</summary>
+    public string Instance { get; init; } = "";
+
+    public static ServiceSettings From(Settings s)
+    {
+        return new(
+            AtLeast("tick", 0.01),
+            AtLeast("interval", 0.05),
+            AtLeast("grace", 0),
+            AtLeast("review-interval", 1),
+            AtLeast("order-lease", 1)
+        );
+
+        TimeSpan AtLeast(string key, double seconds)
+        {
+            var time = s.Duration(key);
+            ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.FromSeconds(seconds), key);
+            return time;
+        }
+    }
+}

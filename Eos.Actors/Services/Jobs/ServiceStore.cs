@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Master;
+using static Eos.Kv.SystemProtocol;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Writes the rows of services to the group, under the master's token: a master that has lost its role writes nothing.
+/// Changes that come while one write is under way go together in the next. Belongs to the runner.
+/// </summary>
+/// <param name="client">Null: the instance keeps no rows, and nothing is stored.</param>
+/// <param name="inTurn">Runs an action in a turn of the runner.</param>
+internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action> inTurn)
+{
+    /// <summary>The journal has no events. It owns the rows.</summary>
+    private const string Journal = "services";
+
+    private const int MostAtOnce = 1000;
+
+    private readonly Fence _fence = new(MasterProtocol.LeaseName, token);
+    private readonly Queue<(IndexOp? Change, Action? Stored)> _waiting = new();
+    private bool _isWriting;
+
+    /// <summary>The group has refused a write: this master is over, or must claim the rows again.</summary>
+    public event Action<string>? Refused;
+
+    /// <summary>Makes this master the only writer, then reads the rows of these indexes.</summary>
+    public async Task<ILookup<string, KvRow>> OpenAsync(params string[] indexes)
+    {
+        List<(string Index, KvRow Row)> rows = [];
+        if (
+            client is not null
+            && await client.DoAsync(new ClaimJournal(Journal, _fence)).ConfigureAwait(false)
+                is not Claimed
+                    and var answer
+        )
+            throw new EosException(Errno.Stale, $"the rows of services can't be claimed: {answer}");
+
+        foreach (var index in client is null ? [] : indexes)
+        {
+            for (ReadOnlyMemory<byte>? after = ReadOnlyMemory<byte>.Empty; after is { } from; )
+            {
+                var page =
+                    await client!.LookAsync(new ScanIndex(index, default, from, MostAtOnce)).ConfigureAwait(false)
+                        as IndexRows
+                    ?? throw new EosException(Errno.TryAgain, "the rows of services can't be read");
+                rows.AddRange(page.Rows.Select(row => (index, row)));
+                after = page.More ? page.Rows[^1].Key : default(ReadOnlyMemory<byte>?);
+            }
+        }
+
+        return rows.ToLookup(row => row.Index, row => row.Row);
+    }
+
+    /// <param name="value">Null: the row is deleted.</param>
+    public void Set(string index, byte[] key, byte[]? value) =>
+        Add(new IndexOp(index, key, value is null ? IndexChange.Delete : IndexChange.Set, value, 0), null);
+
+    /// <summary>Acts when all that was set before is stored.</summary>
+    public void WhenStored(Action act) => Add(null, act);
+
+    private void Add(IndexOp? change, Action? stored)
+    {
+        _waiting.Enqueue((change, stored));
+        if (_isWriting)
+            return;
+
+        _isWriting = true;
+        inTurn(WriteNext);
+    }
+
+    private void WriteNext()
+    {
+        var batch = new List<(IndexOp? Change, Action? Stored)>();
+        while (batch.Count < MostAtOnce && _waiting.TryDequeue(out var next))
+            batch.Add(next);
+
+        ImmutableArray<IndexOp> changes = [.. batch.Select(one => one.Change).OfType<IndexOp>()];
+        if (client is null || changes.IsEmpty)
+            OnWritten(batch, Done.Instance);
+        else
+            client.Do(new AppendJournal(Journal, _fence, 0, [], changes), null, answer =>
+                inTurn(() => OnWritten(batch, answer))
+            );
+    }
+
+    private void OnWritten(List<(IndexOp? Change, Action? Stored)> batch, IAnswer answer)
+    {
+        if (answer is not Done)
+        {
+            Refused?.Invoke(answer.ToString()!);
+            return;
+        }
+
+        batch.ForEach(one => one.Stored?.Invoke());
+        _isWriting = _waiting.Count > 0;
+        if (_isWriting)
+            inTurn(WriteNext);
+    }
+}

@@ -1,0 +1,55 @@
+using System.Globalization;
+using Eos.Admin;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>Empties the recycle bin of what is too old, at the intervals of `recycle config`.</summary>
+/// <param name="interval">How often it looks whether one of them has passed.</param>
+internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
+{
+    private CleaningPlan _plan = CleaningPlan.Begin;
+
+    public string Name => "recycle";
+
+    public bool IsOn(ServiceFacts facts) => true;
+
+    public int Width(ServiceFacts facts) => 1;
+
+    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+        [new("bin", new FileSource.Once(), interval, (_, now, _) => Plan(now))];
+
+    private Job? Plan(ServiceFacts facts)
+    {
+        var step = _plan.Next(RecycleBin.PolicyOf(facts.Instance), facts.Now);
+        if (step == CleaningStep.Nothing)
+            return null;
+
+        var options = step == CleaningStep.Count ? NoOptions.SetItem("count", "") : NoOptions;
+        return new Job(step == CleaningStep.Count ? "look for expired entries" : "remove expired entries", start =>
+            AdminOperation.Create(
+                new Administer(start.Head, "recycle", "clean", [], options),
+                RecycleBin.Keeper,
+                start.Facts
+            )
+        )
+        {
+            Ended = answer => Note(step, answer),
+        };
+    }
+
+    private void Note(CleaningStep step, IFinal answer)
+    {
+        if (answer is not Report report)
+            return;
+
+        var counts = report.Records.SelectMany(record => record.Pairs).Where(pair => pair.Key is "trees" or "files");
+        _plan = _plan.After(
+            step,
+            counts.Aggregate(0ul, (sum, pair) => sum + ulong.Parse(pair.Value, CultureInfo.InvariantCulture)),
+            clock.Now
+        );
+    }
+}

@@ -1,0 +1,93 @@
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Eos.Admin;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Scheduling;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>The last report on the health of the instance. Read from any thread.</summary>
+internal sealed class LastHealth
+{
+    private HealthReport? _report;
+
+    /// <summary>Null: the group has not answered.</summary>
+    public HealthReport? Report
+    {
+        get => Volatile.Read(ref _report);
+        set => Volatile.Write(ref _report, value);
+    }
+
+    public string Text =>
+        Report is { } report ? string.Join(' ', report.Lines.Skip(1).DefaultIfEmpty("OK")) : "UNKNOWN";
+}
+
+/// <summary>
+/// Asks this node's gateway for the health of the instance, again and again, for `/health` and `/metrics`.
+/// </summary>
+internal sealed class HealthWatch : ReceiveActor, IWithTimers
+{
+    public const string Name = "health-watch";
+
+    private readonly OpSource _ops = OpSource.Fresh();
+    private readonly Meter _meter = new("Eos.Services");
+    private readonly LastHealth _last;
+
+    public HealthWatch(IActorRef gateway, LastHealth last, TimeSpan interval)
+    {
+        _last = last;
+        Receive<Look>(_ =>
+            gateway.Tell(
+                new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) => new HealthOperation(head, facts))
+            )
+        );
+        Receive<IFinal>(answer =>
+        {
+            last.Report = answer as HealthReport;
+            Timers.StartSingleTimer(nameof(Look), new Look(), last.Report is null ? interval / 10 : interval);
+        });
+
+        _meter.CreateObservableGauge("eos_health", Verdict, description: "0: OK, 1: WARNING, 2: FAIL, 3: not known");
+        _meter.CreateObservableGauge("eos_files_unhealthy", Files, description: "Files of the instance, by state");
+        Gauge("eos_service_queued", "Files that a service still has to look at", status => status.Queued);
+        Gauge("eos_service_running", "Jobs of a service that run", status => status.Running);
+        Counter("eos_service_done", "Jobs of a service that are done", status => status.Done);
+        Counter("eos_service_failed", "Jobs of a service that have failed", status => status.Failed);
+        Counter("eos_service_bytes", "Bytes that a service has written", status => status.Bytes);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(IActorRef gateway, LastHealth last, TimeSpan interval) =>
+        Akka.Actor.Props.Create(() => new HealthWatch(gateway, last, interval));
+
+    protected override void PreStart() => Self.Tell(new Look());
+
+    protected override void PostStop() => _meter.Dispose();
+
+    private int Verdict() => (int?)_last.Report?.Level ?? 3;
+
+    private IEnumerable<Measurement<long>> Files() =>
+        from report in new[] { _last.Report }.OfType<HealthReport>()
+        from state in Enum.GetValues<FileState>()
+        where state != FileState.Healthy
+        select new Measurement<long>(report.FilesThatAre(state), Tag("state", DegradedFiles.WordOf(state)));
+
+    private void Gauge(string name, string description, Func<ServiceStatus, ulong> read) =>
+        _meter.CreateObservableGauge(name, () => ByService(read), description: description);
+
+    private void Counter(string name, string description, Func<ServiceStatus, ulong> read) =>
+        _meter.CreateObservableCounter(name, () => ByService(read), description: description);
+
+    private IEnumerable<Measurement<long>> ByService(Func<ServiceStatus, ulong> read) =>
+        (_last.Report?.Services ?? []).Select(status => new Measurement<long>(
+            (long)read(status),
+            Tag("service", status.Name)
+        ));
+
+    private static KeyValuePair<string, object?> Tag(string key, string value) => new(key, value);
+
+    private sealed record Look;
+}

@@ -1,0 +1,92 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Scheduling;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Makes bad and missing copies again, and puts surplus and misplaced ones right. Files nearest to loss first.
+/// </summary>
+/// <param name="incompleteInterval">How often files are looked for that were written with too few copies.</param>
+internal sealed class RepairService(TimeSpan incompleteInterval) : IService
+{
+    /// <summary>A dead filesystem without files gets none: it is looked at seldom.</summary>
+    public static readonly TimeSpan QuietInterval = TimeSpan.FromMinutes(5);
+
+    public string Name => "repair";
+
+    public bool BacksOff => true;
+
+    public bool IsOn(ServiceFacts facts) => facts.IsOn("repair.status");
+
+    public int Width(ServiceFacts facts) => facts.Number("repair.ntx");
+
+    public IEnumerable<Source> Sources(ServiceFacts facts)
+    {
+        var interval = facts.Settings.Interval;
+        var dead = facts.Absent.Where(fs => facts.Places.PresenceOf(fs) == Presence.Dead).ToList();
+        return
+        [
+            new("findings", DegradedFiles.Damaged, interval, (item, _, _) => Examine(item)),
+            .. dead.Select(fs => OnDead(fs, isUrgent: true)),
+            new("incomplete", FileSource.Incomplete, incompleteInterval, (item, now, _) => Plan(item, now)),
+            .. dead.Select(fs => OnDead(fs, isUrgent: false)),
+            // what a command has dropped or added stays for a while: its administrator may not be done
+            new("degraded", FileSource.Degraded, facts.Settings.Grace + interval, (item, now, _) => Plan(item, now))
+            {
+                StartsLate = true,
+                IsRemembered = true,
+            },
+            new("review", new FileSource.Walk(), facts.Settings.ReviewInterval, (item, now, _) => Plan(item, now))
+            {
+                StartsLate = true,
+                IsRemembered = true,
+            },
+        ];
+
+        Source OnDead(FsId fs, bool isUrgent) =>
+            new($"{(isUrgent ? "urgent" : "dead")}:{fs}", FileSource.OnFilesystem(fs), interval, (item, now, _) =>
+                Plan(item, now, isUrgent)
+            )
+            {
+                Size = facts.FilesOn(fs),
+                QuietInterval = QuietInterval,
+            };
+    }
+
+    /// <summary>Reads all copies of a file of which one was found bad, and repairs them.</summary>
+    public static Job Examine(SourceItem item, bool repairs = true)
+    {
+        var kind = item.Findings.All(found => found.Fault == CopyFault.Offline) ? OrderKind.Look : OrderKind.Verify;
+        return new Job(repairs ? "verify and repair" : "verify", start => new RepairJob(item, start)
+        {
+            Examines = kind,
+            Repairs = repairs,
+        });
+    }
+
+    /// <param name="isUrgent">Only files that can lose nothing more, or only the others. Null: all.</param>
+    public static Job? Plan(SourceItem item, ServiceFacts facts, bool? isUrgent = null)
+    {
+        if (item.Entry is not { File.Content: var content })
+            return null;
+
+        var health = facts.Places.Judge(content, item.Findings);
+        if (isUrgent is { } urgent && urgent != health.Spare <= 0)
+            return null;
+        if (!NeedsWork(health))
+            return null;
+        return item.Findings.IsEmpty ? new Job("repair", start => new RepairJob(item, start)) : Examine(item);
+    }
+
+    /// <summary>Without a copy to read nothing can be done; `eos health` tells of such files.</summary>
+    private static bool NeedsWork(FileHealth health) =>
+        health.State switch
+        {
+            FileState.Lost or FileState.Offline => false,
+            FileState.Degraded => health.Good.Length + health.Away.Length < health.Layout.Stripes,
+            FileState.Surplus => true,
+            _ => health.Misplaced is not null,
+        };
+}

@@ -1,0 +1,90 @@
+using Akka.Actor;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// The answered orders of one filesystem: who waits for each, and the results of the last ones. A large file takes
+/// longer than a request may wait, and the repetition of the request must not start the work again.
+/// </summary>
+internal sealed class OrderBook
+{
+    private const int MostRemembered = 10_000;
+
+    private readonly Dictionary<Key, Pending> _pending = [];
+    private readonly Dictionary<Key, OrderResult> _results = [];
+    private readonly Queue<Key> _oldestFirst = new();
+    private ulong _token;
+
+    public bool IsEmpty => _pending.Count == 0;
+
+    /// <summary>Answers a repetition, or the order of an earlier master. False: the order is new.</summary>
+    public bool Answer(ReplicaOrder order, Capability capability, IActorRef asker, Instant now)
+    {
+        if (order.Token != 0 && order.Token < _token)
+        {
+            asker.Tell(OrderResult.Of(order, Errno.Stale, "a later master has given orders"));
+            return true;
+        }
+
+        _token = Math.Max(_token, order.Token);
+        var key = KeyOf(order, capability);
+        if (_results.TryGetValue(key, out var result))
+            asker.Tell(result);
+        else if (_pending.TryGetValue(key, out var pending))
+        {
+            _pending[key] = pending with { Asker = asker, Heard = now };
+            asker.Tell(OrderResult.Of(order) with { IsPending = true });
+        }
+        else
+            return false;
+        return true;
+    }
+
+    /// <returns>Ends the work when the order is given up.</returns>
+    public CancellationToken Add(ReplicaOrder order, Capability capability, IActorRef asker, Instant now)
+    {
+        var pending = new Pending(order, asker, now, new CancellationTokenSource());
+        _pending[KeyOf(order, capability)] = pending;
+        return pending.Stop.Token;
+    }
+
+    /// <summary>What was given up has no result: a late repetition starts it again.</summary>
+    public void End(Capability capability, ReplicaOrder order, OrderResult? result)
+    {
+        var key = KeyOf(order, capability);
+        if (!_pending.Remove(key, out var pending))
+            return;
+
+        pending.Stop.Dispose();
+        if (result is null)
+            return;
+
+        pending.Asker.Tell(result);
+        _results[key] = result;
+        _oldestFirst.Enqueue(key);
+        if (_oldestFirst.Count > MostRemembered)
+            _results.Remove(_oldestFirst.Dequeue());
+    }
+
+    /// <summary>Gives up the orders whose leases are over, and those of earlier masters.</summary>
+    public void Expire(Instant now)
+    {
+        foreach (var (order, _, heard, stop) in _pending.Values.ToList())
+        {
+            if (
+                order.Lease > TimeSpan.Zero
+                && (now - heard > order.Lease || (order.Token != 0 && order.Token < _token))
+            )
+                stop.Cancel();
+        }
+    }
+
+    private static Key KeyOf(ReplicaOrder order, Capability c) =>
+        new(order.Id, order.Kind, c.File, c.Open, c.Generation);
+
+    private readonly record struct Key(OpId Id, OrderKind Kind, FileId File, OpenId Open, uint Generation);
+
+    private sealed record Pending(ReplicaOrder Order, IActorRef Asker, Instant Heard, CancellationTokenSource Stop);
+}

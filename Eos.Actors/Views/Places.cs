@@ -1,0 +1,67 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Scheduling;
+
+namespace Eos.Views;
+
+/// <summary>What a view says of the filesystems of files, at one moment. Pure.</summary>
+/// <param name="Overdue">Filesystems that have been away for longer than the grace time.</param>
+internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter, IReadOnlySet<FsId> Overdue)
+{
+    public Presence PresenceOf(FsId fs)
+    {
+        var heard = View.Filesystems.GetValueOrDefault(fs);
+        if (heard is not null && ViewRules.Serves(heard, Now, OfflineAfter))
+            return Presence.Online;
+
+        var isDeclared =
+            heard?.Report.Status is FstProtocol.ConfigStatus.DrainDead or FstProtocol.ConfigStatus.Empty
+            || View.Configuration.Filesystems.GetValueOrDefault(fs)?.IsUnregistered == true;
+        return isDeclared || Overdue.Contains(fs) ? Presence.Dead : Presence.Away;
+    }
+
+    public FilePlace Of(FsId fs)
+    {
+        var place = new FilePlace(fs, PresenceOf(fs));
+        if (View.Filesystems.GetValueOrDefault(fs) is not { Report: var report } heard)
+            return place;
+
+        return place with
+        {
+            Node = report.Identity.Node,
+            Group = report.Identity.Group,
+            IsWritable = ViewRules.IsWritable(heard, Now, OfflineAfter),
+            IsDraining = report.Status is FstProtocol.ConfigStatus.Drain or FstProtocol.ConfigStatus.GroupDrain,
+            Filled = report.Usage.Capacity == 0 ? 0 : (double)report.Usage.Used / report.Usage.Capacity,
+        };
+    }
+
+    /// <param name="findings">What is known to be wrong with its copies.</param>
+    public FileHealth Judge(Content content, params IReadOnlyCollection<Finding> findings) =>
+        ReplicaHealth.Judge(
+            content,
+            [.. content.Locations.Select(fs => Of(fs) with { Fault = FaultOf(fs, findings) })]
+        );
+
+    private static CopyFault FaultOf(FsId fs, IEnumerable<Finding> findings) =>
+        findings.FirstOrDefault(finding => finding.Fs == fs && finding.Fault != CopyFault.Offline).Fault;
+}
+
+/// <summary>Something is wrong with the copy of a file on that filesystem.</summary>
+internal readonly record struct Finding(FsId Fs, CopyFault Fault)
+{
+    /// <summary>EOS's category.</summary>
+    public string Tag =>
+        Fault switch
+        {
+            CopyFault.Missing => "rep_missing_n",
+            CopyFault.DiskSize => "d_mem_sz_diff",
+            CopyFault.DiskChecksum => "d_cx_diff",
+            CopyFault.NamespaceSize => "m_mem_sz_diff",
+            CopyFault.NamespaceChecksum => "m_cx_diff",
+            CopyFault.BlockChecksum => "blockxs_err",
+            CopyFault.Stripe => "stripe_err",
+            _ => "rep_offline",
+        };
+}

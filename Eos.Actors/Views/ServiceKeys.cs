@@ -1,0 +1,83 @@
+using System.Globalization;
+using Eos.Instance;
+using Eos.Kernel;
+
+namespace Eos.Views;
+
+/// <summary>What a value of the configuration may be.</summary>
+/// <param name="Wanted">In words, for a refusal.</param>
+internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
+{
+    public static readonly ValueRule Switch = OneOf("on", "off");
+
+    public static ValueRule OneOf(params string[] words) =>
+        new($"{string.Join(", ", words[..^1])} or {words[^1]}", words.Contains);
+
+    public static ValueRule Whole(int least, int most = int.MaxValue) =>
+        new(most == int.MaxValue ? $"a number from {least}" : $"a number from {least} to {most}", text =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= least && n <= most
+        );
+
+    public static ValueRule Decimal(double most) =>
+        new($"a number from 0 to {most}", text => ParseDecimal(text) <= most);
+
+    /// <summary>Null: it is no number, or has a sign.</summary>
+    public static double? ParseDecimal(string text) =>
+        double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var n)
+        && double.IsFinite(n)
+            ? n
+            : null;
+
+    public Refusal? Check(string key, string value) =>
+        Allows(value) ? null : new Refusal(Errno.Invalid, $"'{key}' is {Wanted}, not '{value}'");
+}
+
+/// <summary>
+/// What administrators set for services of the whole instance: section `service` of the configuration, as
+/// `repair.status`. The services of a space have their keys in <see cref="SpaceKeys"/>.
+/// </summary>
+internal static class ServiceKeys
+{
+    public const string Section = "service";
+
+    /// <summary>An empty default stands in the settings of the node.</summary>
+    private static readonly Dictionary<string, (string Default, ValueRule Rule)> All = new()
+    {
+        ["repair.status"] = ("on", ValueRule.Switch),
+        ["repair.grace"] = ("", ValueRule.Whole(0)),
+        ["repair.ntx"] = ("64", ValueRule.Whole(1, 5000)),
+        ["repair.rate"] = ("0", ValueRule.Whole(0)),
+        ["clone.ntx"] = ("32", ValueRule.Whole(1, 5000)),
+        ["clone.rate"] = ("0", ValueRule.Whole(0)),
+    };
+
+    public static IEnumerable<string> KeysOf(string service) =>
+        All
+            .Keys.Where(key => key.StartsWith(service + ".", StringComparison.Ordinal))
+            .Select(key => key[(service.Length + 1)..]);
+
+    /// <summary>EINVAL: there is no such key, or the value says nothing.</summary>
+    public static Refusal? Check(string service, string key, string value) =>
+        All.TryGetValue($"{service}.{key}", out var known)
+            ? known.Rule.Check(key, value)
+            : new Refusal(
+                Errno.Invalid,
+                $"'{key}' is no key of {service}: it has {string.Join(", ", KeysOf(service).DefaultIfEmpty("none"))}"
+            );
+
+    /// <summary>Sets a value that was checked.</summary>
+    public static Revision Set(InstanceState now, string service, string key, string value) =>
+        Revision.Set(Section, $"{service}.{key}", value);
+
+    /// <summary>What is set, else the default; empty if there is no such key.</summary>
+    public static string Text(InstanceState instance, string key)
+    {
+        if (!All.TryGetValue(key, out var known))
+            return "";
+        return instance[Section, key] is { } set && known.Rule.Allows(set) ? set : known.Default;
+    }
+
+    public static bool IsOn(InstanceState instance, string key) => Text(instance, key) == "on";
+
+    public static double? Number(InstanceState instance, string key) => ValueRule.ParseDecimal(Text(instance, key));
+}

@@ -1,0 +1,88 @@
+using System.CommandLine;
+using System.Runtime.CompilerServices;
+using Eos.Cli;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`health`: what is wrong with the instance, and which files suffer.</summary>
+internal static class HealthCommand
+{
+    private static readonly (string Section, string About)[] Sections =
+    [
+        ("all", "The same as without a command."),
+        ("nodes", "Only about filesystems that do not serve."),
+        ("drain", "Only about drains."),
+        ("placement", "Only about room for new files."),
+    ];
+
+    public static Command Build(Session session)
+    {
+        var command = new Command("health", "Say what is wrong with the instance, and what to do.") { Files(session) };
+        Reports.Fill(session, command, "health", "", [], [Accepted()]);
+        foreach (var (section, about) in Sections)
+            command.Add(Reports.Verb(session, "health", section, about, flags: [Accepted()]));
+        return command;
+    }
+
+    /// <summary>The files that are not healthy, read page by page.</summary>
+    public static async IAsyncEnumerable<AdminRecord> UnhealthyAsync(
+        Session session,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        for (string? after = ""; after is not null; )
+        {
+            var page = await session.Client.AdministerAsync("health", "files", [], [new("after", after)], cancel);
+            foreach (var record in page.Records)
+                yield return record;
+            after = page.Lines.FirstOrDefault();
+        }
+    }
+
+    private static Option<bool> Accepted() => new("-a") { Description = "Accepted for EOS." };
+
+    private static Command Files(Session session)
+    {
+        var state = new Argument<string?>("state")
+        {
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = "Only files in this state.",
+        };
+        state.AcceptOnlyFromAmong("lost", "offline", "degraded", "surplus");
+        var command = new Command("files", "List the files that are lost, offline or degraded, or have surplus copies.")
+        {
+            state,
+        };
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                var kept = new List<Pairs>();
+                await foreach (var file in UnhealthyAsync(session, cancel))
+                {
+                    if (parsed.GetValue(state) is { } wanted && file.ValueOf("state") != wanted)
+                        continue;
+                    if (form == Form.Json)
+                        kept.Add(Reports.PairsOf(file, isRow: false));
+                    else
+                        session.Out.WriteLine(
+                            form == Form.Human ? LineOf(file) : Reports.PairsOf(file, isRow: false).Line()
+                        );
+                }
+
+                Printing.Rows(session, form, kept);
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static string LineOf(AdminRecord file)
+    {
+        var faults = file.ValueOf("faults") is { Length: > 0 } known ? $" ({known})" : "";
+        return $"{file.ValueOf("state"), -8} {file.ValueOf("good")}/{file.ValueOf("nstripes")} {PlainText.Name(file.ValueOf("path"))}{faults}";
+    }
+}

@@ -1,0 +1,169 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>Files get their copies back without a command, and the instance says what is wrong meanwhile.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Theory]
+    [InlineData("replica", new[] { 0, 1, 2 })]
+    [InlineData("raid6", new[] { 0, 0, 1, 1, 2, 2, 3 })]
+    public async Task The_copies_of_a_dead_disk_are_made_again(string layout, int[] nodes)
+    {
+        var space = await NewSpaceAsync(layout, nodes);
+        var before = await space.PutManyAsync(6);
+        var dead = before[0].Content.Locations[0];
+        await MustAsync($"fs config {dead} configstatus=draindead");
+
+        await space.WholeAsync(dead);
+        Assert.Equal(
+            before.Select(file => (file.Id, file.Times, file.Open)),
+            (await space.RecordsAsync()).Select(file => (file.Id, file.Times, file.Open))
+        );
+        await SaysAsync("^health: OK\n$", "health");
+    }
+
+    [Fact]
+    public async Task A_disk_that_is_away_is_told_of_at_once_and_replaced_after_the_grace_time()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        var file = await space.PutAsync("f");
+        var away = file.Content.Locations[0];
+        await MustAsync($"fs config {away} configstatus=off");
+
+        Assert.Contains($"filesystem {away} is offline", await SaysAsync("WARNING: 1 file is degraded", "health"));
+        Assert.Equal($"degraded 1/2 {space.PathOf("f")} ({away}:rep_offline)\n", await MustAsync("health files"));
+        Assert.Matches(
+            "(?s)Status: locations::incomplete.*Redundancy: d1",
+            await MustAsync($"fileinfo {space.PathOf("f")}")
+        );
+        Assert.Equal(file.Content.Locations.ToArray(), (await space.RecordAsync("f")).Content.Locations.ToArray());
+
+        await SetAsync("service config repair grace=", "0", "900");
+        await space.WholeAsync(away);
+    }
+
+    [Fact]
+    public async Task A_file_whose_replicas_are_all_bad_is_called_lost_and_left_as_it_is()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        var file = await space.PutAsync("f");
+        foreach (var fs in file.Content.Locations)
+            space.Damage(fs, file);
+        var damaged = await File.ReadAllBytesAsync(space.OnDisk(file.Content.Locations[0], file));
+        await MustAsync($"file verify {space.PathOf("f")}");
+
+        await SaysAsync("FAIL: 1 file is lost", "health");
+        await SaysAsync("status=locations::lost", $"fileinfo {space.PathOf("f")} -m");
+        await SaysAsync($"fxid={file.Id} findings: 0 good replicas online", "service status repair");
+        Assert.Contains($"lost     0/2 {space.PathOf("f")}", await MustAsync("health files lost"));
+        Assert.Matches(@"files inaccessible\s+:= 1", await MustAsync($"fs status {file.Content.Locations[0]} -r"));
+        Assert.Equal(file.Content.Locations.ToArray(), (await space.RecordAsync("f")).Content.Locations.ToArray());
+        Assert.All(file.Content.Locations, fs => Assert.Equal(damaged, File.ReadAllBytes(space.OnDisk(fs, file))));
+
+        await MustAsync($"rm {space.PathOf("f")}");
+        await SaysAsync("^health: OK\n$", "health");
+    }
+
+    [Fact]
+    public async Task A_bad_replica_on_a_disk_that_takes_nothing_is_made_on_another()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        var file = await space.PutAsync("f");
+        var bad = file.Content.Locations[0];
+        await MustAsync($"fs config {bad} configstatus=ro");
+        space.Damage(bad, file);
+        await MustAsync($"file verify {space.PathOf("f")}");
+
+        await space.WholeAsync(bad);
+    }
+
+    [Fact]
+    public async Task Of_surplus_replicas_the_bad_one_goes_wherever_it_is()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        await SetAsync("service config repair status=", "off", "on");
+        var file = await space.PutAsync("f");
+        var third = space.Filesystems.Except(file.Content.Locations).Single();
+        await MustAsync($"file replicate {space.PathOf("f")} {file.Content.Locations[0]} {third}");
+        await MustAsync($"fs config {third} configstatus=ro"); // the one to drop, were all good
+        space.Damage(file.Content.Locations[1], file);
+        await SaysAsync("surplus", "health files");
+
+        await MustAsync("service config repair status=on");
+        await space.WholeAsync(file.Content.Locations[1]);
+    }
+
+    [Fact]
+    public async Task Two_replicas_on_one_node_are_parted()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        await space.PutAsync("f");
+        var beside = (await space.AddAsync(0, [0]))[0];
+        await MustAsync($"file move {space.PathOf("f")} {space.Filesystems[1]} {beside}");
+
+        await Eventually.Is(
+            () => space.RecordAsync("f"),
+            now => now.Content.Locations.Contains(space.Filesystems[1]),
+            "one goes back"
+        );
+        await space.WholeAsync();
+    }
+
+    [Fact]
+    public async Task A_new_master_goes_on_and_no_copy_is_made_twice()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        await space.PutManyAsync(8);
+        var spares = await space.AddAsync(0, [2, 3]);
+        await SetAsync("service config repair ntx=", "2", "64");
+        Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Reset());
+        await MustAsync($"fs config {space.Filesystems[0]} configstatus=off");
+        await SetAsync("service config repair grace=", "0", "900");
+        await SaysAsync("service=repair state=running queued=[1-6] running=2", "service ls -m");
+
+        await Instance.MoveMasterAsync();
+        Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Set());
+        await space.WholeAsync(space.Filesystems[0]);
+        await Eventually.True(
+            () =>
+                spares.Sum(fs =>
+                    Instance
+                        .DiskOf(fs)
+                        .Survey()
+                        .Sum(folder => folder.Kept.Count + folder.Complete.Count + folder.Partial.Count)
+                ) == 8,
+            "nothing else lies on the disks"
+        );
+    }
+
+    [Fact]
+    public async Task A_clone_is_a_queue_of_jobs_whose_failures_have_reasons()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await SetAsync("service config repair status=", "off", "on");
+        var files = await space.PutManyAsync(3);
+        var source = space.Filesystems[0];
+        var target = (await space.AddAsync(0, [1]))[0];
+        File.WriteAllBytes(space.OnDisk(source, files[1]), new byte[5000]);
+        await MustAsync($"fs clone {source} {target}");
+
+        await SaysAsync($"failed .* fxid={files[1].Id} queue: filesystem {target}: ", "service status clone");
+        await SaysAsync($@"^\S*/f1 => found on {source} - missing on {target}\n$", $"fs compare {source} {target}");
+        await RefusedAsync(
+            Errno.InputOutput,
+            $"filesystem {target}",
+            $"file move {space.PathOf("f1")} {source} {target}"
+        );
+    }
+
+    [Theory]
+    [InlineData("repair ntx=0", "'ntx' is a number from 1 to 5000, not '0'")]
+    [InlineData("repair status=maybe", "'status' is on or off")]
+    [InlineData("repair speed=1", "'speed' is no key of repair: it has status, grace")]
+    [InlineData("repair off", "'off' is not KEY=VALUE")]
+    public Task A_wrong_setting_is_refused_with_its_reason(string words, string reason) =>
+        RefusedAsync(Errno.Invalid, reason, $"service config {words}");
+}

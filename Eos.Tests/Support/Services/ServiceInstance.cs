@@ -1,0 +1,204 @@
+using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Gateway;
+using Eos.Host.Http;
+using Eos.Instance;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Namespace;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Tests.Support;
+
+/// <summary>
+/// Two whole nodes in this process with quick services, and data servers that look like further nodes. Each test makes
+/// a space with filesystems of its own.
+/// </summary>
+public sealed class ServiceInstance : IAsyncLifetime
+{
+    private static readonly string[] Quick =
+    [
+        .. PatientGroup.Settings,
+        "eos.journal.session.duration=60s",
+        "eos.formation.isolation=120s",
+        "eos.master.lease=60s",
+        "eos.master.move-timeout=60s",
+        "eos.services.tick=50ms",
+        "eos.services.interval=200ms",
+        "eos.services.review-interval=2s",
+        "eos.services.order-lease=2s",
+        "eos.views.publish-interval=50ms",
+        "eos.gateway.learning=0s",
+        "eos.gateway.recycle-interval=200ms",
+        "eos.fst.report-interval=500ms",
+        "eos.fst.headroom=0",
+        "eos.fst.restore.retry-interval=200ms",
+        "eos.fst.restore.tries=3",
+        "eos.namespace.tick-interval=500ms",
+    ];
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly List<HttpDoors> _servers = [];
+    private readonly ConcurrentDictionary<
+        FsId,
+        (EosFilesystem Filesystem, int Node, SmallVolume Volume)
+    > _filesystems = [];
+    private HostedNodes _nodes = null!;
+    private EosHandles _eos = null!;
+    private CapabilityKeys _keys = null!;
+    private CommandLineInProcess _line = null!;
+    private int _spaces;
+
+    public EosClient Client { get; private set; } = null!;
+
+    private ActorSystem System => _nodes.System(0);
+
+    public async Task InitializeAsync()
+    {
+        _nodes = await HostedNodes.StartedAsync(2, "qdb,mgm", Quick);
+        var gateway = await FindAsync("gateway");
+        _eos = new EosHandles(
+            ClusterSharding.Get(System).ShardRegion(DirectorySharding.TypeName),
+            await FindAsync(ReportRelay.Name),
+            gateway
+        )
+        {
+            Instance = await FindAsync(InstanceProtocol.Name),
+        };
+        _keys = (await new CapabilityKeyBook(KvGroup.Get(System).Client).LoadAsync(Eventually.Patience))!;
+        Client = EosNode.Connect(
+            System,
+            _eos,
+            new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
+            Eventually.Patience
+        );
+        _line = new CommandLineInProcess(
+            GatewayLink.To(System, gateway, ClientSettings.From(new Settings(Settings.Reference, "eos.client")))
+        );
+        await SaysAsync("service=repair state=idle", "service ls -m");
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var (_, _, volume) in _filesystems.Values)
+            volume.Writable.Set();
+        foreach (var server in _servers)
+            await server.DisposeAsync();
+        await _nodes.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    /// <summary>A space, and a directory whose files go there.</summary>
+    /// <param name="layout">As `attr set default=` has it, or `plain`.</param>
+    /// <param name="nodes">The node of each filesystem of its first group, from 0.</param>
+    internal async Task<TestSpace> NewSpaceAsync(string layout, params int[] nodes)
+    {
+        var space = new TestSpace(this, $"s{++_spaces}");
+        await space.AddAsync(0, nodes);
+        await MustAsync($"mkdir {space.Directory}");
+        await MustAsync(
+            layout == "plain"
+                ? $"attr set sys.forced.layout=plain {space.Directory}"
+                : $"attr set default={layout} {space.Directory}"
+        );
+        await MustAsync($"attr set sys.forced.space={space.Name} {space.Directory}");
+        return space;
+    }
+
+    /// <summary>Runs a command of `eos`, whose words are parted by blanks.</summary>
+    internal Task<Outcome> RunAsync(string line) => _line.RunAsync(line.Split(' '));
+
+    /// <summary>The same; it must succeed.</summary>
+    internal async Task<string> MustAsync(string line)
+    {
+        var outcome = await RunAsync(line);
+        Assert.True(outcome.Code == 0, $"{line}: {outcome}");
+        return outcome.Output;
+    }
+
+    /// <summary>Repeats a command until its output matches.</summary>
+    internal async Task<string> SaysAsync(string pattern, string line)
+    {
+        var outcome = await Eventually.Is(
+            () => RunAsync(line),
+            said => Regex.IsMatch(said.Output, pattern),
+            $"'{line}' says '{pattern}'"
+        );
+        return outcome.Output;
+    }
+
+    /// <summary>Gives the master role to the other node.</summary>
+    internal async Task MoveMasterAsync()
+    {
+        var isFirst =
+            Regex.Match(await MustAsync("ns -m"), @"ns.mgm.leader=(\S+)").Groups[1].Value == _nodes.Links.AddressOf(0);
+        await Eventually.Is(
+            () => RunAsync($"ns master node{(isFirst ? 2 : 1)}"),
+            moved => moved.Code == 0,
+            "the role moves"
+        );
+    }
+
+    internal FolderDisk DiskOf(FsId fs) => (FolderDisk)_filesystems[fs].Filesystem.Gate.Disk;
+
+    internal SmallVolume VolumeOf(FsId fs) => _filesystems[fs].Volume;
+
+    internal int NodeOf(FsId fs) => _filesystems[fs].Node;
+
+    internal async Task<FsId> AddFilesystemAsync(string space, int group, int node, string geotag)
+    {
+        while (_servers.Count <= node)
+        {
+            var number = _servers.Count;
+            var data = new DataParts(
+                fs => _filesystems.TryGetValue(fs, out var own) && own.Node == number ? own.Filesystem.Gate : null,
+                () => _keys,
+                SystemClock.Instance
+            );
+            _servers.Add(
+                await HttpDoors.StartAsync(
+                    DataPort.Settings,
+                    null,
+                    data,
+                    () => new Health("test", [], "up", []),
+                    null,
+                    CancellationToken.None
+                )
+            );
+        }
+
+        var id = new FsId((uint)_filesystems.Count + 1);
+        var mount = Directory.CreateDirectory(_folder.Of($"mount{id}")).FullName;
+        var volume = new SmallVolume();
+        var identity = new FstProtocol.FsIdentity(
+            id,
+            $"uuid-{id}",
+            "127.0.0.1",
+            _servers[node].FstPort,
+            mount,
+            space,
+            $"{space}.{group}",
+            geotag
+        );
+        var filesystem = EosNode.StartFilesystem(
+            System,
+            _eos,
+            identity,
+            FstProtocol.ConfigStatus.ReadWrite,
+            new FolderDisk(mount) { Volume = volume }
+        );
+        _filesystems[id] = (filesystem, node, volume);
+        return id;
+    }
+
+    private Task<IActorRef> FindAsync(string name) =>
+        Eventually.Is(
+            () => System.ActorSelection($"/user/{name}").ResolveOne(TimeSpan.FromSeconds(1)),
+            _ => true,
+            $"the node has its {name}"
+        );
+}

@@ -1,0 +1,130 @@
+using Eos.Api;
+using Eos.Gateway;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support;
+
+/// <summary>The filesystems and files of one test in a <see cref="ServiceInstance"/>.</summary>
+internal sealed class TestSpace(ServiceInstance eos, string name)
+{
+    private readonly Dictionary<string, byte[]> _files = [];
+
+    public string Name => name;
+
+    public string Directory => $"/eos/dev/{name}";
+
+    public List<FsId> Filesystems { get; } = [];
+
+    /// <summary>Adds filesystems to a group, and returns when they are online.</summary>
+    public async Task<FsId[]> AddAsync(int group, int[] nodes, string geotag = "here")
+    {
+        var added = new List<FsId>();
+        foreach (var node in nodes)
+            added.Add(await eos.AddFilesystemAsync(name, group, node, geotag));
+        Filesystems.AddRange(added);
+        await Eventually.Is(
+            () => eos.Client.FilesystemsAsync(),
+            all => all.Rows.Count(fs => fs.Active == Activity.Online && added.Contains(fs.Id)) == added.Count,
+            "the filesystems are online"
+        );
+        return [.. added];
+    }
+
+    /// <summary>Returns when the file has its name on all its disks.</summary>
+    public async Task<FileRecord> PutAsync(string file, int size = 5000)
+    {
+        _files[file] = HttpFiles.Bytes(_files.Count + 1, size);
+        await eos.Client.PutAsync(PathOf(file), new MemoryStream(_files[file]));
+        var record = await RecordAsync(file);
+        await Eventually.True(
+            () => record.Content.Locations.All(fs => File.Exists(OnDisk(fs, record))),
+            "all copies are kept"
+        );
+        return record;
+    }
+
+    public async Task<FileRecord[]> PutManyAsync(int count, int size = 5000)
+    {
+        var files = new FileRecord[count];
+        for (var i = 0; i < count; i++)
+            files[i] = await PutAsync($"f{i}", size);
+        return files;
+    }
+
+    public string PathOf(string file) => $"{Directory}/{file}";
+
+    public string OnDisk(FsId fs, FileRecord file) => eos.DiskOf(fs).PathOf(file.Id);
+
+    public async Task<FileRecord> RecordAsync(string file) =>
+        Assert.IsType<GatewayProtocol.FileInformation>(await eos.Client.InfoAsync(PathOf(file))).File;
+
+    public Task<FileRecord[]> RecordsAsync() => Task.WhenAll(_files.Keys.Select(RecordAsync));
+
+    /// <summary>Changes one byte of a copy, unknown to its server.</summary>
+    public void Damage(FsId fs, FileRecord file)
+    {
+        var bytes = File.ReadAllBytes(OnDisk(fs, file));
+        bytes[100] ^= 1;
+        File.WriteAllBytes(OnDisk(fs, file), bytes);
+    }
+
+    /// <summary>
+    /// Returns when every file has all its copies and none on these filesystems, and checks their bytes.
+    /// </summary>
+    public async Task WholeAsync(params FsId[] without)
+    {
+        await Eventually.Is(
+            async () =>
+                (await RecordsAsync())
+                    .Where(file => !IsWhole(file))
+                    .Select(file => $"{file.Id} on {string.Join('+', file.Content.Locations)}")
+                    .ToList(),
+            lacking => lacking.Count == 0,
+            "all files have their copies"
+        );
+        await ReadsRightAsync();
+        foreach (var (file, bytes) in _files)
+        {
+            var record = await RecordAsync(file);
+            if (record.Content.Layout.IsCoded)
+                Assert.Equal(
+                    Enumerable.Range(0, record.Content.Layout.Stripes),
+                    record.Content.Locations.Select(fs => StripeOn(fs, record)).Order()
+                );
+            else
+                await Eventually.True(
+                    () =>
+                        record.Content.Locations.All(fs => bytes.SequenceEqual(File.ReadAllBytes(OnDisk(fs, record)))),
+                    $"all replicas of {file} are right"
+                );
+        }
+
+        bool IsWhole(FileRecord file) =>
+            file.Content.Locations.Length == file.Content.Layout.Stripes
+            && file.Content.Locations.All(fs => !without.Contains(fs) && File.Exists(OnDisk(fs, file)));
+    }
+
+    public async Task ReadsRightAsync()
+    {
+        foreach (var (file, bytes) in _files)
+        {
+            var got = new MemoryStream();
+            await eos.Client.GetAsync(PathOf(file), got);
+            Assert.Equal(bytes, got.ToArray());
+        }
+    }
+
+    /// <summary>Leaves nothing that is unhealthy to the next test.</summary>
+    public async Task ClearAsync()
+    {
+        await eos.MustAsync($"rm -r --no-confirmation {Directory}");
+        foreach (var fs in Filesystems)
+            await eos.MustAsync($"fs config {fs} configstatus=rw");
+    }
+
+    private int StripeOn(FsId fs, FileRecord file)
+    {
+        using var stored = eos.DiskOf(fs).Open(file.Id, file.Open);
+        return stored.Record.Stripe!.Value.Index;
+    }
+}
