@@ -28,6 +28,11 @@ public static class AdminTable
         MotdVerbs.All,
         ServiceVerbs.All,
         HealthVerbs.All,
+        ConvertVerbs.All,
+        FsckVerbs.All,
+        GeoschedVerbs.All,
+        GroupServiceVerbs.All,
+        InspectorVerbs.All,
     }
         .SelectMany(verbs => verbs)
         .ToFrozenDictionary(v => (v.Noun, v.Verb));

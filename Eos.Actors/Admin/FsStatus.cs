@@ -37,7 +37,7 @@ internal static class FsStatus
                 ["host"] = id.Host,
                 ["hostport"] = id.Node,
                 ["id"] = id.Id.ToString(),
-                ["local.drain"] = "nodrain",
+                ["local.drain"] = DrainStatus.Of(fs.Configured).State,
                 ["path"] = id.Path,
                 ["port"] = id.Port.ToString(CultureInfo.InvariantCulture),
                 ["queue"] = $"/eos/{id.Node}/fst",

@@ -174,7 +174,8 @@ internal static class FsVerbs
                 $"filesystem {identity.Id} is not set to empty: 'fs config {identity.Id} configstatus=empty' comes "
                     + "first"
             );
-        if (fs.Report.Usage.Replicas > 0)
+        // a dead disk has reported its files for the last time
+        if (fs.Report.Usage.Replicas > 0 && DrainStatus.Of(fs.Configured).State != DrainStatus.Drained)
             return Refuse(Errno.Invalid, $"filesystem {identity.Id} has {fs.Report.Usage.Replicas} files");
         return Change(
             now =>

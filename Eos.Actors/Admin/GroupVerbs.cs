@@ -1,3 +1,4 @@
+using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Views;
@@ -21,17 +22,33 @@ internal static class GroupVerbs
         if (!ConfiguredThings.IsName(name))
             return Refuse(Errno.Invalid, $"'{name}' is no name of a group");
         return status is "on" or "off" or "drain"
-            ? Change(
-                now =>
-                    Revision.Set(
-                        ViewConfiguration.Section,
-                        ConfiguredThings.Key(f, ViewConfiguration.Group, name, ViewConfiguration.StatusKey),
-                        status
-                    ),
-                $"success: group '{name}' is {status}"
-            )
+            ? Change(_ => WithStatus(f, name, status), $"success: group '{name}' is {status}")
             : Refuse(Errno.Invalid, $"group set takes on, off or drain, not '{status}'");
     }
+
+    /// <summary>What a drain of the group has noted of its filesystems ends with it, or begins again.</summary>
+    public static Revision WithStatus(AdminFacts f, string group, string status) =>
+        f
+            .View.Filesystems.Values.Where(fs => fs.Report.Identity.Group == group)
+            .Where(fs =>
+                fs.Report.Status
+                    is not (
+                        FstProtocol.ConfigStatus.Empty
+                        or FstProtocol.ConfigStatus.Drain
+                        or FstProtocol.ConfigStatus.DrainDead
+                    )
+            )
+            .Aggregate(
+                ConfiguredThings.Set(
+                    f,
+                    f.Instance,
+                    ViewConfiguration.Group,
+                    group,
+                    ViewConfiguration.StatusKey,
+                    status
+                ),
+                (revision, fs) => revision.WithoutDrain(fs.Report.Identity.Id)
+            );
 
     private static AdminVerdict Remove(AdminFacts f)
     {

@@ -5,10 +5,7 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>
-/// `ns stat|cache|reserve-ids|compact`, and what of `ns` has no meaning here or belongs to a service that is not there
-/// yet.
-/// </summary>
+/// <summary>`ns stat|cache|reserve-ids|compact`, and what of `ns` has no meaning here.</summary>
 internal static class NsVerbs
 {
     private static readonly string[] Types =
@@ -52,8 +49,6 @@ internal static class NsVerbs
             AskThisNode(UpkeepProtocol.Name, new UpkeepProtocol.Ask(), answers => Say(StatusOf(answers)))
         ),
         None("mutex", "there is no lock over the namespace: each directory is an actor"),
-        None("drain", "draining is a background service that is not there yet"),
-        None("tracker", "tracking of files is a background service that is not there yet"),
         None("behaviour", "no behaviour of the namespace can be changed"),
     ];
 

@@ -19,10 +19,7 @@ internal static class SpaceReset
         if (!SpaceVerbs.Exists(f, name))
             return SpaceVerbs.Unknown(name);
         if (Drains.FirstOrDefault(f.Has) is { } drain)
-            return Refuse(
-                Errno.NotSupported,
-                $"space reset --{drain}: draining and balancing are background services that are not there yet"
-            );
+            return Refuse(Errno.NotSupported, $"space reset --{drain}: services keep nothing that needs a reset");
         if (f.Has("egroup"))
             return Refuse(Errno.NotSupported, "space reset --egroup: there are no e-groups here");
         var names = Namespace.Any(f.Has);

@@ -25,18 +25,9 @@ internal static class SpaceVerbs
         new("space", "node-set", AdminRight.Root, SetNodes),
         new("space", "node-get", AdminRight.Administrator, GetNodes),
         new("space", "reset", AdminRight.Root, SpaceReset.Decide),
-        Later("inspector", "the inspector"),
-        Later("tracker", "the tracker of replicas"),
-        Later("groupbalancer", "the balancer of groups"),
-        Later("groupdrainer", "draining of groups"),
     ];
 
     private const int MostGroups = 65534;
-
-    private static AdminVerb Later(string verb, string service) =>
-        new("space", verb, AdminRight.Administrator, _ =>
-            Refuse(Errno.NotSupported, $"space {verb}: {service} is a background service that is not there yet")
-        );
 
     private static AdminVerdict Define(AdminFacts f)
     {

@@ -67,7 +67,8 @@ public sealed partial class EosClient
     ) => AskAsync<Done>(head => new ChangeLayout(head, path, stripes, type, checksum), cancel);
 
     /// <summary>
-    /// Has the bytes of a file stored in another layout, under the same number. Returns when it has begun.
+    /// Has the bytes of a file stored in another layout, under the same number. Returns when it is done, or after some
+    /// seconds while it goes on.
     /// </summary>
     public async Task<ImmutableArray<ReplicaWork>> ConvertAsync(
         string path,

@@ -121,7 +121,9 @@ public static class AttributeRules
             _ => LayoutPolicy.Check(key, value)
                 ?? VersionRules.Check(key, value)
                 ?? SizeRules.Check(key, value)
-                ?? AccessTimeRules.Check(key, value),
+                ?? AccessTimeRules.Check(key, value)
+                ?? LruRules.Check(key, value)
+                ?? Conversion.Check(key, value),
         };
 
     /// <summary>A file that is replaced loses its own rules, unless it says that they count.</summary>

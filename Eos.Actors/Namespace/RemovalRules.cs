@@ -26,7 +26,8 @@ public static class RemovalRules
             return c.Refuse(Errno.Busy, "is a quota node");
         if (s.Entries.Count > 0)
             return c.Refuse(Errno.NotEmpty, "directory not empty");
-        return s.Opens.Values.Any(o => o.Expires > facts.Now)
+        // a conversion has lost its file by now
+        return s.Opens.Values.Any(o => o.Expires > facts.Now && o.Plan.Converts is null)
             ? c.Refuse(Errno.Busy, "a file is being written in the directory")
             : Decision.Accept(new Sealed(c.StampAt(facts)), done);
     }

@@ -31,16 +31,23 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         if (full is not null)
             return Refuse(full, path);
 
-        var plan = new DirectoryProtocol.OpenPlan(file.Id, request.Layout, chosen, content.Size)
+        var (target, unopened) = await OpenConversionAsync(found, request.Layout, chosen, Call);
+        if (unopened is not null)
+            return unopened;
+
+        var order = new ReplicaOrder(
+            chosen[0],
+            Op,
+            OrderKind.Convert,
+            file.Id,
+            Capability(path, found.Parent, file, serving)
+        )
         {
-            Booking = content.Size,
-            Converts = file.Open,
+            Target = target,
         };
-        var reply = await AskAsync(new DirectoryProtocol.OpenConversion(found.Parent, Call, found.Entry.Name, plan));
-        if (reply is not DirectoryProtocol.FileOpened opened)
-            return Refuse(reply, path);
-        var source = Capability(path, found.Parent, file, serving);
-        Context.Order([new FstProtocol.ConvertFile(chosen[0], source, ToWrite(path, file, opened))]);
+        if (await AwaitOrdersAsync(order) is { } failure)
+            return Refuse(failure, path);
+
         return new Arranged(Op, [.. chosen.Select(fs => new ReplicaWork(ReplicaDeed.Make, fs, serving[0]))]);
     }
 
@@ -72,26 +79,5 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
             Excluded = found.Entry.Unlinked,
         };
         return Placement.Choose(wanted, Facts.Candidates);
-    }
-
-    private string ToWrite(EosPath path, FileRecord file, DirectoryProtocol.FileOpened opened)
-    {
-        var plan = opened.Open.Plan;
-        var capability = new Capability(
-            CapabilityOperation.Write,
-            opened.Open.Id,
-            file.Id,
-            opened.Directory,
-            path.ToString(),
-            ViewRules.Places(Facts.View(), plan.Locations),
-            new CapabilityContent(plan.Layout, file.Content.Checksum, plan.Size, 0, 0, file.Content.Size),
-            new CapabilityGrant(file.Owner.Uid, file.Owner.Gid, Facts.Now + Facts.Settings.CapabilityLife)
-        )
-        {
-            Modified = file.Times.Modified,
-            IsConversion = true,
-            Generation = file.Content.Generation,
-        };
-        return Facts.Sign(capability);
     }
 }

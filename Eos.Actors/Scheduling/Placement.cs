@@ -23,6 +23,9 @@ public sealed record Candidate(
 
     /// <summary>It would be writable if its server were running.</summary>
     internal bool IsDown { get; init; }
+
+    /// <summary>That of its space.</summary>
+    internal Strategy Strategy { get; init; }
 }
 
 /// <summary>What is wanted: so many filesystems of one group, each on another node.</summary>
@@ -49,6 +52,9 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
     /// where it can be kept. 0: they get replicas.
     /// </summary>
     public int Parities { get; init; }
+
+    /// <summary>How often each group has had its turn.</summary>
+    internal ulong Round { get; init; }
 
     /// <summary>What filesystems for a new file of so many bytes have to be.</summary>
     public static PlacementRequest For(string space, LayoutId layout, ulong size, ulong turn) =>
@@ -87,6 +93,7 @@ public static class Placement
             .Where(g => there.Count == 0 || g.Any(there.Contains))
             .OrderBy(g => g.Key, GroupOrder.Instance)
             .ToList();
+        request = request with { Round = request.Turn / (ulong)Math.Max(1, groups.Count) };
         if (request.Parities > 0)
             return StripePlacement.Choose(request, InTurn(groups, request.Turn), there);
         foreach (var group in InTurn(groups, request.Turn))
@@ -150,9 +157,11 @@ public static class Placement
         {
             var fresh = fitting.Where(c => taken.All(t => t.Node != c.Node)).ToList();
             var best = fresh.Max(c => Merit(c, taken, request, n));
-            var next = Draw(
+            var next = Strategies.Choose(
                 [.. fresh.Where(c => Merit(c, taken, request, n) == best)],
-                Lots.Mix(request.Turn * 31 + (ulong)n)
+                request.Turn,
+                request.Round,
+                n
             );
             taken.Add(next);
             yield return next.Fs;

@@ -68,6 +68,14 @@ internal static class RepairPlan
         return node == from.Node || there < allowed || there + 1 < health.All.Count(place => place.Node == from.Node);
     }
 
+    /// <summary>EIO for a file that is lost, ENETUNREACH for one whose filesystems may return.</summary>
+    public static Refusal WhyUnreadable(FileHealth health)
+    {
+        var kind = health.Layout.IsCoded ? "stripes" : "replicas";
+        var text = $"{health.Good.Length} good {kind} online, {health.Layout.Needed} needed to read it";
+        return new Refusal(health.State == FileState.Lost ? Errno.InputOutput : Errno.NetworkUnreachable, text);
+    }
+
     private static IEnumerable<RepairStep> Wanted(RepairQuestion q)
     {
         var health = q.Health;
@@ -87,11 +95,7 @@ internal static class RepairPlan
         if (health.Spare + damaged.Count >= 0 && damaged.Find(place => CanRepair(q, place)) is { } stripe)
             return new RepairStep.Repair(stripe.Fs);
 
-        var text =
-            $"{health.Good.Length} good {(health.Layout.IsCoded ? "stripes" : "replicas")} online, {health.Layout.Needed} needed to read it";
-        return new RepairStep.Stuck(
-            new Refusal(health.State == FileState.Lost ? Errno.InputOutput : Errno.NetworkUnreachable, text)
-        );
+        return new RepairStep.Stuck(WhyUnreadable(health));
     }
 
     private static bool CanRepair(RepairQuestion q, FilePlace bad) => bad.IsWritable && !q.Excluded.Contains(bad.Fs);

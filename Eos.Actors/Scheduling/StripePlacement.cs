@@ -55,7 +55,7 @@ internal static class StripePlacement
         for (var n = 0; n < request.Replicas; n++)
         {
             var best = left.GroupBy(c => (OnNode(c), -Merit(c, n))).MinBy(group => group.Key)!;
-            var next = Placement.Draw([.. best], Lots.Mix(request.Turn * 31 + (ulong)n));
+            var next = Strategies.Choose([.. best], request.Turn, request.Round, n);
             taken.Add(next);
             left.Remove(next);
         }

@@ -113,7 +113,16 @@ public static class ServiceTable
 
         yield return new RepairService(WakeSettings.From(parts.Section("eos.namespace")).Stripes);
         yield return new HealthService();
+        yield return new FilesystemDrain();
+        yield return new GroupDrain();
         yield return new CloneService();
+        yield return new ConverterService();
+        yield return new FsckService();
+        yield return new FilesystemBalancer();
+        yield return new GroupBalancer();
+        yield return new GeoBalancer();
+        yield return new LruService();
+        yield return new InspectorService();
     }
 
     private static MasterProtocol.Service Runner(ServiceParts parts, GatewaySettings settings)

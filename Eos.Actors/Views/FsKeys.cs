@@ -69,8 +69,22 @@ public static class FsKeys
             key == FsConfiguration.HeadroomKey && ByteCount.Parse(value) is { } bytes
                 ? bytes.ToString(CultureInfo.InvariantCulture)
                 : value;
-        return Revision.Set(FsConfiguration.Section, FsConfiguration.KeyOf(identity.Id, key), stored).Named(identity);
+        var revision = Revision
+            .Set(FsConfiguration.Section, FsConfiguration.KeyOf(identity.Id, key), stored)
+            .Named(identity);
+        return key == FsConfiguration.StatusKey ? revision.WithoutDrain(identity.Id) : revision;
     }
+
+    /// <summary>A drain that is still wanted begins again.</summary>
+    internal static Revision WithoutDrain(this Revision revision, FsId fs) =>
+        DrainStatus.Keys.Aggregate(revision, (some, key) => some.With(fs, key, null));
+
+    internal static Revision With(this Revision revision, FsId fs, string key, object? value) =>
+        revision.And(
+            FsConfiguration.Section,
+            FsConfiguration.KeyOf(fs, key),
+            value is null ? null : Convert.ToString(value, CultureInfo.InvariantCulture)
+        );
 
     /// <summary>With the uuid that the number belongs to from now on, and where it is.</summary>
     public static Revision Named(this Revision revision, FstProtocol.FsIdentity identity) =>

@@ -51,6 +51,16 @@ internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter
 /// <summary>Something is wrong with the copy of a file on that filesystem.</summary>
 internal readonly record struct Finding(FsId Fs, CopyFault Fault)
 {
+    /// <summary>Of a file with more or fewer places than its layout.</summary>
+    public const string CountTag = "rep_diff_n";
+
+    /// <summary>The categories that can be repaired.</summary>
+    public static IEnumerable<string> Tags =>
+        Enum.GetValues<CopyFault>()
+            .Where(fault => fault is not (CopyFault.None or CopyFault.Offline))
+            .Select(fault => new Finding(default, fault).Tag)
+            .Append(CountTag);
+
     /// <summary>EOS's category.</summary>
     public string Tag =>
         Fault switch

@@ -47,6 +47,32 @@ internal static class ServiceKeys
         ["repair.grace"] = ("", ValueRule.Whole(0)),
         ["repair.ntx"] = ("64", ValueRule.Whole(1, 5000)),
         ["repair.rate"] = ("0", ValueRule.Whole(0)),
+        ["drain.max-fs-per-node"] = ("5", ValueRule.Whole(1)),
+        ["drain.max-thread-pool-size"] = ("100", ValueRule.Whole(1, 5000)),
+        ["drain.rate"] = ("0", ValueRule.Whole(0)),
+        ["groupdrain.rate"] = ("0", ValueRule.Whole(0)),
+        ["converter.status"] = ("off", ValueRule.Switch),
+        ["converter.max-thread-pool-size"] = ("100", ValueRule.Whole(1, 5000)),
+        ["converter.max-queue-size"] = ("1000", ValueRule.Whole(1)),
+        ["converter.rate"] = ("0", ValueRule.Whole(0)),
+        ["fsck.collect"] = ("off", ValueRule.Switch),
+        ["fsck.collect-interval-min"] = ("30", ValueRule.Decimal(1_000_000)),
+        ["fsck.repair"] = ("off", ValueRule.Switch),
+        ["fsck.repair-category"] = ("all", ValueRule.OneOf(["all", .. Finding.Tags])),
+        ["fsck.best-effort"] = (
+            "off",
+            new ValueRule("always off (see 'file verify -commitchecksum')", word => word == "off")
+        ),
+        ["fsck.max-thread-pool-size"] = ("20", ValueRule.Whole(1, 5000)),
+        ["fsck.max-queued-jobs"] = ("1000", ValueRule.Whole(1)),
+        ["fsck.show-dark-files"] = ("off", ValueRule.Switch),
+        ["fsck.show-offline"] = ("off", ValueRule.Switch),
+        ["fsck.show-no-replica"] = ("off", ValueRule.Switch),
+        ["balancer.rate"] = ("0", ValueRule.Whole(0)),
+        ["groupbalancer.rate"] = ("0", ValueRule.Whole(0)),
+        ["geobalancer.rate"] = ("0", ValueRule.Whole(0)),
+        ["lru.ntx"] = ("16", ValueRule.Whole(1, 5000)),
+        ["lru.rate"] = ("0", ValueRule.Whole(0)),
         ["clone.ntx"] = ("32", ValueRule.Whole(1, 5000)),
         ["clone.rate"] = ("0", ValueRule.Whole(0)),
     };
@@ -65,9 +91,20 @@ internal static class ServiceKeys
                 $"'{key}' is no key of {service}: it has {string.Join(", ", KeysOf(service).DefaultIfEmpty("none"))}"
             );
 
-    /// <summary>Sets a value that was checked.</summary>
-    public static Revision Set(InstanceState now, string service, string key, string value) =>
-        Revision.Set(Section, $"{service}.{key}", value);
+    /// <summary>Sets a value that was checked. Fsck repairs only while it collects.</summary>
+    public static Revision Set(InstanceState now, string service, string key, string value)
+    {
+        var revision = Revision.Set(Section, $"{service}.{key}", value);
+        return (service, key, value) switch
+        {
+            ("fsck", "repair", "on") when !IsOn(now, "fsck.collect") => Revision.Refuse(
+                Errno.Invalid,
+                "fsck repairs only while it collects: run 'fsck config collect on' first"
+            ),
+            ("fsck", "collect", "off") => revision.And(Section, "fsck.repair", "off"),
+            _ => revision,
+        };
+    }
 
     /// <summary>What is set, else the default; empty if there is no such key.</summary>
     public static string Text(InstanceState instance, string key)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Scheduling;
 
@@ -20,6 +21,7 @@ public static class SpaceKeys
         "wfe",
         "altxs",
         "drainer",
+        "groupdrainer",
     ];
 
     private static readonly HashSet<string> Sizes =
@@ -48,13 +50,38 @@ public static class SpaceKeys
         "max.wopen",
         "atime",
         "token.generation",
-        "balancer.threshold",
         "balancer.node.rate",
-        "balancer.node.ntx",
         "drainer.tx.minrate",
         "cache.low_watermark",
         "cache.high_watermark",
     ];
+
+    /// <summary>What the services of a space read.</summary>
+    private static readonly Dictionary<string, ValueRule> OfServices = new()
+    {
+        ["balancer.threshold"] = ValueRule.Decimal(100),
+        ["balancer.node.ntx"] = ValueRule.Whole(1),
+        ["balancer.max-thread-pool-size"] = ValueRule.Whole(1, 9999),
+        ["balancer.update.interval"] = ValueRule.Whole(1, 300),
+        ["groupbalancer.engine"] = ValueRule.OneOf("std", "minmax", "freespace"),
+        ["groupbalancer.ntx"] = ValueRule.Whole(1, 9999),
+        ["groupbalancer.threshold"] = ValueRule.Decimal(100),
+        ["groupbalancer.min_threshold"] = ValueRule.Decimal(100),
+        ["groupbalancer.max_threshold"] = ValueRule.Decimal(100),
+        ["geobalancer.ntx"] = ValueRule.Whole(1, 9999),
+        ["geobalancer.threshold"] = ValueRule.Decimal(100),
+        ["drainer.fs.ntx"] = ValueRule.Whole(1, 9999),
+        ["groupdrainer.ntx"] = ValueRule.Whole(1, 9999),
+        ["groupdrainer.threshold"] = ValueRule.Decimal(100),
+        ["groupdrainer.group_refresh_interval"] = ValueRule.Whole(1),
+        ["groupdrainer.retry_interval"] = ValueRule.Whole(1),
+        ["groupdrainer.retry_count"] = ValueRule.Whole(0),
+        ["lru.interval"] = ValueRule.Whole(1),
+        ["inspector.interval"] = ValueRule.Whole(1),
+        ["inspector.price.disk.tbyear"] = ValueRule.Decimal(1e9),
+        ["inspector.price.currency"] = ValueRule.Whole(0, 5),
+        ["scheduler.type"] = ValueRule.OneOf([.. Strategies.Words]),
+    };
 
     private static readonly string[] Families =
     [
@@ -90,7 +117,6 @@ public static class SpaceKeys
         "cachespace",
         "filearchivedgc",
         "autorepair",
-        "scheduler.type",
         "statuscomment",
     ];
 
@@ -134,6 +160,8 @@ public static class SpaceKeys
                 : Invalid(
                     $"'{key}' is no policy: NAME:r, NAME:w, and behind them .group:, .user: or .app: and a name are"
                 );
+        if (OfServices.TryGetValue(key, out var rule))
+            return rule.Check(key, value);
         if (Switches.Contains(key))
             return value is "on" or "off" ? null : Invalid($"'{key}' is on or off, not '{value}'");
         if (Sizes.Contains(key))
@@ -149,6 +177,19 @@ public static class SpaceKeys
             ? null
             : Invalid($"'{key}' is no key of a space");
     }
+
+    /// <summary>
+    /// What is set for a space, else the default. An earlier release may have stored what says nothing.
+    /// </summary>
+    internal static string TextOf(ViewConfiguration configuration, string space, string key) =>
+        configuration.SpaceKeys(space).GetValueOrDefault(key) is { } set && Check(key, set) is null
+            ? set
+            : SpaceDefaults.All.GetValueOrDefault(key, "");
+
+    internal static double NumberOf(ViewConfiguration configuration, string space, string key) =>
+        TextOf(configuration, space, key) is var text && Sizes.Contains(key)
+            ? ByteCount.Parse(text) ?? 0
+            : ValueRule.ParseDecimal(text) ?? 0;
 
     /// <summary>Sizes are kept as plain numbers of bytes.</summary>
     public static string Stored(string key, string value) =>

@@ -100,22 +100,33 @@ public static class ViewRules
     }
 
     /// <summary>What placement chooses from.</summary>
-    public static ImmutableArray<Candidate> Candidates(ViewState s, Instant now, TimeSpan offlineAfter) =>
-        [
-            .. s.Filesystems.Values.Select(h => new Candidate(
-                h.Report.Identity.Id,
-                h.Report.Identity.Node,
-                h.Report.Identity.Geotag,
-                h.Report.Identity.Space,
-                h.Report.Identity.Group,
-                IsWritable(h, now, offlineAfter),
-                h.Report.Usage.Free,
-                h.Report.Usage.Headroom
+    public static ImmutableArray<Candidate> Candidates(ViewState s, Instant now, TimeSpan offlineAfter)
+    {
+        var disabled = DisabledBranch.All(s.Configuration);
+        return [.. s.Filesystems.Values.Select(CandidateOf)];
+
+        Candidate CandidateOf(ViewState.Heard h)
+        {
+            var (fs, usage) = (h.Report.Identity, h.Report.Usage);
+            var isEnabled = !disabled.Exists(branch => branch.Includes(fs));
+            return new Candidate(
+                fs.Id,
+                fs.Node,
+                fs.Geotag,
+                fs.Space,
+                fs.Group,
+                isEnabled && IsWritable(h, now, offlineAfter),
+                usage.Free,
+                usage.Headroom
             )
             {
-                IsDown = !IsHeard(h, now, offlineAfter) && h.IsOn && TakesWrites(h),
-            }),
-        ];
+                IsDown = isEnabled && !IsHeard(h, now, offlineAfter) && h.IsOn && TakesWrites(h),
+                Strategy = Strategies.Parse(
+                    s.Configuration.SpaceKeys(fs.Space).GetValueOrDefault("scheduler.type", "")
+                ),
+            };
+        }
+    }
 
     /// <summary>Those of the filesystems that serve their replicas now.</summary>
     public static ImmutableArray<Holder> Holders(

@@ -153,7 +153,7 @@ public sealed record ViewState(
         {
             Report = report,
             IsOn = status != "off" && configuration.IsNodeOn(identity.Node),
-            IsGroupDraining = status == "drain",
+            IsGroupDraining = status is "drain" or "drained" or "drainfailed",
             Configured = keys,
         };
     }

@@ -38,7 +38,7 @@ internal static class ArgumentTexts
         ["node"] = "A node, as host:port.",
         ["old"] = "The current path.",
         ["on|off"] = "The new state.",
-        ["on|off|drain"] = "The new state; drain: only reading.",
+        ["on|off|drain"] = "The new state; drain: no new files, and `space.groupdrainer` empties it.",
         ["path"] = "A path in Eos, absolute or relative to the directory of `eos cd`; also fid:N or cid:N.",
         ["service"] = "A service, as `service ls` names it.",
         ["source"] = "The path of the existing file.",

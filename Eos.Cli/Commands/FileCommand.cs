@@ -16,6 +16,7 @@ internal static class FileCommand
         };
         foreach (var verb in ReplicaCommands.All(session))
             command.Add(verb);
+        command.Add(ConvertCommand.OfFile(session));
         command.Add(FileCopyCommand.Build(session));
         command.Add(FileShareCommand.Build(session));
         foreach (var verb in EntryCommands.All(session))

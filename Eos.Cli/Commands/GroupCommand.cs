@@ -29,7 +29,7 @@ internal static class GroupCommand
                 session,
                 "group",
                 "set",
-                "Turn a group on or off, or let it only be read (drain).",
+                "Turn a group on or off, or drain it.",
                 [Name, new Argument<string>("on|off|drain")]
             ),
             Reports.Verb(session, "group", "rm", "Remove a group without filesystems.", [Name]),

@@ -29,17 +29,34 @@ internal static class HealthCommand
     /// <summary>The files that are not healthy, read page by page.</summary>
     public static async IAsyncEnumerable<AdminRecord> UnhealthyAsync(
         Session session,
-        [EnumeratorCancellation] CancellationToken cancel
+        [EnumeratorCancellation] CancellationToken cancel,
+        bool onlyIncomplete = false
     )
     {
+        KeyValuePair<string, string>[] only = onlyIncomplete ? [new("incomplete", "")] : [];
         for (string? after = ""; after is not null; )
         {
-            var page = await session.Client.AdministerAsync("health", "files", [], [new("after", after)], cancel);
+            var page = await session.Client.AdministerAsync(
+                "health",
+                "files",
+                [],
+                [new("after", after), .. only],
+                cancel
+            );
             foreach (var record in page.Records)
                 yield return record;
             after = page.Lines.FirstOrDefault();
         }
     }
+
+    /// <summary>`tracker` and `space tracker`.</summary>
+    public static Command Tracker(Session session) =>
+        Listing(
+            session,
+            new Command("tracker", "List the files that were written with too few copies, and are not repaired yet."),
+            onlyIncomplete: true,
+            _ => null
+        );
 
     private static Option<bool> Accepted() => new("-a") { Description = "Accepted for EOS." };
 
@@ -55,15 +72,25 @@ internal static class HealthCommand
         {
             state,
         };
+        return Listing(session, command, onlyIncomplete: false, parsed => parsed.GetValue(state));
+    }
+
+    private static Command Listing(
+        Session session,
+        Command command,
+        bool onlyIncomplete,
+        Func<ParseResult, string?> stateOf
+    )
+    {
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
                 var kept = new List<Pairs>();
-                await foreach (var file in UnhealthyAsync(session, cancel))
+                await foreach (var file in UnhealthyAsync(session, cancel, onlyIncomplete))
                 {
-                    if (parsed.GetValue(state) is { } wanted && file.ValueOf("state") != wanted)
+                    if (stateOf(parsed) is { } wanted && file.ValueOf("state") != wanted)
                         continue;
                     if (form == Form.Json)
                         kept.Add(Reports.PairsOf(file, isRow: false));

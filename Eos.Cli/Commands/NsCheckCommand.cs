@@ -42,10 +42,20 @@ internal static class NsCheckCommand
                     session.Out.WriteLine(
                         $"ns check: {done.Files} files, {done.Directories} directories, {done.Faults} differences"
                     );
-                return done.Faults == 0 ? 0 : 1;
+                return await WarnOfFilesAsync(session, cancel) && done.Faults == 0 ? 0 : 1;
             }
         );
         return command;
+    }
+
+    /// <summary>A namespace without differences may still name files that lack copies.</summary>
+    /// <returns>False: files are lost.</returns>
+    private static async Task<bool> WarnOfFilesAsync(Session session, CancellationToken cancel)
+    {
+        var health = (await session.Client.AdministerAsync("health", "", [], null, cancel)).Records;
+        foreach (var problem in health.Where(record => record.ValueOf("type") == "files"))
+            session.Terminal.Error.WriteLine($"warning: {problem.ValueOf("text")}. {problem.ValueOf("advice")}");
+        return health.All(record => record.ValueOf("files.lost") is "" or "0");
     }
 
     /// <summary>Totals of trees are some seconds late: while only a few of those differ, it looks again.</summary>

@@ -36,8 +36,8 @@ internal static class NsCommand
                 ]
             ),
             Refused(session, "mutex"),
-            Refused(session, "drain"),
-            Refused(session, "tracker"),
+            WithWords(session, "drain", "Show or set the limits of drains.", "`list`, or `set KEY=VALUE`."),
+            WithWords(session, "tracker", "List files that have a running job.", "`list`."),
             Refused(session, "behaviour"),
         };
         foreach (var verb in QuotaCommand.OfNamespace(session))
@@ -57,11 +57,14 @@ internal static class NsCommand
     }
 
     private static Command Refused(Session session, string verb) =>
+        WithWords(session, verb, "Not available.", "Ignored.");
+
+    private static Command WithWords(Session session, string verb, string description, string words) =>
         Reports.Verb(
             session,
             "ns",
             verb,
-            "Not available.",
-            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = "Ignored." }]
+            description,
+            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = words }]
         );
 }

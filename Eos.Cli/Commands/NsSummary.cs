@@ -206,7 +206,11 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
                 "tape",
             }
         )
-            Line(output, $"{service} info", "off");
+            Line(
+                output,
+                $"{service} info",
+                service is "drain" or "fsck" or "converter" or "balancer" or "tracker" ? "see 'service ls'" : "off"
+            );
         output.WriteLine(Rule);
     }
 

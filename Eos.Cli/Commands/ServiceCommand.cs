@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Globalization;
 using Eos.Cli;
+using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
@@ -29,5 +31,42 @@ internal static class ServiceCommand
                 "Switch or pace a service.",
                 [new Argument<string>("service"), new Argument<string>("key=value")]
             ),
+            Reports.Verb(
+                session,
+                "service",
+                "queue",
+                "List the jobs that commands have asked of converter, clone or repair.",
+                [new Argument<string>("service")]
+            ),
+            Reports.Verb(
+                session,
+                "service",
+                "clear",
+                "Remove those jobs; running ones are given up.",
+                [new Argument<string>("service")]
+            ),
         };
+
+    /// <summary>Returns when a file has no job in the queue of a service any more.</summary>
+    /// <exception cref="EosException">The job has failed.</exception>
+    public static async Task WaitAsync(Session session, string service, string fxid, CancellationToken cancel)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while (
+            !(await session.Client.AdministerAsync("service", "queue", [service, fxid], null, cancel)).Records.IsEmpty
+        )
+            await timer.WaitForNextTickAsync(cancel);
+
+        var status = await session.Client.AdministerAsync("service", "status", [service], null, cancel);
+        if (
+            status.Records.FirstOrDefault(record =>
+                record.ValueOf("type") == "failure" && record.ValueOf("fxid") == fxid
+            ) is
+            { } failure
+        )
+            throw new EosException(
+                (Errno)int.Parse(failure.ValueOf("errc"), CultureInfo.InvariantCulture),
+                failure.ValueOf("text")
+            );
+    }
 }

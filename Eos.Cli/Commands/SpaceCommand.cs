@@ -111,24 +111,33 @@ internal static class SpaceCommand
                     new Option<bool>("--nsdirectorymap") { Description = "The same as --ns." },
                     new Option<bool>("--mapping") { Description = "Reload the users and groups of the machines." },
                     new Option<bool>("--egroup") { Description = "Not available." },
-                    new Option<bool>("--drain") { Description = "Not available: there is no draining yet." },
-                    new Option<bool>("--scheduledrain") { Description = "Not available: there is no draining yet." },
-                    new Option<bool>("--schedulebalance") { Description = "Not available: there is no balancing yet." },
+                    new Option<bool>("--drain") { Description = "Not available." },
+                    new Option<bool>("--scheduledrain") { Description = "Not available." },
+                    new Option<bool>("--schedulebalance") { Description = "Not available." },
                 ]
             ),
-            Later(session, "inspector"),
-            Later(session, "tracker"),
-            Later(session, "groupbalancer"),
-            Later(session, "groupdrainer"),
+            InspectorCommand.Build(session),
+            HealthCommand.Tracker(session),
+            OfGroups(session, "groupbalancer", "Show which groups are too full or too empty.", "`status SPACE`."),
+            OfGroups(
+                session,
+                "groupdrainer",
+                "Show the drain of groups, or begin it again.",
+                "`status SPACE` or `reset SPACE`."
+            ),
         };
 
-    private static Command Later(Session session, string verb) =>
+    private static Command OfGroups(Session session, string verb, string description, string words) =>
         Reports.Verb(
             session,
             "space",
             verb,
-            "Not available: this background service does not exist yet.",
-            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore }]
+            description,
+            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = words }],
+            [
+                new Option<bool>("--detail") { Description = "A line for each group or filesystem." },
+                new Option<bool>("--all", "--failed") { Description = "Accepted for EOS." },
+            ]
         );
 
     internal static string[] Cells(SpaceView space)

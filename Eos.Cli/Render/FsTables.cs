@@ -18,8 +18,6 @@ internal static class FsTables
         Fsck = 6,
     }
 
-    private const string NoDrain = "nodrain";
-
     private static readonly Column[] Usual =
     [
         new("host"),
@@ -123,7 +121,7 @@ internal static class FsTables
                 Errors,
                 [.. rows.Where(f => f.Report.Health.Error != Errno.None).Select(ErrorCells)]
             ),
-            Kind.Drain => Table.Draw(Drain, []),
+            Kind.Drain => Table.Draw(Drain, [.. rows.Where(fs => DrainOf(fs).State != "nodrain").Select(DrainCells)]),
             Kind.Io => Table.Draw(Io, [.. rows.Select(IoCells)]),
             Kind.Fsck => Table.Draw(Fsck, [.. rows.Select(FsckCells)]),
             _ => Table.Draw(Usual, [.. rows.Select(Cells)]),
@@ -135,6 +133,7 @@ internal static class FsTables
         var id = fs.Report.Identity;
         var report = fs.Report;
         var keys = fs.Configured;
+        var drain = DrainOf(fs);
         var usage = report.Usage;
         var load = report.Load;
         return new Pairs { IsRow = true }
@@ -166,12 +165,12 @@ internal static class FsTables
             .Add("stat.statfs.ffree", usage.InodesFree)
             .Add("stat.statfs.fused", usage.Inodes - Math.Min(usage.InodesFree, usage.Inodes))
             .Add("stat.statfs.files", usage.Inodes)
-            .Add("local.drain", NoDrain)
-            .Add("local.drain.progress", 0L)
-            .Add("local.drain.files", 0L)
-            .Add("local.drain.bytesleft", 0L)
-            .Add("local.drain.failed", 0L)
-            .Add("local.drain.timeleft", 0L)
+            .Add("local.drain", drain.State)
+            .Add("local.drain.progress", drain.Progress(usage))
+            .Add("local.drain.files", drain.FilesLeft(usage))
+            .Add("local.drain.bytesleft", BytesLeft(fs))
+            .Add("local.drain.failed", drain.Failed)
+            .Add("local.drain.timeleft", SecondsLeft(fs))
             .Add("graceperiod", Key(keys, "graceperiod"))
             .Add("drainperiod", Key(keys, "drainperiod"))
             .Add("stat.active", FsWords.ToWord(fs.Active))
@@ -211,10 +210,35 @@ internal static class FsTables
             identity.Geotag,
             FsWords.ToWord(report.Health.Boot),
             FsWords.ToWord(report.Status),
-            NoDrain,
+            DrainOf(fs).State,
             Text(FsWords.Filled(report.Usage.Used, report.Usage.Capacity)),
             FsWords.ToWord(fs.Active),
             FsWords.Health(report),
+        ];
+    }
+
+    private static DrainStatus DrainOf(FsView fs) => DrainStatus.Of(fs.Configured);
+
+    private static ulong BytesLeft(FsView fs) => DrainOf(fs).FilesLeft(fs.Report.Usage) == 0 ? 0 : fs.Report.Usage.Used;
+
+    private static long SecondsLeft(FsView fs) =>
+        Math.Max(0, (long)(DrainOf(fs).TimeLeft(fs.Configured, SystemClock.Instance.Now)?.TotalSeconds ?? 0));
+
+    private static string[] DrainCells(FsView fs)
+    {
+        var (id, usage, drain) = (fs.Report.Identity, fs.Report.Usage, DrainOf(fs));
+        return
+        [
+            id.Host,
+            Text(id.Port),
+            id.Id.ToString(),
+            id.Path,
+            drain.State,
+            Text(drain.Progress(usage)),
+            Text(drain.FilesLeft(usage)),
+            HumanSize.Format((long)BytesLeft(fs)),
+            Text((ulong)SecondsLeft(fs)),
+            Text(drain.Failed),
         ];
     }
 
@@ -237,7 +261,7 @@ internal static class FsTables
             fs.Report.Identity.Path,
             FsWords.ToWord(fs.Report.Health.Boot),
             FsWords.ToWord(fs.Report.Status),
-            NoDrain,
+            DrainOf(fs).State,
             Text((int)fs.Report.Health.Error),
             fs.Report.Health.Text,
         ];

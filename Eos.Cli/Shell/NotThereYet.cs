@@ -9,31 +9,24 @@ internal static class NotThereYet
 {
     private static readonly Dictionary<string, string> Commands = new(StringComparer.Ordinal)
     {
-        ["accounting"] = "'quota ls' says what users and groups have",
         ["archive"] = "",
         ["backup"] = "'cp -r' copies trees",
-        ["convert"] = "",
         ["daemon"] = "nodes are started by ./eos up, or by systemd",
         ["devices"] = "'fs ls' and 'fs status' say how filesystems are",
         ["evict"] = "there is no tape",
-        ["fsck"] = "'ns check' compares the namespace with the filesystems, 'file verify' reads replicas",
         ["fuse"] = "",
         ["fusex"] = "",
-        ["geosched"] = "",
-        ["inspector"] = "'find' has its filters and counts",
         ["io"] = "'ns stat' counts commands, 'fs ls --io' shows the load",
         ["monit"] = "each node serves /metrics in the format of Prometheus",
         ["rclone"] = "'cp -r' copies trees",
         ["register"] = "",
         ["report"] = "",
-        ["sched"] = "",
+        ["sched"] = "'space config NAME space.scheduler.type=…' chooses the strategy",
         ["scitoken"] = "'token' issues tokens of this instance",
         ["squash"] = "",
         ["status"] = "'health' says how the instance is",
-        ["tracker"] = "",
         ["transfer"] = "'cp' copies files",
         ["tui"] = "",
-        ["file convert"] = "'file layout' and 'file adjustreplica' change the number of replicas",
         ["file workflow"] = "",
     };
 

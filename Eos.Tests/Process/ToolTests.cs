@@ -71,12 +71,13 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         "docs/storage.md",
         "docs/services.md",
         "docs/repair.md",
+        "docs/cleaning.md",
     ];
 
     /// <summary>Some need more nodes; `ns check` finds differences until totals have come up.</summary>
     private static bool IsLeftOut(string example) =>
         example.Contains(" node2 ", StringComparison.Ordinal)
-        || example.Contains("=drain", StringComparison.Ordinal)
+        || example.Contains("drain", StringComparison.Ordinal)
         || example.Contains(" file drop ", StringComparison.Ordinal)
         || example.Contains(" ns check", StringComparison.Ordinal);
 

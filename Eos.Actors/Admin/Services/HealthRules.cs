@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Views;
@@ -18,7 +19,7 @@ internal static class HealthRules
         HealthReport report,
         Places places,
         ImmutableArray<FsId> absent
-    ) => [.. OfFiles(report), .. OfFilesystems(places, absent), .. OfGroups(places)];
+    ) => [.. OfFiles(report), .. OfFilesystems(places, absent), .. OfDrains(places), .. OfGroups(places)];
 
     private static IEnumerable<HealthProblem> OfFiles(HealthReport report)
     {
@@ -82,6 +83,18 @@ internal static class HealthRules
                 "Start the node; else the repair begins after the grace time."
             );
     }
+
+    private static IEnumerable<HealthProblem> OfDrains(Places places) =>
+        from fs in places.View.Filesystems
+        let state = DrainStatus.Of(fs.Value.Configured).State
+        where state is DrainStatus.Stalling or DrainStatus.Expired or DrainStatus.HasFailed
+        group fs.Key by state into stuck
+        select new HealthProblem(
+            HealthLevel.Warning,
+            "drain",
+            $"{Named("filesystem", stuck)} not drained: {stuck.Key}",
+            "See 'eos service status drain', mend the cause, and set the status again."
+        );
 
     private static IEnumerable<HealthProblem> OfGroups(Places places)
     {

@@ -36,7 +36,7 @@ internal static class HealthVerbs
 
     /// <summary>
     /// One page of the files that are not healthy, a record each. The one line is the value of `--after` for the next
-    /// page; the last page has none.
+    /// page; the last page has none. With `--incomplete` only those that were written with too few copies.
     /// </summary>
     private sealed class DegradedListOperation(AdminFacts asked, OperationFacts facts)
         : Operation(asked.Request.Head, asked.Who, facts)
@@ -49,7 +49,10 @@ internal static class HealthVerbs
         protected override async Task<IFinal> RunAsync()
         {
             var places = Facts.Places;
-            var sources = DegradedFiles.Sources(await HealthOperation.ReadAbsentAsync(Context, places)).ToList();
+            var isTracker = asked.Has("incomplete");
+            List<FileSource> sources = isTracker
+                ? [FileSource.Incomplete]
+                : [.. DegradedFiles.Sources(await HealthOperation.ReadAbsentAsync(Context, places))];
             if (
                 asked.Option("after").Split('/') is not [var name, var hex, var count]
                 || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var skipped)
@@ -70,7 +73,7 @@ internal static class HealthVerbs
             var room = Room;
             for (; skipped < page.Items.Length && room > 0; skipped++)
             {
-                if (DegradedFiles.Judge(sources[at], page.Items[skipped], places) is not { } health)
+                if (DegradedFiles.Judge(isTracker ? null : sources[at], page.Items[skipped], places) is not { } health)
                     continue;
                 records.Add(await RecordOfAsync(page.Items[skipped], health));
                 room -= records[^1].Pairs.Sum(pair => pair.Key.Length + pair.Value.Length);
@@ -100,6 +103,7 @@ internal static class HealthVerbs
                 .Add("fxid", item.File.ToString())
                 .Add("good", (ulong)health.Good.Length)
                 .Add("nrep", (ulong)health.All.Count())
+                .Add("lid", health.Layout.ToString())
                 .Add("nstripes", (ulong)health.Layout.Stripes)
                 .Add("faults", string.Join(',', faults.Select(found => $"{found.Fs}:{found.Tag}")))
                 .Add("path", directory?.Child(item.Entry!.Name).ToString() ?? item.Entry!.Name);

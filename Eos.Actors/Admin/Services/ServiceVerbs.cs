@@ -16,6 +16,10 @@ internal static class ServiceVerbs
     [
         new("service", "ls", AdminRight.Administrator, f => Read(f, all => Rows(all.Select(RecordOf)))),
         new("service", "status", AdminRight.Administrator, f => Read(f, all => Describe(f, all))),
+        new("service", "queue", AdminRight.Administrator, f => Queue(f, clears: false)),
+        new("service", "clear", AdminRight.Root, f => Queue(f, clears: true)),
+        new("ns", "drain", AdminRight.Root, NsDrain),
+        new("ns", "tracker", AdminRight.Administrator, NsTracker),
         new("service", "config", AdminRight.Root, f => Configure(f.Word(0), f.Word(1))),
     ];
 
@@ -47,6 +51,27 @@ internal static class ServiceVerbs
             .Add("source", note.Source)
             .Add("errc", (ulong)note.Why)
             .Add("text", note.Text);
+
+    private static AdminVerdict Queue(AdminFacts f, bool clears) =>
+        f.Word(0) is ConvertVerbs.Service or FsCloneOperation.Service or FsckVerbs.Repairer
+            ? Run(facts => new QueueOperation(f, clears, facts))
+            : Refuse(Errno.Invalid, $"'{f.Word(0)}' has no queue: converter, clone and repair have");
+
+    private static AdminVerdict NsDrain(AdminFacts f) =>
+        f.Request.Arguments switch
+        {
+            [] or ["list"] => Say(
+                ServiceKeys.KeysOf("drain").Select(key => $"{key}={ServiceKeys.Text(f.Instance, $"drain.{key}")}")
+            ),
+            ["set", var setting] => Configure("drain", setting),
+            _ => Refuse(Errno.Invalid, "ns drain takes: list, or set KEY=VALUE"),
+        };
+
+    /// <summary>A claim on a file ends with its job, so there is nothing to clear.</summary>
+    private static AdminVerdict NsTracker(AdminFacts f) =>
+        f.Word(0) is "" or "list"
+            ? Read(f, all => Rows(all.SelectMany(status => status.Jobs.Select(note => RecordOf(note, status.Name)))))
+            : Refuse(Errno.NotSupported, "ns tracker takes only list: a file is free when its job ends");
 
     private static AdminRecord RecordOf(ServiceStatus status) =>
         AdminRecord

@@ -22,7 +22,8 @@ internal static class DegradedFiles
         };
 
     /// <summary>The health of a file, if it is not healthy and this is the first of its sources; else null.</summary>
-    public static FileHealth? Judge(FileSource source, SourceItem item, Places places)
+    /// <param name="source">Null: whichever.</param>
+    public static FileHealth? Judge(FileSource? source, SourceItem item, Places places)
     {
         if (item.Entry is not { File.Content: var content })
             return null;
@@ -33,7 +34,7 @@ internal static class DegradedFiles
             first = FileSource.OnFilesystem(health.Away.Concat(health.Dead).Min(place => place.Fs));
         else if (!item.Findings.IsEmpty)
             first = Damaged;
-        return health.State != FileState.Healthy && source == first ? health : null;
+        return health.State != FileState.Healthy && (source ?? first) == first ? health : null;
     }
 
     /// <summary>As `eos health` and the counts of its service say it.</summary>

@@ -95,8 +95,16 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     private async Task<SourcePage> ReadQueueAsync(string service)
     {
         var page = await ScanAsync(ServiceRows.Jobs, ServiceRows.Key(service), after);
-        var jobs = page.Rows.Select(row => StoredJob.Shape.Decode(row.Value));
-        return PageOf(jobs.Select(job => new SourceItem(job.File, default, null) { Job = job }), page);
+        var jobs = page.Rows.Select(row => StoredJob.Shape.Decode(row.Value)).ToList();
+        var findings = await ServiceRows.ReadFindingsAsync(Context, jobs.Select(job => job.File));
+        return PageOf(
+            jobs.Select(job => new SourceItem(job.File, default, null)
+            {
+                Job = job,
+                Findings = [.. findings[job.File]],
+            }),
+            page
+        );
     }
 
     /// <summary>The cursor is a directory, and the name after which it goes on; without a name it is done.</summary>

@@ -28,6 +28,8 @@ internal interface IJobHost
     /// <summary>Sets a row soon, or deletes it (null). Rows are stored in the order of the calls.</summary>
     void Store(string index, byte[] key, byte[]? value);
 
+    void StoreStatus(ServiceStatus status);
+
     /// <summary>Stores what a job has found of a file, in place of what was known when it was planned.</summary>
     void Record(SourceItem item, ImmutableArray<Finding> findings);
 

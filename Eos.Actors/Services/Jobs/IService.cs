@@ -58,10 +58,8 @@ internal sealed record Source(
     /// <summary>Its jobs go on when the service names the source no more.</summary>
     public bool LetsJobsFinish { get; init; }
 
-    /// <summary>
-    /// What the end of a pass changes in the configuration. The source as it was at its beginning says it.
-    /// </summary>
-    public Func<PassReport, InstanceState, Revision>? Conclude { get; init; }
+    /// <summary>Is told what came of a pass. It is that of the source as it was when the pass began.</summary>
+    public Action<PassReport>? Ended { get; init; }
 }
 
 /// <summary>One piece of work. No two jobs have the same file at a time, whatever their services.</summary>
@@ -71,7 +69,7 @@ internal sealed record Job(string Text, Func<JobStart, Operation> Start)
     /// <summary>Limits that it shares with other jobs of its service, such as those of one node.</summary>
     public ImmutableArray<(string Name, int Most)> Lanes { get; init; } = [];
 
-    /// <summary>Is told the answer of the operation.</summary>
+    /// <summary>Is told the answer of the operation, once; `Unknown` if it never starts.</summary>
     public Action<IFinal>? Ended { get; init; }
 }
 

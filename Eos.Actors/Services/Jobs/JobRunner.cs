@@ -249,7 +249,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         _reported = reported;
     }
 
-    private void StoreStatus(ServiceStatus status)
+    public void StoreStatus(ServiceStatus status)
     {
         var bytes = ServiceRows.Encode(status);
         if (_storedStatus.TryGetValue(status.Name, out var stored) && stored.AsSpan().SequenceEqual(bytes))

@@ -51,6 +51,8 @@ internal sealed class Pass
     /// <summary>It has a row in the group.</summary>
     public bool IsStored { get; set; }
 
+    public Instant StoredAt { get; set; }
+
     /// <summary>Items of the page that have no plan yet.</summary>
     public Queue<SourceItem> Waiting { get; } = new();
 

@@ -25,6 +25,12 @@ internal sealed record ServiceFacts(
 
     public int Number(string key) => (int)(ServiceKeys.Number(Instance, key) ?? 0);
 
+    /// <summary>The spaces that have this switch on.</summary>
+    public IEnumerable<string> SpacesWith(string key) =>
+        View.Configuration.Spaces.Keys.Where(space => View.Configuration.IsOn(space, key));
+
+    public double Number(string space, string key) => SpaceKeys.NumberOf(View.Configuration, space, key);
+
     /// <summary>Replicas and stripes that a filesystem has last reported.</summary>
     public ulong FilesOn(FsId fs) => View.Filesystems.GetValueOrDefault(fs)?.Report.Usage.Replicas ?? 0;
 }

@@ -22,6 +22,8 @@ internal sealed class ServiceLedger(ServiceStatus stored)
     private ServiceStatus _status = stored;
     private ulong _seen;
 
+    public ImmutableArray<JobNote> Failures => _status.Failures;
+
     public void NoteSeen() => _seen++;
 
     public void NoteDone(FileId file, ulong bytes)

@@ -74,6 +74,11 @@ internal sealed class ServiceRun(
             _passes[source.Name] = pass;
         }
 
+        // a job that waits for its lane may be the one that has spent its source
+        foreach (
+            var pass in before.Values.Where(pass => _isOn && pass is { Held: not null, Source.LetsJobsFinish: true })
+        )
+            _passes.TryAdd(pass.Source.Name, pass);
         foreach (var gone in before.Values.Where(pass => !_passes.ContainsKey(pass.Source.Name)))
             Forget(gone);
         Abandon(job => !_isOn || !(IsCurrent(job.Pass) || job.Pass.Source.LetsJobsFinish));
@@ -120,6 +125,9 @@ internal sealed class ServiceRun(
 
     private void Forget(Pass pass)
     {
+        if (pass.Held is (_, var held))
+            Skip(pass, held);
+        pass.Held = null;
         if (pass.Source.IsRemembered)
             storedPasses[pass.Source.Name] = pass.Record with { Cursor = null };
         else if (pass.IsStored)
@@ -163,7 +171,7 @@ internal sealed class ServiceRun(
 
     private void Read(Pass pass, byte[] cursor)
     {
-        if (cursor.Length > 0)
+        if (cursor.Length > 0 && host.Now - pass.StoredAt >= host.Facts.Settings.Tick)
             Store(pass);
 
         pass.IsReading = true;
@@ -195,10 +203,7 @@ internal sealed class ServiceRun(
 
     private void Conclude(Pass pass)
     {
-        var report = pass.Report;
-        if (pass.Begun!.Conclude is { } conclude)
-            host.Revise(now => conclude(report, now));
-
+        pass.Begun!.Ended?.Invoke(pass.Report);
         pass.End(host.Now);
         if (pass.Source.IsRemembered)
             Store(pass);
@@ -210,6 +215,7 @@ internal sealed class ServiceRun(
     private void Store(Pass pass)
     {
         pass.IsStored = true;
+        pass.StoredAt = host.Now;
         host.Store(ServiceRows.Passes, ServiceRows.Key(Name, pass.Source.Name), ServiceRows.Encode(pass.Record));
     }
 
@@ -228,8 +234,14 @@ internal sealed class ServiceRun(
             if (item.File == default || host.Claims.Add(item.File))
                 Start(pass, item, job);
             else
-                pass.Report = pass.Report with { Deferred = pass.Report.Deferred + 1 };
+                Skip(pass, job);
         }
+    }
+
+    private static void Skip(Pass pass, Job job)
+    {
+        pass.Report = pass.Report with { Deferred = pass.Report.Deferred + 1 };
+        job.Ended?.Invoke(new Unknown(default, "the job was not started"));
     }
 
     private (SourceItem, Job)? PlanNext(Pass pass)
@@ -238,7 +250,8 @@ internal sealed class ServiceRun(
         {
             _ledger.NoteSeen();
             pass.Report = pass.Report with { Seen = pass.Report.Seen + 1 };
-            if (!_ledger.IsResting(item.File, host.Now) && pass.Source.Plan(item, host.Facts, pass.Tally) is { } job)
+            var rests = item.Job is null && _ledger.IsResting(item.File, host.Now);
+            if (!rests && pass.Source.Plan(item, host.Facts, pass.Tally) is { } job)
                 return (item, job);
         }
 
@@ -284,15 +297,23 @@ internal sealed class ServiceRun(
         if (result.Findings is { } findings)
             host.Record(item, findings);
 
-        var report = pass.Report;
+        var failures = _ledger.Failures;
         var mayPass =
             result.Failure is { } why && JobResult.MayPass(why.Why) && item.Job is not { Tries: >= MostTries };
-        if (item.Job is { } queued)
-        {
-            var again = mayPass ? StoredJob.Shape.Encode(queued with { Tries = queued.Tries + 1 }) : null;
-            host.Store(ServiceRows.Jobs, ServiceRows.Key(Name, queued.File, queued.Slot), again);
-        }
+        Count(pass, item, result, mayPass);
+        if (item.Job is not { } queued)
+            return;
 
+        // who waits for the job finds its failure as soon as its row is gone
+        if (failures != _ledger.Failures)
+            host.StoreStatus(Status);
+        var again = mayPass ? StoredJob.Shape.Encode(queued with { Tries = queued.Tries + 1 }) : null;
+        host.Store(ServiceRows.Jobs, ServiceRows.Key(Name, queued.File, queued.Slot), again);
+    }
+
+    private void Count(Pass pass, SourceItem item, JobResult result, bool mayPass)
+    {
+        var report = pass.Report;
         if (result.Failure is not { } failure)
         {
             pass.Report = report with { Done = report.Done + 1 };
@@ -310,7 +331,7 @@ internal sealed class ServiceRun(
                 Failed = report.Failed + 1,
             };
         _ledger.NoteFailure(item.File, pass.Source.Name, failure, isFinal: !mayPass, host.Now);
-        if (service.BacksOff && (!mayPass || failure.Why == Errno.NetworkUnreachable))
+        if (service.BacksOff && item.Job is null && (!mayPass || failure.Why == Errno.NetworkUnreachable))
             _ledger.Rest(item.File, host.Facts.Settings.Interval, host.Now);
     }
 

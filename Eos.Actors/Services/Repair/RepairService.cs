@@ -28,6 +28,10 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         var dead = facts.Absent.Where(fs => facts.Places.PresenceOf(fs) == Presence.Dead).ToList();
         return
         [
+            new("queue", new FileSource.Queue(Name), interval, (item, _, _) => Examine(item))
+            {
+                QuietInterval = QuietInterval,
+            },
             new("findings", DegradedFiles.Damaged, interval, (item, _, _) => Examine(item)),
             .. dead.Select(fs => OnDead(fs, isUrgent: true)),
             new("incomplete", FileSource.Incomplete, incompleteInterval, (item, now, _) => Plan(item, now)),
@@ -58,7 +62,8 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     /// <summary>Reads all copies of a file of which one was found bad, and repairs them.</summary>
     public static Job Examine(SourceItem item, bool repairs = true)
     {
-        var kind = item.Findings.All(found => found.Fault == CopyFault.Offline) ? OrderKind.Look : OrderKind.Verify;
+        var isInDoubt = item.Job is null && item.Findings.All(found => found.Fault == CopyFault.Offline);
+        var kind = isInDoubt ? OrderKind.Look : OrderKind.Verify;
         return new Job(repairs ? "verify and repair" : "verify", start => new RepairJob(item, start)
         {
             Examines = kind,

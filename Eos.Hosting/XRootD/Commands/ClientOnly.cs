@@ -32,6 +32,33 @@ internal static class ClientOnly
             ]
         ),
         (
+            "its message is not understood here; use the eos command of this instance",
+            [
+                "accounting",
+                "accounting report",
+                "convert",
+                "convert clear",
+                "convert config",
+                "convert file",
+                "convert list",
+                "convert rule",
+                "file convert",
+                "fsck",
+                "fsck config",
+                "fsck repair",
+                "fsck report",
+                "fsck stat",
+                "geosched",
+                "geosched disabled",
+                "geosched show",
+                "inspector",
+                "ns drain",
+                "space groupbalancer",
+                "space groupdrainer",
+                "tracker",
+            ]
+        ),
+        (
             "programs of EOS do not send it",
             [
                 "node txgw",
@@ -43,7 +70,9 @@ internal static class ClientOnly
                 "health files",
                 "health nodes",
                 "health placement",
+                "service clear",
                 "service config",
+                "service queue",
                 "service ls",
                 "service status",
             ]

@@ -13,7 +13,7 @@ internal static class FileMessages
             request,
             (2, adjust => Of("adjustreplica").Flag("--nodrop", adjust.Flag(1)).Option("--exclude-fs", adjust.Text(4))),
             (3, check => Of("check").OptionalText(check.Text(1))),
-            (4, _ => new("file", "convert")),
+            (4, _ => throw ClientOnly.Refuse("file convert")),
             (5, copy => WithFlags(Of("copy"), copy, (2, "-f"), (3, "-c"), (4, "-s")).Path(copy.Text(1))),
             (6, drop => Of("drop").Flag("-f", drop.Flag(2)).Text(drop.Number(1), "the filesystem")),
             (7, layout =>

@@ -52,7 +52,7 @@ internal static class KeyedCommands
             "vid" => KeyedVidCommands.Parse(keys),
             "access" => Access(keys),
             // the command line says of these what does something like them
-            "accounting" or "archive" or "backup" or "fusex" or "geosched" or "monit" => new(keys["mgm.cmd"]),
+            "archive" or "backup" or "fusex" or "monit" => new(keys["mgm.cmd"]),
             var verb when ClientOnly.ReasonOf(verb) is not null => throw ClientOnly.Refuse(verb),
             var other => throw new EosException(Errno.NotSupported, $"there is no command '{other}'"),
         };

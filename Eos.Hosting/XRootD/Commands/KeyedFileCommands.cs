@@ -67,7 +67,9 @@ internal static class KeyedFileCommands
                     Errno.NotSupported,
                     "disk servers of Eos are not compared by a client: use 'file check' of its own command line"
                 );
-            case "convert" or "workflow":
+            case "convert":
+                throw ClientOnly.Refuse("file convert");
+            case "workflow":
                 return words;
             default:
                 throw KeyedCommands.Unknown("file", verb);

@@ -20,7 +20,7 @@ internal static class NamespaceMessages
             ),
             (6, Cache),
             (7, Quota),
-            (8, _ => new("ns", "drain")),
+            (8, _ => throw ClientOnly.Refuse("ns drain")),
             (9, ids =>
                 new CommandWords("ns", "reserve-ids")
                     .Text(ids.Number(1), "the file")

@@ -23,8 +23,8 @@ internal static class SpaceMessages
             (10, get => Of("node-get", get).Text(get.Text(2), "the key")),
             (11, _ => new("space", "tracker")),
             (12, _ => new("space", "inspector")),
-            (13, _ => new("space", "groupbalancer")),
-            (14, _ => new("space", "groupdrainer"))
+            (13, _ => throw ClientOnly.Refuse("space groupbalancer")),
+            (14, _ => throw ClientOnly.Refuse("space groupdrainer"))
         );
 
     private static CommandWords Reset(Fields reset)

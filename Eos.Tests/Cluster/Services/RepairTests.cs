@@ -58,6 +58,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await SaysAsync("FAIL: 1 file is lost", "health");
         await SaysAsync("status=locations::lost", $"fileinfo {space.PathOf("f")} -m");
         await SaysAsync($"fxid={file.Id} findings: 0 good replicas online", "service status repair");
+        await RefusedAsync((Errno)1, "warning: 1 file is lost", "ns check");
         Assert.Contains($"lost     0/2 {space.PathOf("f")}", await MustAsync("health files lost"));
         Assert.Matches(@"files inaccessible\s+:= 1", await MustAsync($"fs status {file.Content.Locations[0]} -r"));
         Assert.Equal(file.Content.Locations.ToArray(), (await space.RecordAsync("f")).Content.Locations.ToArray());

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Eos.Api;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Gateway;
@@ -10,6 +11,7 @@ using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Views;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Support;
@@ -27,7 +29,7 @@ public sealed class ServiceInstance : IAsyncLifetime
         "eos.formation.isolation=120s",
         "eos.master.lease=60s",
         "eos.master.move-timeout=60s",
-        "eos.services.tick=50ms",
+        "eos.services.tick=100ms",
         "eos.services.interval=200ms",
         "eos.services.review-interval=2s",
         "eos.services.order-lease=2s",
@@ -141,6 +143,23 @@ public sealed class ServiceInstance : IAsyncLifetime
             moved => moved.Code == 0,
             "the role moves"
         );
+    }
+
+    /// <summary>Unregisters and stops filesystems, whatever they still have.</summary>
+    internal async Task RemoveAsync(IReadOnlyCollection<FsId> filesystems)
+    {
+        var removal = filesystems.Aggregate(Revision.None, (some, fs) =>
+            some.With(fs, FsConfiguration.UnregisteredKey, 1)
+        );
+        await _eos.Instance.Ask<InstanceProtocol.Changed>(
+            new InstanceProtocol.Change(OpSource.Fresh().Next(), _ => removal),
+            Eventually.Patience
+        );
+        foreach (var fs in filesystems)
+        {
+            VolumeOf(fs).Writable.Set();
+            System.Stop(_filesystems[fs].Filesystem.Actor);
+        }
     }
 
     internal FolderDisk DiskOf(FsId fs) => (FolderDisk)_filesystems[fs].Filesystem.Gate.Disk;

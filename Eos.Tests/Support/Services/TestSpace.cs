@@ -118,8 +118,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name)
     public async Task ClearAsync()
     {
         await eos.MustAsync($"rm -r --no-confirmation {Directory}");
-        foreach (var fs in Filesystems)
-            await eos.MustAsync($"fs config {fs} configstatus=rw");
+        await eos.RemoveAsync(Filesystems);
     }
 
     private int StripeOn(FsId fs, FileRecord file)

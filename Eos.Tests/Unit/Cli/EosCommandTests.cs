@@ -23,10 +23,9 @@ public sealed class EosCommandTests
     }
 
     [Theory]
-    [InlineData("fsck report -a", "'fsck' of EOS is not there yet: 'ns check' compares")]
+    [InlineData("rclone copy a b", "'rclone' of EOS is not there yet: 'cp -r' copies")]
     [InlineData("--comment why io stat", "'io' of EOS is not there yet: ")]
     [InlineData("help archive", "'archive' of EOS is not there yet (errc=95)")]
-    [InlineData("file convert /eos/dev/f replica:2", "'file convert' of EOS is not there yet: ")]
     public async Task What_is_not_there_yet_says_so_and_what_does_something_like_it(string line, string text)
     {
         var gateway = new FakeGateway();

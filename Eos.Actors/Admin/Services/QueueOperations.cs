@@ -1,0 +1,91 @@
+using System.Globalization;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>Puts a job for one file into the queue of a service. EBUSY if the file has one there.</summary>
+/// <param name="describe">The text of the job for a file, or why there is none.</param>
+internal sealed class SubmitOperation(
+    AdminFacts asked,
+    string service,
+    string path,
+    Func<FileRecord, (string Text, Refusal? Refusal)> describe,
+    OperationFacts facts
+) : ReplicaOperation(asked.Request.Head, asked.Who, facts)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        var ((real, found), end) = await FindFileAsync(path);
+        if (end is not null)
+            return end;
+
+        var file = found.Record;
+        var (text, refusal) = describe(file);
+        if (refusal is not null)
+            return Refuse(refusal, real);
+        if (
+            await Context.ReadRowsAsync(ServiceRows.Jobs, ServiceRows.Key(service, file.Id, ""), default, 1)
+            is not { } there
+        )
+            return Refuse(Errno.NotSupported, "this instance has no indexes, so no service goes through its files");
+        if (there.Rows is [var row] && StoredJob.Shape.Decode(row.Value).By != Op)
+            return Refuse(Errno.Busy, $"{real}: already scheduled file");
+
+        var change = new RunnerProtocol.ChangeJobs(service, [new StoredJob(file.Id, "", text, file.Open, Op)], []);
+        if (!await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience))
+            return new Unknown(Op, "the master has not answered");
+        return new Report(Op, [AdminRecord.Empty.Add("fxid", file.Id.ToString()).Add("job", text)], []);
+    }
+}
+
+/// <summary>
+/// `service queue NAME [FXID]` lists the jobs that were asked of a service; `service clear NAME` removes them.
+/// </summary>
+internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFacts facts)
+    : Operation(asked.Request.Head, asked.Who, facts)
+{
+    private const int PageSize = 300;
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var service = asked.Word(0);
+        var prefix = ServiceRows.Key(service);
+        if (asked.Word(1) is { Length: > 0 } fxid)
+        {
+            if (!ulong.TryParse(fxid, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number))
+                return Refuse(Errno.Invalid, $"'{fxid}' is no fxid");
+            prefix = ServiceRows.Key(service, new FileId(number), "");
+        }
+
+        // a page ends with all jobs of its last file
+        var from = asked.Request.From;
+        var page = await Context.ReadRowsAsync(
+            ServiceRows.Jobs,
+            prefix,
+            from == 0 ? null : ServiceRows.Key(service, new FileId(from), "~"),
+            PageSize
+        );
+        var jobs = page?.Rows.Select(row => StoredJob.Shape.Decode(row.Value)).ToList() ?? [];
+        var hasMore = page?.More == true;
+        if (hasMore && jobs[0].File != jobs[^1].File && jobs[^1].File is var cut)
+            jobs.RemoveAll(job => job.File == cut);
+
+        var removal = new RunnerProtocol.ChangeJobs(service, [], [.. jobs]);
+        if (clears && jobs.Count > 0 && !await RunnerProtocol.SendAsync(Context, removal, Facts.Settings.NodePatience))
+            return new Unknown(Op, "the master has not answered");
+
+        var records = jobs.Select(job =>
+            AdminRecord.Empty.Add("fxid", job.File.ToString()).Add("job", job.Text).Add("tries", job.Tries)
+        );
+        return new Report(
+            Op,
+            clears ? [] : [.. records],
+            clears && !hasMore ? ["info: list cleared"] : [],
+            hasMore ? jobs[^1].File.Value : 0
+        );
+    }
+}

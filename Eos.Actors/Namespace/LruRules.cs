@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Eos.Kernel;
+using Eos.Kv;
+
+namespace Eos.Namespace;
+
+/// <summary>Which files a rule means: `PATTERN:AGE`, and `:&lt;SIZE` or `:&gt;SIZE`.</summary>
+internal sealed record LruMatch(string Pattern, Regex Names, TimeSpan Age, char Comparison, ulong Size)
+{
+    public bool Fits(FileEntry entry, Instant now)
+    {
+        var size = entry.File.Content.Size;
+        return now - entry.File.Times.Changed > Age
+            && (Comparison != '<' || size < Size)
+            && (Comparison != '>' || size > Size)
+            && Names.IsMatch(entry.Name);
+    }
+}
+
+/// <summary>
+/// What the attributes of a directory ask of the LRU service. An attribute that is wrong asks nothing.
+/// </summary>
+/// <param name="EmptyAge">Null: the directory stays.</param>
+/// <param name="Watermarks">Parts of the project's quota; null: there are none.</param>
+/// <param name="Fault">What is wrong with an attribute; null: nothing.</param>
+internal sealed record LruPolicy(
+    TimeSpan? EmptyAge,
+    ImmutableArray<LruMatch> Expiries,
+    ImmutableArray<LruMatch> Conversions,
+    (double Low, double High)? Watermarks,
+    Refusal? Fault
+);
+
+/// <summary>The grammar of `sys.lru.*`. Pure.</summary>
+internal static class LruRules
+{
+    public const string Prefix = "sys.lru.";
+
+    private const string Empty = Prefix + "expire.empty",
+        Expire = Prefix + "expire.match",
+        Convert = Prefix + "convert.match",
+        Low = Prefix + "lowwatermark",
+        High = Prefix + "highwatermark";
+
+    /// <summary>Seconds. `m` is missing on purpose: EOS reads `10m` as ten million seconds.</summary>
+    private static readonly (string Suffix, long Seconds)[] Units =
+    [
+        ("min", 60),
+        ("mo", 31 * 86_400),
+        ("s", 1),
+        ("h", 3600),
+        ("d", 86_400),
+        ("w", 7 * 86_400),
+        ("y", 365 * 86_400),
+        ("", 1),
+    ];
+
+    /// <summary>Why a directory may not have this attribute; null: it may, or it is none of these.</summary>
+    public static Refusal? Check(string key, string value) =>
+        key switch
+        {
+            Empty when AgeOf(value) is null => Invalid(key, value, "an age such as 30s, 10min, 2h, 7d, 1w, 1mo or 1y"),
+            Expire when MatchesOf(value, isGlob: false) is null => Invalid(
+                key,
+                value,
+                "REGEX:AGE[:<SIZE|:>SIZE], several parted by commas"
+            ),
+            Convert when MatchesOf(value, isGlob: true) is null => Invalid(
+                key,
+                value,
+                "GLOB:AGE[:<SIZE|:>SIZE], several parted by commas"
+            ),
+            Low or High when PartOf(value) is null => Invalid(key, value, "a percentage above 0 and below 100"),
+            _ => null,
+        };
+
+    public static LruPolicy Parse(IReadOnlyDictionary<string, string> attributes)
+    {
+        var fault = attributes
+            .Select(attribute => Check(attribute.Key, attribute.Value))
+            .FirstOrDefault(refusal => refusal is not null);
+        var (low, high) = (PartOf(Text(Low)), PartOf(Text(High)));
+        if (low > high)
+            fault ??= new Refusal(Errno.Invalid, $"{Low} is above {High}");
+
+        return new LruPolicy(
+            AgeOf(Text(Empty)),
+            MatchesOf(Text(Expire), isGlob: false) ?? [],
+            MatchesOf(Text(Convert), isGlob: true) ?? [],
+            low <= high ? (low.Value, high.Value) : null,
+            fault
+        );
+
+        string Text(string key) => attributes.GetValueOrDefault(key, "");
+    }
+
+    private static Refusal Invalid(string key, string value, string wanted) =>
+        new(Errno.Invalid, $"{key} is {wanted}, not '{value}'");
+
+    private static double? PartOf(string text) =>
+        double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent)
+        && percent is > 0 and < 100
+            ? percent / 100
+            : null;
+
+    private static TimeSpan? AgeOf(string text)
+    {
+        var (suffix, seconds) = Units.First(unit => text.EndsWith(unit.Suffix, StringComparison.Ordinal));
+        var isNumber = uint.TryParse(
+            text.AsSpan(0, text.Length - suffix.Length),
+            NumberStyles.None,
+            CultureInfo.InvariantCulture,
+            out var count
+        );
+        return isNumber && count * seconds <= uint.MaxValue ? TimeSpan.FromSeconds(count * seconds) : null;
+    }
+
+    /// <summary>Null: one of them is wrong, so none counts.</summary>
+    private static ImmutableArray<LruMatch>? MatchesOf(string text, bool isGlob)
+    {
+        var matches = text.Split(',').Select(rule => MatchOf(rule, isGlob)).ToList();
+        return matches.Contains(null) ? null : [.. matches.OfType<LruMatch>()];
+    }
+
+    private static LruMatch? MatchOf(string rule, bool isGlob)
+    {
+        if (
+            rule.Split(':') is not [{ Length: > 0 } pattern, var age, .. { Length: <= 1 } limit]
+            || AgeOf(age) is not { } least
+        )
+            return null;
+        if (
+            NamesOf(
+                isGlob || pattern == "*"
+                    ? Regex.Escape(pattern).Replace(@"\*", ".*", StringComparison.Ordinal)
+                    : pattern
+            )
+            is not { } names
+        )
+            return null;
+
+        return limit switch
+        {
+            [] => new LruMatch(pattern, names, least, ' ', 0),
+            [[('<' or '>') and var comparison, .. var size]] when ByteCount.Parse(size.TrimEnd('B')) is { } bytes =>
+                new LruMatch(pattern, names, least, comparison, bytes),
+            _ => null,
+        };
+    }
+
+    /// <summary>It must match the whole name, and takes time in proportion to the name.</summary>
+    private static Regex? NamesOf(string pattern)
+    {
+        const RegexOptions options = RegexOptions.NonBacktracking | RegexOptions.Singleline;
+        try
+        {
+            _ = new Regex(pattern); // alone, so that no bracket of it closes ours
+            return new Regex($@"\A(?:{pattern})\z", options);
+        }
+        catch (Exception wrong) when (wrong is ArgumentException or NotSupportedException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,177 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Removes what the LRU service has found, as root's `rm` does: the recycle bin takes what it would take.
+/// </summary>
+internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBin.Keeper, start.Facts)
+{
+    /// <summary>Neither the instance's own directories nor versions are cleaned.</summary>
+    public static bool IsSpared(EosPath path, string instance) =>
+        path.Names is ["eos", var name, "proc", ..] && name == instance || path.Names.Any(HiddenNames.IsVersions);
+
+    /// <summary>A file that was changed since it was judged stays.</summary>
+    protected async Task<Refusal?> RemoveAsync(EosPath path, DirectoryId directory, FileRecord judged)
+    {
+        if (
+            await AskAsync(Lookup(directory, path.Name))
+            is not DirectoryProtocol.Found { Entry: FileEntry { File: var file } }
+        )
+            return null;
+        if (file.Id != judged.Id || file.Times.Changed != judged.Times.Changed)
+            return null;
+
+        var answer = await WithOwnIdAsync(call =>
+            new RemoveFileOperation(
+                new RemoveFile(HeadOf(call), path.ToString()) { Only = file.Id },
+                Who,
+                Facts
+            ).RunAsync(Context)
+        );
+        return answer is Refused { Why: Errno.NoEntry or Errno.Stale } ? null : JobResult.Of(answer).Failure;
+    }
+}
+
+internal sealed class ExpiryJob(SourceItem item, JobStart start) : LruJob(start)
+{
+    protected override async Task<IFinal> RunAsync() =>
+        new JobResult(
+            Op,
+            await RemoveAsync(item.Walked!.Path.Child(item.Entry!.Name), item.Directory, item.Entry.File)
+        );
+}
+
+/// <summary>Removes a directory that is still empty, unchanged, and at its path.</summary>
+internal sealed class EmptyDirectoryJob(WalkedDirectory directory, JobStart start) : LruJob(start)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        var (found, _) = await FindAsync(directory.Path);
+        if (
+            found is not FoundDirectory { Record: var now }
+            || now.Id != directory.Record.Id
+            || now.Times.Changed != directory.Record.Times.Changed
+        )
+            return new JobResult(Op, null);
+
+        var answer = await WithOwnIdAsync(call =>
+            new RemoveDirectoryOperation(
+                new RemoveDirectory(HeadOf(call), directory.Path.ToString()),
+                Who,
+                Facts
+            ).RunAsync(Context)
+        );
+        return answer is Refused { Why: Errno.NoEntry or Errno.NotEmpty } ? new JobResult(Op, null) : answer;
+    }
+}
+
+/// <summary>
+/// Fails with a reason, so that a rule that can't be followed shows among the failures of the service.
+/// </summary>
+internal sealed class FaultyRuleJob(EosPath directory, Refusal why, JobStart start) : LruJob(start)
+{
+    protected override Task<IFinal> RunAsync() => Task.FromResult<IFinal>(Refuse(why, directory));
+}
+
+/// <summary>
+/// Removes the oldest files of a quota node whose project uses more than the high mark, until it is at the low one. It
+/// goes by the files that it has counted itself: the sums of quota are some seconds late.
+/// </summary>
+internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double High) marks, JobStart start)
+    : LruJob(start)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        if (
+            await AskAsync(new QuotaProtocol.ReadQuota(node.Record.Id, Facts.NewOp()))
+            is not QuotaProtocol.QuotaRead quota
+        )
+            return new JobResult(Op, null);
+
+        var limit = quota.Book.Limits.GetValueOrDefault(QuotaSubject.Project).Volume;
+        if (limit == 0)
+            return Refuse(Errno.Invalid, $"{node.Path}: watermarks need a project quota (gid 99) on its volume");
+        if (quota.Book.UsageOf(QuotaSubject.Project, quota.Usage).Physical <= marks.High * limit)
+            return new JobResult(Op, null);
+
+        for (var (mark, before) = (marks.High, ulong.MaxValue); ; mark = marks.Low)
+        {
+            var oldest = new OldestFiles(Facts.Settings.Instance);
+            await new TreeWalk(Context, oldest, () => Caller, Facts).RunAsync([
+                new TreeNode(node.Path.ToString(), 0, node.Record.Id, null, null),
+            ]);
+            if (oldest.Bytes <= mark * limit || oldest.Bytes >= before)
+                return new JobResult(Op, null);
+
+            before = oldest.Bytes;
+            if (await RemoveOldestAsync(oldest, oldest.Bytes - (marks.Low * limit)) is { } failure)
+                return new JobResult(Op, failure);
+        }
+    }
+
+    private async Task<Refusal?> RemoveOldestAsync(OldestFiles oldest, double bytes)
+    {
+        foreach (var (path, directory, file) in oldest.OldestFirst.TakeWhile(_ => bytes > 0))
+        {
+            if (await RemoveAsync(EosPath.Parse(path).Path!, directory, file) is { } failure)
+                return failure;
+            bytes -= Usage.Measure(file).Physical;
+        }
+
+        return null;
+    }
+
+    /// <summary>Counts the bytes of a quota node, and keeps its oldest files. Nodes below it are others'.</summary>
+    private sealed class OldestFiles(string instance) : ITreeVisitor
+    {
+        private const int MostKept = 10_000;
+
+        private readonly PriorityQueue<(string Path, DirectoryId Directory, FileRecord File), long> _youngestFirst =
+            new();
+        private (TreeNode? Directory, bool Counts, bool IsSpared) _last;
+
+        public ulong Bytes { get; private set; }
+
+        public IEnumerable<(string Path, DirectoryId Directory, FileRecord File)> OldestFirst =>
+            _youngestFirst.UnorderedItems.OrderByDescending(kept => kept.Priority).Select(kept => kept.Element);
+
+        public TreeStep Plan(TreeNode directory) =>
+            directory.Parent is { Parent: not null, Self.IsQuotaNode: true } ? TreeStep.Skip : TreeStep.Descend;
+
+        public void File(TreeNode directory, FileEntry file)
+        {
+            if (_last.Directory != directory)
+                _last = (
+                    directory,
+                    directory is not { Parent: not null, Self.IsQuotaNode: true },
+                    EosPath.Parse(directory.Path).Path is not { } path || IsSpared(path, instance)
+                );
+            if (!_last.Counts)
+                return;
+
+            Bytes += Usage.Measure(file.File).Physical;
+            if (_last.IsSpared || file.File.Content.Size == 0)
+                return;
+
+            _youngestFirst.Enqueue(
+                (directory.PathOf(file.Name), directory.Id, file.File),
+                -file.File.Times.Changed.Nanoseconds
+            );
+            if (_youngestFirst.Count > MostKept)
+                _youngestFirst.Dequeue();
+        }
+
+        public void Enter(TreeNode directory) { }
+
+        public void Leave(TreeNode directory) { }
+
+        public void Fail(TreeNode directory, Refusal why) { }
+
+        public Task PauseAsync() => Task.CompletedTask;
+    }
+}

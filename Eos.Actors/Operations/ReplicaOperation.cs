@@ -1,0 +1,158 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// What the verbs about replicas have in common: the file, as root, and a capability that tells filesystems what its
+/// bytes are and where.
+/// </summary>
+public abstract class ReplicaOperation(Head head, VirtualIdentity who, OperationFacts facts)
+    : Operation(head, who, facts)
+{
+    /// <summary>How long a command waits for what it has ordered. What takes longer goes on by itself.</summary>
+    internal TimeSpan Patience { get; init; } = facts.Settings.RequestDeadline / 2;
+
+    /// <summary>Of a service: its transfers yield to users.</summary>
+    private protected virtual bool IsBackground => false;
+
+    /// <summary>Of a service: bytes a second of each transfer at most; 0: any number.</summary>
+    private protected virtual ulong Bandwidth => 0;
+
+    /// <summary>The path that a text means, and the file there. Only root may arrange replicas.</summary>
+    protected async Task<Result<(EosPath Path, FoundFile File)>> FindFileAsync(string text)
+    {
+        var (path, refused) = await ParseAsync(text);
+        if (refused is not null)
+            return new(refused);
+        if (!Who.IsRoot)
+            return Refuse(Errno.NotPermitted, $"{path}: only root arranges replicas");
+        var (found, end) = await FindAsync(path);
+        if (end is not null)
+            return new(end);
+        if (found is not FoundFile file)
+            return Refuse(Errno.IsADirectory, $"{path}: is a directory");
+        return (path, file);
+    }
+
+    /// <summary>The places of the file that serve now, the best first.</summary>
+    protected ImmutableArray<FsId> Serving(FileRecord file) =>
+        Access.Order(
+            ViewRules.Holders(Facts.View(), file.Content.Locations, Facts.Now, Facts.Settings.OfflineAfter),
+            Facts.Settings.Geotag,
+            Facts.Turn
+        );
+
+    protected string Capability(EosPath path, DirectoryId parent, FileRecord file, ImmutableArray<FsId> serving) =>
+        Facts.Sign(
+            new Capability(
+                CapabilityOperation.Read,
+                file.Open,
+                file.Id,
+                parent,
+                path.ToString(),
+                ViewRules.Places(Facts.View(), serving),
+                new CapabilityContent(
+                    file.Content.Layout,
+                    file.Content.Checksum,
+                    file.Content.Size,
+                    0,
+                    Facts.Settings.MaxFileSize,
+                    0
+                ),
+                new CapabilityGrant(file.Owner.Uid, file.Owner.Gid, Facts.Now + Facts.Settings.CapabilityLife)
+            )
+            {
+                Generation = file.Content.Generation,
+                IsBackground = IsBackground,
+                Pace = new CapabilityPace(Bandwidth, SyncsEach: false),
+            }
+        );
+
+    /// <summary>Gives the orders of a command and waits for them.</summary>
+    /// <returns>The first failure; null: all are done, or go on.</returns>
+    private protected async Task<Refusal?> AwaitOrdersAsync(params ImmutableArray<ReplicaOrder> orders)
+    {
+        var failed = (await Context.OrderAsync(orders, Patience)).FirstOrDefault(result => result.Why != Errno.None);
+        return failed is null ? null : new Refusal(failed.Why, $"filesystem {failed.Fs}: {failed.Text}");
+    }
+
+    /// <summary>Where a new replica or stripe is read from, the first choice first.</summary>
+    /// <param name="moves">The source comes last then: a repair of it would bring it back after the move.</param>
+    private protected ImmutableArray<FsId> SourcesOf(FileRecord file, FsId source, bool moves)
+    {
+        var others = Serving(file).Remove(source);
+        return moves ? [.. others, source] : [source, .. others];
+    }
+
+    /// <summary>The replica on one filesystem is to go, and all others are to stay.</summary>
+    private protected DropRequest DropOf(EosPath path, DirectoryId parent, FileRecord file, FsId fs)
+    {
+        var serving = Serving(file);
+        return new DropRequest(file, serving.Remove(fs), Capability(path, parent, file, serving));
+    }
+
+    /// <summary>Why the second filesystem can't fetch the file's bytes from the first; null: it can.</summary>
+    protected Refusal? WhyNot(FileRecord file, FsId source, FsId target)
+    {
+        var there = ViewRules
+            .Candidates(Facts.View(), Facts.Now, Facts.Settings.OfflineAfter)
+            .FirstOrDefault(c => c.Fs == target);
+        return !file.Content.Locations.Contains(source)
+                ? new Refusal(Errno.NoEntry, $"no replica on filesystem {source}")
+            : file.Content.Locations.Contains(target) ? new Refusal(Errno.Exists, $"filesystem {target} has a replica")
+            : !Serving(file).Contains(source)
+                ? new Refusal(Errno.NetworkUnreachable, $"filesystem {source} does not serve")
+            : there is null ? new Refusal(Errno.NoEntry, $"there is no filesystem {target}")
+            : !there.Writable ? new Refusal(Errno.ReadOnly, $"filesystem {target} takes nothing now")
+            : there.Usable <= file.Content.Size / (ulong)file.Content.Layout.Needed
+                ? new Refusal(Errno.NoSpace, $"filesystem {target} has no room for {file.Content.Size} bytes")
+            : null;
+    }
+
+    /// <summary>Has the directory store the open of a conversion.</summary>
+    /// <returns>The capability to write the new places.</returns>
+    private protected async Task<Result<string>> OpenConversionAsync(
+        FoundFile found,
+        LayoutId layout,
+        ImmutableArray<FsId> places,
+        DirectoryProtocol.Call call
+    )
+    {
+        var file = found.Record;
+        var content = file.Content;
+        var wanted = new DirectoryProtocol.OpenPlan(file.Id, layout, places, content.Size)
+        {
+            Booking = content.Size,
+            Converts = file.Open,
+        };
+        var reply = await AskAsync(new DirectoryProtocol.OpenConversion(found.Parent, call, found.Entry.Name, wanted));
+        if (reply is not DirectoryProtocol.FileOpened { Open: var open })
+            return Refuse(reply, found.Path);
+
+        var capability = new Capability(
+            CapabilityOperation.Write,
+            open.Id,
+            file.Id,
+            found.Parent,
+            found.Path.ToString(),
+            ViewRules.Places(Facts.View(), open.Plan.Locations),
+            new CapabilityContent(open.Plan.Layout, content.Checksum, open.Plan.Size, 0, 0, content.Size),
+            new CapabilityGrant(file.Owner.Uid, file.Owner.Gid, Facts.Now + Facts.Settings.CapabilityLife)
+        )
+        {
+            Modified = file.Times.Modified,
+            IsConversion = true,
+            IsBackground = IsBackground,
+            Generation = content.Generation,
+        };
+        return Facts.Sign(capability);
+    }
+}

@@ -1,0 +1,55 @@
+namespace Eos.Scheduling;
+
+/// <summary>How placement chooses among filesystems that spread a file equally well.</summary>
+internal enum Strategy
+{
+    /// <summary>By chance, weighted with free space.</summary>
+    Weighted = 0,
+    RoundRobin = 1,
+
+    /// <summary>In turn, and the more free space one has the more often.</summary>
+    WeightedRoundRobin = 2,
+    Random = 3,
+}
+
+/// <summary>The values of `space.scheduler.type`, and the draw that each stands for.</summary>
+internal static class Strategies
+{
+    /// <summary>The golden ratio of 2^64: its multiples lie more evenly than chance would.</summary>
+    private const ulong EvenStep = 0x9e3779b97f4a7c15;
+
+    private static readonly Dictionary<string, Strategy> ByWord = new()
+    {
+        ["geo"] = Strategy.Weighted,
+        ["geoscheduler"] = Strategy.Weighted,
+        ["weightedrandom"] = Strategy.Weighted,
+        ["roundrobin"] = Strategy.RoundRobin,
+        ["rr"] = Strategy.RoundRobin,
+        ["tlrr"] = Strategy.RoundRobin,
+        ["threadlocalrr"] = Strategy.RoundRobin,
+        ["threadlocalroundrobin"] = Strategy.RoundRobin,
+        ["weightedrr"] = Strategy.WeightedRoundRobin,
+        ["weightedroundrobin"] = Strategy.WeightedRoundRobin,
+        ["random"] = Strategy.Random,
+        ["fid"] = Strategy.Random,
+        ["fidrandom"] = Strategy.Random,
+    };
+
+    public static IEnumerable<string> Words => ByWord.Keys;
+
+    public static Strategy Parse(string word) => ByWord.GetValueOrDefault(word);
+
+    /// <summary>The filesystem for the n-th copy of a file.</summary>
+    /// <param name="round">Grows by one each time that their group has its turn.</param>
+    public static Candidate Choose(List<Candidate> from, ulong turn, ulong round, int n)
+    {
+        var lot = Lots.Mix(turn * 31 + (ulong)n);
+        return from[0].Strategy switch
+        {
+            Strategy.RoundRobin => from[(int)(round % (ulong)from.Count)],
+            Strategy.WeightedRoundRobin when n == 0 => Placement.Draw(from, round * EvenStep),
+            Strategy.Random => from[(int)(lot % (ulong)from.Count)],
+            _ => Placement.Draw(from, lot),
+        };
+    }
+}

@@ -1,0 +1,150 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+
+namespace Eos.Services;
+
+/// <summary>A filesystem that may give files in a round.</summary>
+/// <param name="Level">The name under which the plan knows it, its group or its geotag.</param>
+/// <param name="Plan">The move of a healthy file, booked in the plan; null: it stays.</param>
+internal sealed record Giver(FsId Fs, FillPlan Levels, string Level, Func<SourceItem, FileHealth, BookedMove?> Plan);
+
+/// <summary>A job, and what was booked for it.</summary>
+internal sealed record BookedMove(Job Job, string Target, double Bytes);
+
+/// <summary>
+/// What balancers have in common. A round plans with the levels of one moment and books its own moves. The next round
+/// begins when the reports show those moves, so that nothing is moved back and forth.
+/// </summary>
+internal abstract class Balancer : IService
+{
+    /// <summary>Users change the levels too: a round that is still busy ends after this time.</summary>
+    private static readonly TimeSpan LongestRound = TimeSpan.FromMinutes(10);
+
+    private List<(Giver Giver, Source Source)> _round = [];
+    private Instant _begun;
+    private Instant _lastMove;
+    private Instant _now;
+    private ulong? _changes;
+    private int _unfinished;
+    private bool _isPlanning;
+
+    /// <summary>Also the switch of a space.</summary>
+    public abstract string Name { get; }
+
+    public bool IsOn(ServiceFacts facts) => facts.SpacesWith(Name).Any();
+
+    public int Width(ServiceFacts facts) => (int)facts.SpacesWith(Name).Sum(space => WidthIn(space, facts));
+
+    public IEnumerable<Source> Sources(ServiceFacts facts)
+    {
+        _now = facts.Now;
+        var interval = TimeSpan.FromSeconds(
+            facts.SpacesWith(Name).Min(space => facts.Number(space, "balancer.update.interval"))
+        );
+        var isChanged = _changes != facts.Instance.Changes;
+        if ((isChanged || facts.Now - _begun >= interval) && AreMovesReported(facts))
+        {
+            _round =
+            [
+                .. facts
+                    .SpacesWith(Name)
+                    .SelectMany(space => Givers(space, facts))
+                    .Where(Gives)
+                    .Select(giver => (giver, SourceOf(giver, interval))),
+            ];
+            _changes = facts.Instance.Changes;
+            _begun = facts.Now;
+            _isPlanning = true;
+        }
+        else if (isChanged || facts.Now - _begun > LongestRound)
+            _isPlanning = false;
+
+        return _round.Where(planned => _isPlanning && Gives(planned.Giver)).Select(planned => planned.Source);
+    }
+
+    protected abstract double WidthIn(string space, ServiceFacts facts);
+
+    protected abstract IEnumerable<Giver> Givers(string space, ServiceFacts facts);
+
+    /// <summary>Whether a filesystem may get the copy that another has, without making the file less safe.</summary>
+    protected static bool MayTake(
+        Candidate target,
+        FsId source,
+        SourceItem item,
+        FileHealth health,
+        IReadOnlyDictionary<FsId, Candidate> all
+    )
+    {
+        var content = item.Entry!.File.Content;
+        if (
+            !target.Writable
+            || target.Usable <= ShareOf(content)
+            || content.Locations.Contains(target.Fs)
+            || item.Entry.Unlinked.Contains(target.Fs)
+        )
+            return false;
+
+        var others = content
+            .Locations.Where(fs => fs != source)
+            .Select(fs => all.GetValueOrDefault(fs)?.Geotag ?? "")
+            .ToList();
+        return RepairPlan.KeepsSpread(health, health.Good.First(place => place.Fs == source), target.Node)
+            && Nearness(target.Geotag) <= Nearness(all[source].Geotag);
+
+        int Nearness(string geotag) => others.Sum(other => Geotags.Common(other, geotag));
+    }
+
+    /// <summary>Bytes of a file on each of its filesystems.</summary>
+    protected static ulong ShareOf(Content content) => content.Size / (ulong)content.Layout.Needed;
+
+    protected static Job MoveCopy(SourceItem item, FsId from, FsId to) =>
+        new($"move from filesystem {from} to {to}", start => new CopyJob(item, from, to, moves: true, start)
+        {
+            IsOptional = true,
+        });
+
+    protected static Dictionary<FsId, Candidate> CandidatesOf(ServiceFacts facts) =>
+        ViewRules.Candidates(facts.View, facts.Now, facts.Places.OfflineAfter).ToDictionary(candidate => candidate.Fs);
+
+    private static bool Gives(Giver giver) => giver.Levels.Gives(giver.Level);
+
+    private bool AreMovesReported(ServiceFacts facts) =>
+        _unfinished == 0
+        && facts.View.Filesystems.Values.All(fs =>
+            fs.At > _lastMove + facts.Settings.Interval || !ViewRules.Serves(fs, facts.Now, facts.Places.OfflineAfter)
+        );
+
+    private Source SourceOf(Giver giver, TimeSpan interval) =>
+        new($"from:{giver.Fs}", FileSource.OnFilesystem(giver.Fs), interval, (item, facts, _) =>
+            Plan(giver, item, facts)
+        )
+        {
+            LetsJobsFinish = true,
+        };
+
+    private Job? Plan(Giver giver, SourceItem item, ServiceFacts facts)
+    {
+        if (!_isPlanning || item.Entry is not { File.Content: var content } || !content.Locations.Contains(giver.Fs))
+            return null;
+
+        var health = facts.Places.Judge(content, item.Findings);
+        if (health.State != FileState.Healthy || giver.Plan(item, health) is not { } move)
+            return null;
+
+        _unfinished++;
+        return move.Job with
+        {
+            Ended = answer =>
+            {
+                _unfinished--;
+                if (JobResult.Of(answer).Bytes > 0)
+                    _lastMove = _now;
+                else
+                    giver.Levels.Cancel(giver.Level, move.Target, move.Bytes);
+            },
+        };
+    }
+}

@@ -1,0 +1,26 @@
+using Eos.Admin;
+using Eos.Operations;
+using Eos.Scheduling;
+
+namespace Eos.Services;
+
+/// <summary>Carries out the conversions that administrators have asked for. While it is off they wait.</summary>
+internal sealed class ConverterService : IService
+{
+    public string Name => ConvertVerbs.Service;
+
+    public bool IsOn(ServiceFacts facts) => facts.IsOn("converter.status");
+
+    public int Width(ServiceFacts facts) => facts.Number("converter.max-thread-pool-size");
+
+    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+        [
+            new("queue", new FileSource.Queue(Name), facts.Settings.Interval, (item, _, _) => Plan(item))
+            {
+                QuietInterval = RepairService.QuietInterval,
+            },
+        ];
+
+    private static Job Plan(SourceItem item) =>
+        new(item.Job!.Text, start => new ConversionJob(item, Conversion.Read(item.Job.Text), start));
+}

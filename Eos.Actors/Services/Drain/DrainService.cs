@@ -1,0 +1,194 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Raft;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>
+/// What the drains of filesystems and of groups have in common: passes over a filesystem until it has nothing, and the
+/// states that its keys show meanwhile.
+/// </summary>
+internal abstract class DrainService : IService
+{
+    /// <summary>
+    /// Intervals for which the index must be empty if the disk still counts files: a file that is renamed has no row
+    /// for a moment.
+    /// </summary>
+    private const int QuietIntervals = 6;
+
+    private static readonly TimeSpan StallsAfter = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<(FsId, Instant), Progress> _progress = [];
+
+    public abstract string Name { get; }
+
+    public abstract bool IsOn(ServiceFacts facts);
+
+    public abstract int Width(ServiceFacts facts);
+
+    public IEnumerable<Source> Sources(ServiceFacts facts)
+    {
+        var running = Members(facts)
+            .Select(fs => (Heard: fs, Drain: DrainStatus.Of(fs.Configured)))
+            .Where(fs => fs.Drain.IsRunning)
+            .ToList();
+        foreach (
+            var ended in _progress
+                .Keys.Except(running.Select(fs => (fs.Heard.Report.Identity.Id, fs.Drain.Started)))
+                .ToList()
+        )
+            _progress.Remove(ended);
+        return running.ConvertAll(fs => SourceOf(fs.Heard, fs.Drain, facts));
+    }
+
+    public virtual Revision Revise(ServiceFacts facts)
+    {
+        var revision = Revision.None;
+        var members = Members(facts).Select(fs => (Heard: fs, Drain: DrainStatus.Of(fs.Configured))).ToList();
+        var onNode = members
+            .Where(fs => fs.Drain.IsRunning)
+            .CountBy(fs => fs.Heard.Report.Identity.Node)
+            .ToDictionary();
+        foreach (var (heard, drain) in members)
+        {
+            var (id, node) = (heard.Report.Identity.Id, heard.Report.Identity.Node);
+            if (drain.IsRunning)
+                revision = Advance(revision, heard, drain, facts);
+            else if (drain.State is not (DrainStatus.NoDrain or DrainStatus.Prepare or DrainStatus.Waiting))
+                continue;
+            else if (onNode.GetValueOrDefault(node) < facts.Number("drain.max-fs-per-node"))
+            {
+                onNode[node] = onNode.GetValueOrDefault(node) + 1;
+                revision = Begin(revision, heard, facts);
+            }
+            else if (drain.State != DrainStatus.Waiting)
+                revision = revision.Named(heard.Report.Identity).With(id, DrainStatus.StateKey, DrainStatus.Waiting);
+        }
+
+        return revision;
+    }
+
+    /// <summary>The filesystems that are to be emptied.</summary>
+    protected abstract IEnumerable<ViewState.Heard> Members(ServiceFacts facts);
+
+    protected abstract Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceFacts facts);
+
+    /// <summary>How often files that have failed are tried again, and after what time.</summary>
+    protected abstract (int Count, TimeSpan After) Retries(string space, ServiceFacts facts);
+
+    private static Revision Begin(Revision revision, ViewState.Heard fs, ServiceFacts facts)
+    {
+        var id = fs.Report.Identity.Id;
+        return revision
+            .Named(fs.Report.Identity)
+            .With(id, DrainStatus.StateKey, DrainStatus.Draining)
+            .With(id, DrainStatus.StartedKey, facts.Now.Nanoseconds)
+            .With(id, DrainStatus.TotalKey, fs.Report.Usage.Replicas);
+    }
+
+    private Source SourceOf(ViewState.Heard heard, DrainStatus drain, ServiceFacts facts)
+    {
+        var fs = heard.Report.Identity;
+        if (!_progress.TryGetValue((fs.Id, drain.Started), out var progress))
+            _progress[(fs.Id, drain.Started)] = progress = new Progress { Moved = facts.Now };
+
+        progress.Now = facts.Now;
+        var wasClosed = IsClosed(fs.Id, facts);
+        var interval = facts.FilesOn(fs.Id) == 0 || progress.IsMoving ? TimeSpan.Zero : facts.Settings.Interval;
+        return new Source(
+            $"{fs.Id}:{drain.Started.Nanoseconds}",
+            FileSource.OnFilesystem(fs.Id),
+            progress.FailedPasses > 0 ? Retries(fs.Space, facts).After : Longer(interval, facts.Settings.Tick),
+            JobOf
+        )
+        {
+            Size = facts.FilesOn(fs.Id),
+            Width = (int)facts.Number(fs.Space, "drainer.fs.ntx"),
+            Ended = report => progress.Note(report, wasClosed),
+        };
+
+        Job JobOf(SourceItem item, ServiceFacts now, Tally tally) =>
+            item.Entry?.File.Content.Locations.Contains(fs.Id) == true
+                ? Plan(item, fs, now) with
+                {
+                    Ended = progress.Note,
+                }
+                : new Job("drop a ghost entry", start => new GhostJob(item, fs.Id, start));
+    }
+
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    /// <summary>The filesystem takes no new file, and has no upload that began earlier.</summary>
+    private static bool IsClosed(FsId fs, ServiceFacts facts) =>
+        facts.Places.PresenceOf(fs) != Presence.Online && facts.AwaySince.ContainsKey(fs)
+        || facts.View.Reported.GetValueOrDefault(fs)?.Report
+            is { Status: < FstProtocol.ConfigStatus.ReadOnly, Load.OpenForWrite: 0 };
+
+    private Revision Advance(Revision revision, ViewState.Heard fs, DrainStatus drain, ServiceFacts facts)
+    {
+        var id = fs.Report.Identity.Id;
+        if (!_progress.TryGetValue((id, drain.Started), out var progress))
+            return revision;
+
+        // the member of a group takes writes until it is empty
+        if (progress.SawNothing && fs.Report.Status >= FstProtocol.ConfigStatus.ReadOnly)
+            return revision.With(id, FsConfiguration.StatusKey, "groupdrain");
+        if (
+            progress.EmptySince is { } since
+            && (facts.FilesOn(id) == 0 || facts.Now - since >= QuietIntervals * facts.Settings.Interval)
+        )
+            return revision
+                .With(id, FsConfiguration.StatusKey, "empty")
+                .With(id, DrainStatus.StateKey, DrainStatus.Drained);
+        if (progress.FailedPasses > Retries(fs.Report.Identity.Space, facts).Count)
+            return revision
+                .With(id, DrainStatus.StateKey, DrainStatus.HasFailed)
+                .With(id, DrainStatus.FailedKey, progress.Failed);
+
+        var going = facts.Now - progress.Moved > StallsAfter ? DrainStatus.Stalling : DrainStatus.Draining;
+        var state =
+            !fs.IsGroupDraining && drain.TimeLeft(fs.Configured, facts.Now) < TimeSpan.Zero
+                ? DrainStatus.Expired
+                : going;
+        return state == drain.State ? revision : revision.With(id, DrainStatus.StateKey, state);
+    }
+
+    /// <summary>What the passes of one drain have come to under this master.</summary>
+    private sealed class Progress
+    {
+        /// <summary>The time of the last tick.</summary>
+        public Instant Now { get; set; }
+
+        public Instant Moved { get; set; }
+
+        /// <summary>The last pass has moved files.</summary>
+        public bool IsMoving { get; private set; }
+
+        public bool SawNothing { get; private set; }
+
+        /// <summary>Since when passes find nothing on a filesystem that was closed before they began.</summary>
+        public Instant? EmptySince { get; private set; }
+
+        /// <summary>Passes in a row in which every file has failed for good.</summary>
+        public int FailedPasses { get; private set; }
+
+        public ulong Failed { get; private set; }
+
+        public void Note(IFinal answer) => Moved = JobResult.Of(answer).Failure is null ? Now : Moved;
+
+        public void Note(PassReport report, bool wasClosed)
+        {
+            SawNothing = report == default;
+            IsMoving = report.Done > 0;
+            EmptySince = SawNothing && wasClosed ? EmptySince ?? Now : null;
+            FailedPasses = report is { Failed: > 0, Done: 0, Deferred: 0 } ? FailedPasses + 1 : 0;
+            Failed = report.Failed;
+        }
+    }
+}

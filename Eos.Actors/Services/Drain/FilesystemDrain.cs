@@ -1,0 +1,47 @@
+using Eos.Admin;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Operations;
+using Eos.Views;
+
+namespace Eos.Services;
+
+/// <summary>Moves the copies of filesystems with the status `drain` or `draindead` to others of their groups.</summary>
+internal sealed class FilesystemDrain : DrainService
+{
+    public override string Name => "drain";
+
+    public override bool IsOn(ServiceFacts facts) => true;
+
+    public override int Width(ServiceFacts facts) => facts.Number("drain.max-thread-pool-size");
+
+    /// <summary>A disk that has had an error for its `graceperiod` is drained without a command.</summary>
+    public override Revision Revise(ServiceFacts facts)
+    {
+        var broken =
+            from away in facts.AwaySince
+            let fs = facts.View.Filesystems.GetValueOrDefault(away.Key)
+            where
+                fs
+                    is {
+                        IsOn: true,
+                        Report.Status: > FstProtocol.ConfigStatus.Drain,
+                        Report.Health.Boot: < FstProtocol.BootStatus.Down
+                    }
+            where facts.Now - away.Value >= DrainStatus.SecondsOf(fs.Configured, "graceperiod")
+            select FsKeys.Set(fs, FsConfiguration.StatusKey, "drain");
+        return broken.Aggregate(base.Revise(facts), (all, one) => all.Join(one));
+    }
+
+    protected override IEnumerable<ViewState.Heard> Members(ServiceFacts facts) =>
+        facts.View.Filesystems.Values.Where(fs =>
+            fs.Configured.Status is FstProtocol.ConfigStatus.Drain or FstProtocol.ConfigStatus.DrainDead
+        );
+
+    protected override Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceFacts facts) =>
+        new($"move off filesystem {from.Id}", start => new RepairJob(item, start) { Leaves = from.Id });
+
+    protected override (int Count, TimeSpan After) Retries(string space, ServiceFacts facts) =>
+        (1, facts.Settings.Interval);
+}

@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Moves the files of groups with the status `drain` to other groups of their space, each with all its copies.
+/// </summary>
+internal sealed class GroupDrain : DrainService
+{
+    private const string Switch = "groupdrainer";
+
+    private readonly Dictionary<string, ImmutableHashSet<string>> _targets = [];
+
+    public override string Name => "groupdrain";
+
+    public override bool IsOn(ServiceFacts facts) => facts.SpacesWith(Switch).Any();
+
+    public override int Width(ServiceFacts facts) =>
+        (int)facts.SpacesWith(Switch).Sum(space => facts.Number(space, "groupdrainer.ntx"));
+
+    /// <summary>A group is done when all its filesystems are.</summary>
+    public override Revision Revise(ServiceFacts facts)
+    {
+        _targets.Clear();
+        var revision = base.Revise(facts);
+        foreach (var group in InDrainingGroups(facts).GroupBy(fs => fs.Report.Identity.Group))
+        {
+            var left = group.Where(fs => fs.Report.Status != FstProtocol.ConfigStatus.Empty).ToList();
+            if (
+                left.TrueForAll(fs =>
+                    DrainStatus.Of(fs.Configured).State is DrainStatus.HasFailed or DrainStatus.Expired
+                )
+            )
+            {
+                var key = ViewConfiguration.KeyOf(
+                    facts.Settings.Instance,
+                    ViewConfiguration.Group,
+                    group.Key,
+                    ViewConfiguration.StatusKey
+                );
+                revision = revision.And(ViewConfiguration.Section, key, left.Count == 0 ? "drained" : "drainfailed");
+            }
+        }
+
+        return revision;
+    }
+
+    /// <summary>One that an administrator drains by itself is left to that drain.</summary>
+    protected override IEnumerable<ViewState.Heard> Members(ServiceFacts facts) =>
+        InDrainingGroups(facts)
+            .Where(fs =>
+                fs.Report.Status
+                    is not (
+                        FstProtocol.ConfigStatus.Empty
+                        or FstProtocol.ConfigStatus.Drain
+                        or FstProtocol.ConfigStatus.DrainDead
+                    )
+            );
+
+    protected override Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceFacts facts)
+    {
+        var conversion = new Conversion(item.Entry!.File.Content.Layout, from.Space);
+        if (!_targets.TryGetValue(from.Space, out var targets))
+            _targets[from.Space] = targets = TargetsIn(from.Space, facts);
+        return new Job($"move out of group {from.Group}", start => new ConversionJob(item, conversion, start)
+        {
+            Leaves = from.Group,
+            Groups = targets,
+        });
+    }
+
+    protected override (int Count, TimeSpan After) Retries(string space, ServiceFacts facts) =>
+        (
+            (int)facts.Number(space, "groupdrainer.retry_count"),
+            TimeSpan.FromSeconds(facts.Number(space, "groupdrainer.retry_interval"))
+        );
+
+    private static IEnumerable<ViewState.Heard> InDrainingGroups(ServiceFacts facts) =>
+        from fs in facts.View.Filesystems.Values
+        where fs.IsGroupDraining && facts.View.Configuration.GroupStatus(fs.Report.Identity.Group) == "drain"
+        where facts.View.Configuration.IsOn(fs.Report.Identity.Space, Switch)
+        select fs;
+
+    /// <summary>The groups that are emptier than the mean by the threshold; empty: any.</summary>
+    private static ImmutableHashSet<string> TargetsIn(string space, ServiceFacts facts)
+    {
+        var threshold = facts.Number(space, "groupdrainer.threshold") / 100;
+        var groups = threshold > 0 ? FillLevels.OfGroups(facts.Places, space) : [];
+        var mean = groups.Select(group => group.Filled).DefaultIfEmpty().Average();
+        return [.. groups.Where(group => mean - group.Filled > threshold).Select(group => group.Name)];
+    }
+}

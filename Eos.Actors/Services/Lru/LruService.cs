@@ -1,0 +1,101 @@
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Removes and converts files, and removes empty directories, by the `sys.lru.*` attributes of directories.
+/// </summary>
+internal sealed class LruService : IService
+{
+    /// <summary>Names of a path that is never removed: `/eos/INSTANCE`.</summary>
+    private const int TopDepth = 2;
+
+    private (WalkedDirectory? Directory, LruPolicy? Policy) _last;
+
+    public string Name => "lru";
+
+    public bool IsOn(ServiceFacts facts) => facts.View.Configuration.IsOn(LayoutPolicy.DefaultSpace, Name);
+
+    public int Width(ServiceFacts facts) => facts.Number("lru.ntx");
+
+    public IEnumerable<Source> Sources(ServiceFacts facts)
+    {
+        var interval = TimeSpan.FromSeconds(facts.Number(LayoutPolicy.DefaultSpace, "lru.interval"));
+        return
+        [
+            new("walk", new FileSource.Walk(LruRules.Prefix), interval, (item, now, _) => Plan(item, now))
+            {
+                IsRemembered = true,
+            },
+        ];
+    }
+
+    private Job? Plan(SourceItem item, ServiceFacts facts)
+    {
+        var directory = item.Walked!;
+        if (!ReferenceEquals(_last.Directory, directory))
+        {
+            var isSpared = directory.Path.IsRoot || LruJob.IsSpared(directory.Path, facts.Settings.Instance);
+            _last = (directory, isSpared ? null : LruRules.Parse(directory.Attributes));
+        }
+
+        if (_last.Policy is not { } policy)
+            return null;
+        return item.Entry is { } entry
+            ? PlanFile(item, entry, policy, facts.Now)
+            : PlanDirectory(directory, policy, facts.Now);
+    }
+
+    private static Job? PlanDirectory(WalkedDirectory directory, LruPolicy policy, Instant now)
+    {
+        if (policy.Fault is { } fault)
+            return Faulty(directory, fault);
+        if (directory.Record.IsQuotaNode)
+            return policy.Watermarks is { } marks
+                ? new Job($"keep {directory.Path} below its watermark", start => new WatermarkJob(
+                    directory,
+                    marks,
+                    start
+                ))
+                : null;
+
+        var isExpired =
+            directory is { IsEmpty: true, Path.Names.Length: > TopDepth }
+            && now - directory.Record.Times.Changed > policy.EmptyAge;
+        return isExpired ? new Job($"remove {directory.Path}", start => new EmptyDirectoryJob(directory, start)) : null;
+    }
+
+    private static Job? PlanFile(SourceItem item, FileEntry entry, LruPolicy policy, Instant now)
+    {
+        if (policy.Expiries.Any(rule => rule.Fits(entry, now)))
+            return new Job("remove", start => new ExpiryJob(item, start));
+        if (
+            entry.File.Content.Locations.IsEmpty
+            || policy.Conversions.FirstOrDefault(rule => rule.Fits(entry, now)) is not { } match
+        )
+            return null;
+
+        var attributes = item.Walked!.Attributes;
+        var key = Conversion.RulePrefix + match.Pattern;
+        if (!attributes.TryGetValue(key, out var rule))
+            return Faulty(item.Walked, new Refusal(Errno.Invalid, $"{key} is not set"));
+
+        string[] spaceKeys = [LruRules.Prefix + "conversion.space", "sys.forced.space", "user.forced.space"];
+        var space = spaceKeys
+            .Select(name => attributes.GetValueOrDefault(name))
+            .FirstOrDefault(name => name is not null)
+            ?? "";
+        var (conversion, refusal) = Conversion.ParseRule(rule, space, entry.File.Content.Layout);
+        if (conversion is null)
+            return Faulty(item.Walked, refusal!);
+        return conversion.Layout == entry.File.Content.Layout
+            ? null
+            : new Job(conversion.TextFor(item.File), start => new ConversionJob(item, conversion, start));
+    }
+
+    private static Job Faulty(WalkedDirectory directory, Refusal why) =>
+        new("read the rules", start => new FaultyRuleJob(directory.Path, why, start));
+}

@@ -1,0 +1,32 @@
+using Eos.Fst;
+using Eos.Scheduling;
+
+namespace Eos.Views;
+
+/// <summary>Filesystems at and below a geotag that get no new files, in one group. `*` stands for all.</summary>
+internal sealed record DisabledBranch(string Geotag, string Group)
+{
+    /// <summary>The key of the default space that lists them all.</summary>
+    public const string Key = "geo.disabled";
+
+    public static List<DisabledBranch> All(ViewConfiguration configuration) =>
+        Parse(configuration.SpaceKeys(LayoutPolicy.DefaultSpace).GetValueOrDefault(Key, ""));
+
+    public static List<DisabledBranch> Parse(string text) =>
+        [
+            .. text.Split(',')
+                .Select(branch => branch.Split('@'))
+                .Where(parts => parts.Length == 2)
+                .Select(parts => new DisabledBranch(parts[0], parts[1])),
+        ];
+
+    /// <summary>Null: there is none.</summary>
+    public static string? TextOf(IEnumerable<DisabledBranch> branches) =>
+        string.Join(',', branches.Select(branch => $"{branch.Geotag}@{branch.Group}")) is { Length: > 0 } text
+            ? text
+            : null;
+
+    public bool Includes(FstProtocol.FsIdentity fs) =>
+        (Group == "*" || Group == fs.Group)
+        && (Geotag == "*" || Geotag == fs.Geotag || fs.Geotag.StartsWith(Geotag + "::", StringComparison.Ordinal));
+}

@@ -1,0 +1,69 @@
+using Eos.Fst;
+using Eos.Scheduling;
+
+namespace Eos.Views;
+
+/// <summary>How full the filesystems, groups and geotags of a space are, as balancers see them. Pure.</summary>
+internal static class FillLevels
+{
+    /// <summary>The filesystems that count: they serve, are at least `ro`, and their group is on.</summary>
+    public static List<ViewState.Heard> Members(Places places, string space) =>
+        [
+            .. from fs in places.View.Filesystems.Values
+            where fs.Report.Identity.Space == space && !fs.IsGroupDraining
+            where fs.Report.Status >= FstProtocol.ConfigStatus.ReadOnly && fs.Report.Usage.Capacity > 0
+            where ViewRules.Serves(fs, places.Now, places.OfflineAfter)
+            select fs,
+        ];
+
+    public static List<FillLevel> Of(
+        IEnumerable<ViewState.Heard> members,
+        Func<FstProtocol.FsIdentity, string> nameOf
+    ) =>
+        [
+            .. members.GroupBy(
+                fs => nameOf(fs.Report.Identity),
+                fs => fs.Report,
+                (name, all) =>
+                    new FillLevel(name, all.Sum(fs => (double)fs.Usage.Used), all.Sum(fs => (double)fs.Usage.Capacity))
+                    {
+                        Takes = all.Any(fs => fs.Status >= FstProtocol.ConfigStatus.WriteOnce),
+                    }
+            ),
+        ];
+
+    public static List<FillLevel> OfGroups(Places places, string space) => Of(Members(places, space), fs => fs.Group);
+
+    /// <summary>
+    /// The plan of the group balancer, by its engine. `minmax` without both thresholds moves nothing.
+    /// </summary>
+    public static FillPlan PlanGroups(Places places, string space)
+    {
+        var blocked = Text("blocklist").Split(',', StringSplitOptions.TrimEntries);
+        var groups = OfGroups(places, space).FindAll(group => !blocked.Contains(group.Name));
+        var hasBoth = Part("min_threshold") > 0 && Part("max_threshold") > 0;
+        var least = Part(hasBoth ? "min_threshold" : "threshold");
+        var most = Part(hasBoth ? "max_threshold" : "threshold");
+        switch (Text("engine"))
+        {
+            case "minmax":
+                return hasBoth && least <= most
+                    ? new FillPlan(groups, least, most, null)
+                    : new FillPlan(groups, 0, 1, null);
+            case "freespace":
+                // free bytes, as a level that grows when they shrink
+                var mean = Math.Max(1, groups.Select(group => group.Capacity - group.Used).DefaultIfEmpty().Average());
+                return FillPlan.Around(
+                    groups.ConvertAll(group => group with { Used = group.Used - group.Capacity, Capacity = mean }),
+                    most,
+                    least
+                );
+            default:
+                return FillPlan.Around(groups, least, most);
+        }
+
+        string Text(string key) => SpaceKeys.TextOf(places.View.Configuration, space, $"groupbalancer.{key}");
+
+        double Part(string key) => SpaceKeys.NumberOf(places.View.Configuration, space, $"groupbalancer.{key}") / 100;
+    }
+}

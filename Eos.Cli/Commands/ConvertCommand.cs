@@ -1,0 +1,142 @@
+using System.CommandLine;
+using Eos.Cli;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`convert …` and `file convert`: storing files in another layout, space or group.</summary>
+internal static class ConvertCommand
+{
+    private const string Service = "converter";
+
+    public static Command Build(Session session) =>
+        new("convert", "Store files in another layout, space or group.")
+        {
+            OfFile(session, "file", job => $"Scheduled conversion job: {job}"),
+            Rule(session),
+            Reports.Verb(
+                session,
+                "convert",
+                "config",
+                "Show or set the keys of the converter.",
+                [
+                    new Argument<string[]>("words")
+                    {
+                        Arity = ArgumentArity.OneOrMore,
+                        Description = "`list`, or `set KEY=VALUE`.",
+                    },
+                ]
+            ),
+            Queue(session, "list", "queue", "List the conversions that are not done."),
+            Queue(session, "clear", "clear", "Remove all conversions that are not done."),
+        };
+
+    /// <summary>`file convert`.</summary>
+    public static Command OfFile(Session session) =>
+        OfFile(session, "convert", job => $"success: pushed conversion job '{job}'");
+
+    private static Command OfFile(Session session, string name, Func<string, string> say)
+    {
+        var path = new Argument<string>("path");
+        var words = new Argument<string[]>("how")
+        {
+            Arity = new ArgumentArity(0, 4),
+            Description =
+                "The layout (replica:2, raid6, rs:8+3 or a hexadecimal id), a space or group, a placement policy, a checksum.",
+        };
+        var waits = new Option<bool>("--sync") { Description = "Wait until it is done." };
+        var rewrites = new Option<bool>("--rewrite") { Description = "Without a layout: store it anew in its own." };
+        var command = new Command(name, "Have a file stored anew. It keeps its id, times, attributes and checksum.")
+        {
+            path,
+            words,
+            waits,
+            rewrites,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var how = parsed.GetValue(words) ?? [];
+                if (how.Length == 0 && !parsed.GetValue(rewrites))
+                    throw new EosException(Errno.Invalid, "a conversion needs a layout, or --rewrite");
+
+                var job = (
+                    await session.Client.AdministerAsync(
+                        "convert",
+                        "file",
+                        [session.Path(parsed.GetValue(path)!), .. how],
+                        null,
+                        cancel
+                    )
+                ).Records[0];
+                session.Out.WriteLine(say(job.ValueOf("job")));
+                if (parsed.GetValue(waits))
+                    await ServiceCommand.WaitAsync(session, Service, job.ValueOf("fxid"), cancel);
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Command Rule(Session session)
+    {
+        var path = new Argument<string>("path");
+        var layout = new Argument<string>("layout") { Description = "replica:2, raid6, rs:8+3 or a hexadecimal id." };
+        var space = new Argument<string?>("space") { Arity = ArgumentArity.ZeroOrOne };
+        var policy = new Argument<string?>("placement")
+        {
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = "scattered, hybrid:GEOTAG or gathered:GEOTAG.",
+        };
+        var command = new Command("rule", "Have the LRU service convert all files of a directory.")
+        {
+            path,
+            layout,
+            space,
+            policy,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var directory = session.Path(parsed.GetValue(path)!);
+                var rule = parsed.GetValue(policy) is { } placement
+                    ? $"{parsed.GetValue(layout)}|{placement}"
+                    : parsed.GetValue(layout)!;
+                List<KeyValuePair<string, string>> changes =
+                [
+                    new("sys.conversion.*", rule),
+                    new("sys.lru.convert.match", "*:0"),
+                ];
+                if (parsed.GetValue(space) is { } name)
+                    changes.Add(new("sys.lru.conversion.space", name));
+
+                await session.Client.SetAttributesAsync(directory, [.. changes], cancel: cancel);
+                session.Out.WriteLine($"success: files of {directory} are converted to {rule} while 'space.lru' is on");
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Command Queue(Session session, string name, string verb, string description)
+    {
+        var command = new Command(name, description);
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                var report = await session.Client.AdministerAsync("service", verb, [Service], null, cancel);
+                var isEmpty = form == Form.Human && report is { Records.IsEmpty: true, Lines.IsEmpty: true };
+                Reports.Print(
+                    session,
+                    form,
+                    isEmpty ? report with { Lines = ["info: no pending conversions"] } : report
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+}

@@ -1,0 +1,170 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using Eos.Cli;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`fsck …`: what differs between the namespace and the filesystems, by EOS's categories.</summary>
+internal static class FsckCommand
+{
+    public static Command Build(Session session) =>
+        new("fsck", "Compare the filesystems with the namespace.")
+        {
+            Statistics(session),
+            Reports.Verb(
+                session,
+                "fsck",
+                "config",
+                "Set a key of fsck.",
+                [
+                    new Argument<string>("key")
+                    {
+                        Description = "collect, repair, or another of `service status fsck`.",
+                    },
+                    new Argument<string>("value") { Description = "Its new value." },
+                ]
+            ),
+            Report(session),
+            Repair(session),
+        };
+
+    private static Command Statistics(Session session)
+    {
+        var command = new Command("stat", "Show the switches of fsck, and how many copies each category has.");
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                var report = await session.Client.AdministerAsync("fsck", "stat", [], null, cancel);
+                var counts = new SortedDictionary<string, ulong>(StringComparer.Ordinal);
+                await foreach (var file in HealthCommand.UnhealthyAsync(session, cancel))
+                {
+                    foreach (var (_, tag) in FaultsOf(file))
+                        counts[tag] = counts.GetValueOrDefault(tag) + 1;
+                }
+
+                var pairs = counts
+                    .Aggregate(report.Records[0], (record, count) => record.Add(count.Key, count.Value))
+                    .Pairs;
+                ImmutableArray<AdminRecord> records =
+                    form == Form.Json ? [new AdminRecord(pairs)] : [.. pairs.Select(pair => new AdminRecord([pair]))];
+                Reports.Print(
+                    session,
+                    form,
+                    report with
+                    {
+                        Records = records,
+                        Lines = [.. report.Lines, .. counts.Select(count => $"{count.Key, -30} : {count.Value}")],
+                    }
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Command Report(Session session)
+    {
+        var byFilesystem = new Option<bool>("-a") { Description = "A line for each filesystem." };
+        var ids = new Option<bool>("-i") { Description = "With the ids of the files." };
+        var paths = new Option<bool>("-l") { Description = "With their paths." };
+        var only = new Option<string[]>("--error")
+        {
+            Description = "Only these categories.",
+            HelpName = "tag",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        var command = new Command("report", "List what differs, by category.") { byFilesystem, ids, paths, only };
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                var wanted = parsed.GetValue(only) ?? [];
+                List<(string Tag, string Fs, string Fxid, string Path)> faults = [];
+                await foreach (var file in HealthCommand.UnhealthyAsync(session, cancel))
+                {
+                    var path = parsed.GetValue(paths) ? file.ValueOf("path") : "";
+                    faults.AddRange(
+                        FaultsOf(file)
+                            .Where(fault => wanted.Length == 0 || wanted.Contains(fault.Tag))
+                            .Select(fault =>
+                                (fault.Tag, parsed.GetValue(byFilesystem) ? fault.Fs : "", file.ValueOf("fxid"), path)
+                            )
+                    );
+                }
+
+                var rows = faults
+                    .Distinct()
+                    .GroupBy(fault => (fault.Tag, fault.Fs), fault => (fault.Fxid, fault.Path))
+                    .OrderBy(row => row.Key);
+                Printing.Rows(
+                    session,
+                    form == Form.Json ? form : Form.Monitoring,
+                    rows.Select(row => RowOf(row.Key.Tag, row.Key.Fs, [.. row], parsed.GetValue(ids)))
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Pairs RowOf(string tag, string fs, List<(string Fxid, string Path)> files, bool withIds)
+    {
+        var row = new Pairs().Add("timestamp", SystemClock.Instance.Now.Seconds);
+        row = (fs.Length > 0 ? row.AddNumber("fsid", fs) : row).AddQuoted("tag", tag).Add("count", files.Count);
+        row = withIds ? row.Add("fxid", string.Join(',', files.Select(file => file.Fxid))) : row;
+        return files[0].Path.Length > 0 ? row.AddQuoted("lfn", string.Join(',', files.Select(file => file.Path))) : row;
+    }
+
+    /// <summary>What concerns the file as a whole has filesystem 0.</summary>
+    private static IEnumerable<(string Fs, string Tag)> FaultsOf(AdminRecord file)
+    {
+        foreach (
+            var fault in file.ValueOf("faults")
+                .Split(',', StringSplitOptions.RemoveEmptyEntries)
+                .Select(fault => fault.Split(':'))
+        )
+            yield return (fault[0], fault[1]);
+        if (file.ValueOf("nrep") != file.ValueOf("nstripes"))
+            yield return ("0", file.ValueOf("nrep") == "0" ? "zero_replica" : "rep_diff_n");
+        if (file.ValueOf("state") == "offline")
+            yield return ("0", "file_offline");
+    }
+
+    private static Command Repair(Session session)
+    {
+        var fxid = new Option<string>("--fxid")
+        {
+            Description = "The file.",
+            HelpName = "fxid",
+            Required = true,
+        };
+        var returns = new Option<bool>("--async") { Description = "Do not wait for the result." };
+        var command = new Command("repair", "Read all copies of a file, and bring it to its layout.")
+        {
+            fxid,
+            returns,
+            new Option<string>("--fsid") { Description = "Accepted for EOS; all copies are read." },
+            new Option<string>("--error") { Description = "Accepted for EOS; all categories are repaired." },
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var job = (
+                    await session.Client.AdministerAsync("fsck", "repair", [parsed.GetValue(fxid)!], null, cancel)
+                ).Records[0];
+                if (!parsed.GetValue(returns))
+                    await ServiceCommand.WaitAsync(session, "repair", job.ValueOf("fxid"), cancel);
+                session.Out.WriteLine(
+                    parsed.GetValue(returns) ? "msg=\"repair job submitted\"" : "msg=\"repair successful\""
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+}

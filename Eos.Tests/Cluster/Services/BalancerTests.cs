@@ -1,0 +1,89 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>Filesystems, groups and geotags become even, and their files stay what they are.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    /// <summary>Two points of a disk.</summary>
+    private const int Size = (int)(SmallVolume.Capacity / 50);
+
+    [Fact]
+    public async Task The_deviation_of_a_group_sinks_below_the_threshold()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var before = await space.PutManyAsync(12, Size);
+        var third = (await space.AddAsync(0, [2]))[0];
+        await BalanceAsync(space, "balancer", "threshold=5");
+
+        await SaysAsync($@"name={space.Name}.0 .*maxdev.stat.statfs.filled=[0-4]\.", "group ls -m");
+        await space.WholeAsync();
+        var after = await space.RecordsAsync();
+        Assert.InRange(after.Count(file => file.Content.Locations.Contains(third)), 6, 7);
+        Assert.Equal(
+            before.Select(file => (file.Id, file.Times, file.Open)),
+            after.Select(file => (file.Id, file.Times, file.Open))
+        );
+    }
+
+    [Fact]
+    public async Task Groups_become_even()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        await space.PutManyAsync(10, Size);
+        var others = await space.AddAsync(1, [0, 1]);
+        await SaysAsync(
+            "groups_over_threshold=1 groupbalancer.groups_under_threshold=1",
+            $"space groupbalancer status {space.Name} -m"
+        );
+        await BalanceAsync(space, "groupbalancer", "min_file_size=1k");
+
+        await SaysAsync("Over Threshold: 0\n.*Under Threshold: 0", $"space groupbalancer status {space.Name}");
+        await space.WholeAsync();
+        Assert.InRange((await space.RecordsAsync()).Count(file => file.Content.Locations.All(others.Contains)), 3, 4);
+    }
+
+    [Fact]
+    public async Task Geotags_become_even_and_a_disabled_one_gets_nothing()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        var far = (await space.AddAsync(0, [1], "far::rack1"))[0];
+        await MustAsync($"geosched disabled add far plct {space.Name}.0");
+        Assert.All(await space.PutManyAsync(10, Size), file => Assert.DoesNotContain(far, file.Content.Locations));
+
+        await MustAsync($"geosched disabled rm far plct {space.Name}.0");
+        await BalanceAsync(space, "geobalancer", "threshold=5");
+        await Eventually.Is(
+            space.RecordsAsync,
+            files => files.Count(file => file.Content.Locations.Contains(far)) == 3,
+            "three files move"
+        );
+        await space.WholeAsync();
+    }
+
+    [Theory]
+    [InlineData("balancer=maybe", "is on or off")]
+    [InlineData("groupbalancer.engine=foo", "is std, minmax or freespace")]
+    [InlineData("balancer.threshold=101", "from 0 to 100")]
+    [InlineData("scheduler.type=best", "roundrobin")]
+    public Task A_wrong_key_of_a_space_is_refused(string setting, string reason) =>
+        RefusedAsync(Errno.Invalid, reason, $"space config default space.{setting}");
+
+    private async Task BalanceAsync(TestSpace space, string balancer, string setting)
+    {
+        await Eventually.Is(
+            async () =>
+                (await Instance.Client.FilesystemsAsync())
+                    .Rows.Where(fs => space.Filesystems.Contains(fs.Id))
+                    .Sum(fs => (long)fs.Report.Usage.Used)
+                - (await space.RecordsAsync()).Sum(file => (long)file.Content.Layout.PhysicalOf(Size)),
+            unreported => unreported == 0,
+            "the filesystems have reported their files"
+        );
+        await MustAsync($"space config {space.Name} space.balancer.update.interval=1");
+        await MustAsync($"space config {space.Name} space.{balancer}.{setting}");
+        await SetAsync($"space config {space.Name} space.{balancer}=", "on", "off");
+    }
+}

@@ -1,0 +1,122 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>Retiring disks and groups is one command and a wait.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Theory]
+    [InlineData("plain", "drain", new[] { 0, 1 })]
+    [InlineData("replica", "drain", new[] { 0, 1, 2 })]
+    [InlineData("replica", "draindead", new[] { 0, 1, 2 })]
+    [InlineData("raid6", "drain", new[] { 0, 0, 1, 1, 2, 2, 3 })]
+    public async Task A_drained_filesystem_is_empty_and_can_be_removed(string layout, string status, int[] nodes)
+    {
+        var space = await NewSpaceAsync(layout, nodes);
+        await SetAsync("service config repair status=", "off", "on");
+        var fs = (await space.PutManyAsync(5))[0].Content.Locations[0];
+        await MustAsync($"fs config {fs} configstatus={status}");
+
+        await StateAsync(fs, "configstatus=empty .*local.drain=drained local.drain.progress=100 ");
+        await space.WholeAsync(fs);
+        await MustAsync($"fs rm {fs}");
+    }
+
+    [Fact]
+    public async Task A_filesystem_without_files_is_drained_at_once()
+    {
+        var fs = (await NewSpaceAsync("plain", 0)).Filesystems[0];
+        await MustAsync($"fs config {fs} configstatus=drain");
+
+        await StateAsync(fs, "configstatus=empty .*local.drain=drained local.drain.progress=100 ");
+    }
+
+    [Fact]
+    public async Task A_drain_without_another_place_fails_says_why_and_harms_no_file()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        await space.PutManyAsync(3);
+        var fs = space.Filesystems[0];
+        await MustAsync($"fs config {fs} configstatus=drain");
+
+        await StateAsync(fs, "local.drain=failed .*local.drain.failed=3 ");
+        Assert.Contains($"filesystem {fs} is not drained: failed", await MustAsync("health drain"));
+        await SaysAsync("has no further writable filesystem on another node", "service status drain");
+        await space.WholeAsync();
+        await MustAsync($"fs config {fs} configstatus=rw");
+        await StateAsync(fs, "local.drain=nodrain ");
+    }
+
+    [Fact]
+    public async Task A_drain_that_is_called_off_leaves_nothing_half_done_and_a_second_waits_for_the_first()
+    {
+        var space = await NewSpaceAsync("plain", 0, 0);
+        await MustAsync($"space config {space.Name} space.scheduler.type=rr");
+        await space.PutManyAsync(6);
+        var (first, second) = (space.Filesystems[0], space.Filesystems[1]);
+        var target = (await space.AddAsync(0, [1]))[0];
+        Instance.VolumeOf(target).Writable.Reset();
+        await SetAsync("ns drain set max-fs-per-node=", "1", "5");
+        await MustAsync($"fs config {second} configstatus=ro");
+        await MustAsync($"fs config {first} configstatus=drain");
+        await MustAsync($"fs config {second} configstatus=drain");
+        await StateAsync(second, "local.drain=waiting ");
+
+        await MustAsync($"fs config {second} configstatus=rw");
+        await MustAsync($"fs config {first} configstatus=rw");
+        await SaysAsync("service=drain state=idle", "service ls -m");
+        Instance.VolumeOf(target).Writable.Set();
+        await space.WholeAsync();
+        await Eventually.True(
+            () => Instance.DiskOf(target).Survey().All(folder => folder.Partial.Count + folder.Complete.Count == 0),
+            "no copy is left half done"
+        );
+    }
+
+    [Fact]
+    public async Task A_write_during_a_drain_wins_and_the_file_moves_afterwards()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await space.PutAsync("f");
+        var source = space.Filesystems[0];
+        var held = (await space.AddAsync(0, [1]))[0];
+        Instance.VolumeOf(held).Writable.Reset();
+        await MustAsync($"fs config {source} configstatus=drain");
+        await SaysAsync("service=drain state=running queued=0 running=1", "service ls -m");
+
+        var free = (await space.AddAsync(1, [2]))[0];
+        await MustAsync($"attr set sys.forced.group={space.Name}.1 {space.Directory}");
+        await space.PutAsync("f", size: 777);
+        Instance.VolumeOf(held).Writable.Set();
+
+        await StateAsync(source, "local.drain=drained ");
+        await space.WholeAsync(source, held);
+        Assert.Equal(free, Assert.Single((await space.RecordAsync("f")).Content.Locations));
+    }
+
+    [Fact]
+    public async Task A_drained_group_has_given_its_files_to_another()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var before = await space.PutManyAsync(4);
+        FsId[] old = [.. space.Filesystems];
+        await space.AddAsync(1, [0, 1]);
+        await SetAsync($"space config {space.Name} space.groupdrainer=", "on", "off");
+        await MustAsync($"group set {space.Name}.0 drain");
+
+        await SaysAsync($"cfg.status=drained name={space.Name}.0 ", "group ls -m");
+        await space.WholeAsync(old);
+        Assert.Equal(
+            before.Select(file => (file.Id, file.Times)),
+            (await space.RecordsAsync()).Select(file => (file.Id, file.Times))
+        );
+        Assert.Contains(
+            $"fsid={old[0]} drain=drained progress=100",
+            await MustAsync($"space groupdrainer status {space.Name} --detail")
+        );
+    }
+
+    private Task<string> StateAsync(FsId fs, string pattern) => SaysAsync($" id={fs} .*{pattern}", "fs ls -m");
+}

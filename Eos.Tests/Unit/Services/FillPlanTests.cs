@@ -1,0 +1,75 @@
+using Eos.Scheduling;
+
+namespace Eos.Tests.Unit.Services;
+
+/// <summary>Balancing ends, and moves little more than it must.</summary>
+public sealed class FillPlanTests
+{
+    private const double Capacity = 1e12,
+        Threshold = 0.05;
+
+    [Fact]
+    public void In_500_groups_of_20_filesystems_it_ends_within_the_threshold_after_few_more_bytes_than_needed()
+    {
+        var random = new Random(5);
+        var (moved, needed) = (0.0, 0.0);
+        for (var group = 0; group < 500; group++)
+        {
+            var levels = Enumerable
+                .Range(0, 20)
+                .Select(fs => new FillLevel(
+                    $"{fs}",
+                    Capacity * (fs < group % 4 ? 0 : 0.3 + (0.4 * random.NextDouble())),
+                    Capacity
+                ))
+                .ToList();
+            var mean = levels.Average(level => level.Filled);
+            needed +=
+                Capacity
+                * Math.Max(
+                    levels.Sum(level => Math.Max(0, level.Filled - mean - Threshold)),
+                    levels.Sum(level => Math.Max(0, mean - Threshold - level.Filled))
+                );
+
+            var plan = FillPlan.Around(levels, Threshold, Threshold);
+            for (var round = 0; round < 4; round++)
+            {
+                moved += Move(plan, random);
+                plan = FillPlan.Around(plan.Levels, Threshold, Threshold);
+            }
+
+            Assert.All(plan.Levels, level => Assert.InRange(level.Filled, mean - Threshold, mean + Threshold));
+            Assert.DoesNotContain(levels, level => plan.Gives(level.Name));
+        }
+
+        Assert.InRange(moved / needed, 1, 1.2);
+    }
+
+    [Fact]
+    public void A_file_that_would_turn_the_imbalance_round_stays()
+    {
+        var plan = FillPlan.Around([new FillLevel("a", 30, 100), new FillLevel("b", 10, 100)], Threshold, Threshold);
+
+        Assert.Null(plan.Book("a", 20, _ => true));
+        Assert.Equal("b", plan.Book("a", 10, _ => true));
+        Assert.False(plan.Gives("a"));
+        plan.Cancel("a", "b", 10);
+        Assert.True(plan.Gives("a"));
+    }
+
+    /// <summary>One round, with files of up to a point of a filesystem.</summary>
+    private static double Move(FillPlan plan, Random random)
+    {
+        var moved = 0.0;
+        foreach (var name in plan.Levels.Select(level => level.Name).ToList())
+        {
+            for (var files = 0; files < 200 && plan.Gives(name); files++)
+            {
+                var bytes = Capacity / 100 * random.NextDouble();
+                moved += plan.Book(name, bytes, _ => true) is null ? 0 : bytes;
+            }
+        }
+
+        return moved;
+    }
+}

@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Tests.Unit.Services;
+
+/// <summary>Which files the attributes of LRU mean. What can't be read means none.</summary>
+public sealed class LruRulesTests
+{
+    [Theory]
+    [InlineData("log.*:1h", "log1", true)]
+    [InlineData("log.*:1h", "mylog1", false)]
+    [InlineData("a|b:1h", "ab", false)]
+    [InlineData("log:1h", "log\n", false)]
+    [InlineData("*:1d", "any", false)]
+    [InlineData("*:119min", "any", true)]
+    [InlineData("x:1s,*:1s:>1k", "any", true)]
+    [InlineData("*:1s:<2kB", "any", false)]
+    [InlineData("*:1s,*.tmp:1s", "any", false)]
+    [InlineData("*:10m", "any", false)]
+    [InlineData("x)|(.*:1s", "any", false)]
+    [InlineData("[[:alpha:]]*:1s", "any", false)]
+    public void A_file_of_two_hours_and_2000_bytes_expires_by(string rules, string name, bool expires)
+    {
+        var content = new Content(2000, Checksum.None, default, []);
+        var file = new FileRecord(
+            new FileId(1),
+            default,
+            default,
+            0,
+            Times.At(Instant.Epoch),
+            content,
+            ImmutableSortedDictionary<string, string>.Empty
+        );
+        var policy = LruRules.Parse(new Dictionary<string, string> { ["sys.lru.expire.match"] = rules });
+
+        Assert.Equal(
+            expires,
+            policy.Expiries.Any(rule => rule.Fits(new FileEntry(name, file), Instant.Epoch + TimeSpan.FromHours(2)))
+        );
+    }
+}
