@@ -7,6 +7,7 @@ using Eos.Kv;
 using Eos.Logs;
 using Eos.Namespace;
 using Eos.Raft;
+using Eos.Traffic;
 using Eos.Wire;
 
 namespace Eos;
@@ -42,6 +43,7 @@ public static class Manifests
         .. LogWire.Manifests,
         .. UpkeepWire.Manifests,
         .. RunnerWire.Manifests,
+        .. TrafficProtocol.Manifests,
     ];
 
     public static ManifestTable Table { get; } = new(All);

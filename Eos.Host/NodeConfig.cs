@@ -121,6 +121,7 @@ public static class NodeConfig
                 snapshot-store.sql { {{journal}} }
               }
             }
+            eos.io.folder = {{Quoted(Path.Combine(folder.Path, "io"))}}
             eos.persistence {
               journal.file.file = {{Quoted(folder.Journal)}}
               snapshot-store.file.file = {{Quoted(folder.Journal)}}

@@ -33,6 +33,7 @@ public static class AdminTable
         GeoschedVerbs.All,
         GroupServiceVerbs.All,
         InspectorVerbs.All,
+        IoVerbs.All,
     }
         .SelectMany(verbs => verbs)
         .ToFrozenDictionary(v => (v.Noun, v.Verb));

@@ -28,7 +28,7 @@ internal static class HandleProtocol
         /// </summary>
         public Instant? GoneSince { get; init; }
 
-        /// <summary>A whole file goes to the filesystems of the open, which find room while its draft shrinks.</summary>
+        /// <summary>A whole file goes to the filesystems of the open, which find room as its draft shrinks.</summary>
         public bool IsInPlace { get; init; }
 
         string IRequest.Command => "Reopen";

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Eos.Kernel;
+using Eos.Traffic;
 using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
@@ -23,6 +24,10 @@ public sealed class ActorGate(
     public IDisk Disk => disk;
 
     public FilesystemMeter Meter => meter;
+
+    internal TrafficMeter? Traffic { get; init; }
+
+    TrafficMeter? IFilesystemGate.Traffic => Traffic;
 
     public async Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel) =>
         await AskAsync(new Begin(capability), answerTimeout, cancel) switch

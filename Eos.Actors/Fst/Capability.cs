@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
 using Eos.Layouts;
+using Eos.Traffic;
 
 namespace Eos.Fst;
 
@@ -61,6 +62,9 @@ public sealed record Capability(
     /// <summary>A write of a client, whom the gateway judges again at each commit; null: of a server.</summary>
     internal HandleTerms? Handle { get; init; }
 
+    /// <summary>Who has opened the file; null: a server, for its own work.</summary>
+    internal TransferClient? Client { get; init; }
+
     /// <summary>A write anywhere, into a draft; else the bytes go straight to their places.</summary>
     internal bool HasDraft => Handle is { IsDirect: false };
 
@@ -84,6 +88,7 @@ public sealed record Capability(
             Open = Updates!.Value,
             Updates = null,
             Handle = null,
+            Client = null,
             Generation = Generation - 1,
         };
 
@@ -105,6 +110,7 @@ public sealed record Capability(
         && IsBackground == other.IsBackground
         && Allowed == other.Allowed
         && Handle == other.Handle
+        && Client == other.Client
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Traffic;
 using Eos.Wire;
 
 namespace Eos.Fst;
@@ -72,6 +73,24 @@ internal static class CapabilityWire
         r => new HandleTerms(r.Text(1), r.Flag(2), r.Flag(3)) { IsDirect = r.Flag(4) }
     );
 
+    private static readonly Shape<TransferClient> Client = new(
+        "transfer-client",
+        (c, w) =>
+        {
+            w.Text(1, c.Name);
+            w.Text(2, c.Host);
+            w.Text(3, c.Protocol);
+            w.Text(4, c.App);
+            w.Text(5, c.Workflow);
+            w.Flag(6, c.TellsClose);
+        },
+        r => new TransferClient(r.Text(1), r.Text(2), r.Text(3), r.Text(4))
+        {
+            Workflow = r.Text(5),
+            TellsClose = r.Flag(6),
+        }
+    );
+
     /// <remarks>Field 6 was the filesystems without the addresses of their ports.</remarks>
     public static readonly Shape<Capability> Shape = new(
         "capability",
@@ -95,6 +114,7 @@ internal static class CapabilityWire
             w.Optional(16, c.Allowed);
             w.Part(17, Handle, c.Handle);
             w.Flag(30, c.IsBackground);
+            w.Part(24, Client, c.Client);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -116,6 +136,7 @@ internal static class CapabilityWire
             Allowed = r.Optional(16),
             Handle = r.OptionalPart(17, Handle),
             IsBackground = r.Flag(30),
+            Client = r.OptionalPart(24, Client),
         }
     );
 }

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Traffic;
 
 namespace Eos.Fst;
 
@@ -13,6 +14,9 @@ public interface IFilesystemGate
     IDisk Disk { get; }
 
     FilesystemMeter Meter { get; }
+
+    /// <summary>Counts what clients do with their open files; null: nobody does.</summary>
+    internal TrafficMeter? Traffic => null;
 
     /// <summary>Where open files keep what is not committed yet.</summary>
     internal IDraftShelf Drafts => new FolderShelf(Disk);

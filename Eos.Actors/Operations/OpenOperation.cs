@@ -3,6 +3,7 @@ using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Scheduling;
+using Eos.Traffic;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -28,6 +29,10 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
             Lost = Lost.Union(await Context.FindRefusingAsync(places));
         return filesystems.Any(Lost.Contains);
     }
+
+    /// <summary>What data servers know of who opens a file.</summary>
+    private protected static TransferClient ClientOf(VirtualIdentity who) =>
+        new(who.Name, who.Host, who.Protocol, who.App);
 
     /// <summary>How the bytes go, by the I/O policies of space, directory and client.</summary>
     protected CapabilityPace Pace(

@@ -148,6 +148,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         )
         {
             Generation = file.Content.Generation,
+            Client = ClientOf(Who),
             Pace = Pace(
                 SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named
                     ? named

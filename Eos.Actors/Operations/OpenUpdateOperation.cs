@@ -69,6 +69,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return RedirectTo(capability.ToReadBasis());
         if (Held is { Modified: not null })
             return await StoreOpenAsync(path, real, file, capability);
+        capability = capability with { Client = ClientOf(Writer) };
         if (request.Opening == Opening.Transfer)
             return await StoreOpenAsync(path, real, file, capability with { Handle = HandleHolder.Direct(Writer) });
         var isAllOrNothing = request.Opening == Opening.HandleAllOrNothing;

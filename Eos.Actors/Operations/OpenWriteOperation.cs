@@ -224,6 +224,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Pace = Pace(choice.Space, directory.Attributes, options, writes: true),
             Modified = options.Modified ?? Modified,
             Handle = handle,
+            Client = handle is null ? null : ClientOf(Who),
             Allowed = hasDraft ? plan.Limit : null,
         };
         return new Redirect(

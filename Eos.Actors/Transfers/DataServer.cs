@@ -1,5 +1,6 @@
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Traffic;
 
 namespace Eos.Transfers;
 
@@ -102,6 +103,34 @@ public sealed record DataServerParts(
 /// <summary>A capability that counts, and the filesystem of this node that it is for.</summary>
 public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
 {
+    /// <summary>Counts the bytes of a client; null: they are a server's, or nobody counts.</summary>
+    internal TransferAccount? Account { get; init; }
+
+    /// <summary>The same with an account, if a client has opened the file and somebody counts.</summary>
+    /// <param name="hearsCalls">As <see cref="TransferAccount.HearsCalls"/>.</param>
+    internal Admission Counted(bool hearsCalls)
+    {
+        if (Grant.Capability is not { Client: { } client } capability || Gate.Traffic is not { } traffic)
+            return this;
+        var writes = capability.Operation == CapabilityOperation.Write;
+        var facts = new TransferFacts(
+            client,
+            capability.Grant.Uid,
+            capability.Grant.Gid,
+            capability.Path,
+            capability.File,
+            Gate.Id,
+            capability.Content.Layout,
+            writes && capability.Updates is null ? 0 : capability.Content.Size ?? 0,
+            writes
+        );
+        return this with { Account = traffic.Begin(facts, hearsCalls) };
+    }
+
+    /// <summary>Bytes of the client have moved; see <see cref="TransferAccount.MovedAsync"/>.</summary>
+    internal ValueTask MovedAsync(bool isWrite, long at, long bytes, long began, CancellationToken cancel) =>
+        Account?.MovedAsync(isWrite, at, bytes, began, cancel) ?? ValueTask.CompletedTask;
+
     /// <summary>The filesystem has nothing of the version that the capability names.</summary>
     internal bool IsGone()
     {

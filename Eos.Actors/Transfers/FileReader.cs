@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
@@ -17,6 +18,7 @@ public sealed class FileReader : IAsyncDisposable
 {
     private readonly TransferSettings _settings;
     private readonly IFilesystemGate _gate;
+    private readonly Admission _from;
     private readonly TransferId? _transfer;
     private readonly IFileBytes _replica;
     private readonly Pacer _pacer;
@@ -26,6 +28,7 @@ public sealed class FileReader : IAsyncDisposable
     {
         _settings = settings;
         _gate = from.Gate;
+        _from = from;
         _transfer = transfer;
         _replica = replica;
         _pacer = new Pacer(from.Grant.Capability.Pace.Bandwidth, settings.Burst);
@@ -112,8 +115,10 @@ public sealed class FileReader : IAsyncDisposable
         var most = (int)Math.Clamp(Length - at, 0, into.Length);
         if (most == 0)
             return default;
+        var began = Stopwatch.GetTimestamp();
         var read = await TransferStep.Run(_replica.ReadAsync(into[..most], at, cancel).AsTask());
         _gate.Meter.Read(read.Value);
+        await _from.MovedAsync(isWrite: false, at, read.Value, began, cancel);
         await _pacer.WentAsync(read.Value, cancel);
         return read;
     }
@@ -204,7 +209,9 @@ public sealed class FileReader : IAsyncDisposable
         while (left > 0)
         {
             var memory = to.GetMemory((int)Math.Min(left, _settings.BlockSize));
+            var began = Stopwatch.GetTimestamp();
             var read = await _replica.ReadAsync(memory[..(int)Math.Min(left, memory.Length)], at, cancel);
+            await _from.MovedAsync(isWrite: false, at, read, began, cancel);
             sum?.Append(memory.Span[..read]);
             at += read;
             left -= read;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
@@ -19,6 +20,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private readonly DataServerParts _parts;
     private readonly TransferSettings _settings;
     private readonly OpSource _ops = OpSource.Fresh();
+    private readonly Admission _to;
     private ChainGrant _here;
     private readonly IFilesystemGate _gate;
     private HeadCommit _commit;
@@ -40,6 +42,7 @@ public sealed class FileUpdater : IAsyncDisposable
     {
         _parts = parts;
         _settings = settings;
+        _to = to;
         _here = to.Grant;
         _gate = to.Gate;
         _commit = new HeadCommit(parts, settings, to.Grant, to.Gate);
@@ -145,6 +148,7 @@ public sealed class FileUpdater : IAsyncDisposable
     {
         CheckSize((ulong)at + (ulong)bytes.Length);
         _isChanged = true;
+        var began = Stopwatch.GetTimestamp();
         foreach (var piece in bytes)
         {
             await _changes!.WriteAsync(piece, at, cancel);
@@ -152,6 +156,7 @@ public sealed class FileUpdater : IAsyncDisposable
             _gate.Meter.Wrote(piece.Length);
         }
         Received += bytes.Length;
+        await _to.MovedAsync(isWrite: true, at - bytes.Length, bytes.Length, began, cancel);
         await _pacer.WentAsync(bytes.Length, cancel);
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
@@ -17,6 +18,7 @@ public sealed partial class FileWriter : IAsyncDisposable
 {
     private readonly DataServerParts _parts;
     private readonly TransferSettings _settings;
+    private readonly Admission _to;
     private readonly ChainGrant _here;
     private readonly IFilesystemGate _gate;
     private readonly HeadCommit _commit;
@@ -43,6 +45,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     {
         _parts = parts;
         _settings = settings;
+        _to = to;
         _here = to.Grant;
         _gate = to.Gate;
         _commit = new HeadCommit(parts, settings, to.Grant, to.Gate);
@@ -175,7 +178,9 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     private async Task StoreAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
+        var (at, began) = (_size, Stopwatch.GetTimestamp());
         await DistributeAsync(bytes, cancel);
+        await _to.MovedAsync(isWrite: true, at, bytes.Length, began, cancel);
         await _pacer.WentAsync(bytes.Length, cancel);
     }
 

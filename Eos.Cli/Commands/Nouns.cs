@@ -42,6 +42,7 @@ internal static class Nouns
         new("accounting", AccountingCommand.Build),
         new("recycle", RecycleCommand.Build),
         new("ns", NsCommand.Build),
+        new("io", IoCommand.Build),
         new("quota", QuotaCommand.Build),
         new("config", ConfigCommand.Build),
         new("map", MapCommand.Build),

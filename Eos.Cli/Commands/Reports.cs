@@ -73,7 +73,7 @@ internal static class Reports
     /// <summary>Whether a line is about something that was not done.</summary>
     public static bool IsFailure(string line) => line.StartsWith("error: ", StringComparison.Ordinal);
 
-    /// <summary>Records by -m and -j; for people the lines, or a table of the records where there are none.</summary>
+    /// <summary>Records by -m and -j; for people the lines, or tables of like records where there are none.</summary>
     /// <param name="isRow">EOS prints the records as rows of a table (<see cref="Pairs.IsRow"/>).</param>
     public static void Print(Session session, Form form, Report report, bool isRow = false)
     {
@@ -88,11 +88,13 @@ internal static class Reports
         }
         foreach (var line in report.Lines)
             session.Out.WriteLine(line);
-        if (report.Lines.IsEmpty && report.Records is [var first, ..])
+        if (!report.Lines.IsEmpty)
+            return;
+        foreach (var alike in report.Records.GroupBy(r => string.Join(' ', r.Pairs.Select(p => p.Key))))
             session.Out.Write(
                 Table.Draw(
-                    [.. first.Pairs.Select(p => new Column(p.Key, p.IsNumber))],
-                    [.. report.Records.Select(r => r.Pairs.Select(p => p.Value).ToArray())]
+                    [.. alike.First().Pairs.Select(p => new Column(p.Key, p.IsNumber))],
+                    [.. alike.Select(r => r.Pairs.Select(p => PlainText.OneLine(p.Value)).ToArray())]
                 )
             );
     }

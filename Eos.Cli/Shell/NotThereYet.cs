@@ -17,6 +17,8 @@ internal static class NotThereYet
         ["fuse"] = "",
         ["fusex"] = "",
         ["io"] = "'ns stat' counts commands, 'fs ls --io' shows the load",
+        ["geosched"] = "",
+        ["inspector"] = "'find' has its filters and counts",
         ["monit"] = "each node serves /metrics in the format of Prometheus",
         ["rclone"] = "'cp -r' copies trees",
         ["register"] = "",

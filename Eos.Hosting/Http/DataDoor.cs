@@ -78,7 +78,11 @@ internal sealed class DataDoor(
 
         using var share = TakeShare(http, admission.Grant, isOfPlace: place is not null);
         if (operation == CapabilityOperation.Read)
-            return await _downloads.RunAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
+        {
+            var from = place is null && HttpMethods.IsGet(request.Method) ? admission.Counted(false) : admission;
+            using (from.Account)
+                return await _downloads.RunAsync(http, from, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
+        }
         // a place behind the head gets its bytes at the client's pace, which the head judges
         if (admission.Grant.Position > 0)
             http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;

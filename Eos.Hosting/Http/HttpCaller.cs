@@ -23,6 +23,7 @@ internal static class HttpCaller
             Token = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
                 ? header[Bearer.Length..].Trim()
                 : http.Request.Query["authz"].ToString(),
+            App = http.Request.Query["eos.app"].ToString(),
         };
     }
 

@@ -58,13 +58,23 @@ internal sealed partial class DataRequests
         var admitted = server.Admit(capability, CapabilityOperation.Read, null);
         if (admitted.Value is not { } from)
             return Refused(admitted.Refusal!);
-        var opened = await PinnedReads.OpenAsync(server, from, path, cancel);
+        from = from.Counted(hearsCalls: true);
+        var opened = default(TransferOutcome<FileReader>);
+        try
+        {
+            opened = await PinnedReads.OpenAsync(server, from, path, cancel);
+        }
+        finally
+        {
+            if (opened.Value is null)
+                from.Account?.Dispose();
+        }
         if (opened.Value is not { } reader)
             return Refused(opened.Refusal!);
 
         if (path.Value("tpc.dst").Length > 0)
             grants.Add(copyKey, path.Path, capability);
-        return GiveHandle(new ReadFile(reader), from.Grant.Capability, path, options, share);
+        return GiveHandle(new ReadFile(reader, from.Account), from.Grant.Capability, path, options, share);
     }
 
     private async Task<Reply> OpenToWriteAsync(
@@ -112,6 +122,7 @@ internal sealed partial class DataRequests
         {
             Checks = grant => UploadChecks.Read(grant.Capability, path.Value, [], null),
             Announced = long.TryParse(path.AnnouncedLength, NumberStyles.None, null, out var length) ? length : null,
+            TellsCalls = true,
             IsReopening = IsReopening(options),
             HasChanged = HasChanged(path, options),
         };

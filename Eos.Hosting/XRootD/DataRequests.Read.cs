@@ -20,6 +20,7 @@ internal sealed partial class DataRequests
         var left = request.Int32(16);
         if (at < 0 || left < 0)
             throw new EosException(Errno.Invalid, "an offset or a length below zero");
+        file.Account?.Called(isWrite: false, at, Math.Clamp(file.Length - at, 0, left));
         var to = session.Stream(request.Payload.IsEmpty ? (byte)0 : request.Payload.Span[0]);
         var buffer = ArrayPool<byte>.Shared.Rent(Math.Min(left, RunLength));
         try
@@ -55,6 +56,8 @@ internal sealed partial class DataRequests
     private async Task<Reply?> ReadVectorAsync(Request request, CancellationToken cancel)
     {
         var ranges = FileRange.ParseAll(request.Payload.Span) ?? throw new EosException(Errno.Invalid, FileRange.Rule);
+        foreach (var ofFile in ranges.GroupBy(range => range.Handle, range => range.Length))
+            Find(ofFile.Key).Account?.CalledVector([.. ofFile]);
         var to = session.Stream(request.Byte(19));
         var buffer = ArrayPool<byte>.Shared.Rent(VectorBuffer);
         var filled = 0;

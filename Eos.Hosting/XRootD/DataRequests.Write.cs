@@ -28,6 +28,7 @@ internal sealed partial class DataRequests
             await bytes.SkipAsync(request.PayloadLength);
             return Task.FromResult(open.Refuse(refusal, session.Manager));
         }
+        open.File.Account?.Called(isWrite: true, request.Int64(8), LengthOf(request));
         var stored =
             request.Code == RequestCode.Write
                 ? await ReceivePlainAsync(request, open, bytes, cancel)
@@ -35,15 +36,21 @@ internal sealed partial class DataRequests
         return ConfirmAsync([open], stored);
     }
 
-    private static async Task<TransferRefusal?> ExpectAsync(Request write, ServedFile file, CancellationToken cancel)
+    /// <summary>Without the checksums of pages.</summary>
+    private static long LengthOf(Request write)
     {
         long length = write.PayloadLength;
-        if (write.Code == RequestCode.PageWrite)
-            length -= 4 * (((write.Int64(8) % Pages.Size) + length + Pages.Size + 3) / (Pages.Size + 4));
+        return write.Code == RequestCode.PageWrite
+            ? length - (4 * (((write.Int64(8) % Pages.Size) + length + Pages.Size + 3) / (Pages.Size + 4)))
+            : length;
+    }
+
+    private static async Task<TransferRefusal?> ExpectAsync(Request write, ServedFile file, CancellationToken cancel)
+    {
         await file.BeginTurnAsync(cancel);
         try
         {
-            return await file.ExpectAsync(write.Int64(8), length, cancel);
+            return await file.ExpectAsync(write.Int64(8), LengthOf(write), cancel);
         }
         finally
         {
@@ -93,6 +100,7 @@ internal sealed partial class DataRequests
             if (refusal is null && _files.TryGetValue(range.Handle, out var open))
             {
                 written.Add(open);
+                open.File.Account?.Called(isWrite: true, range.At, range.Length);
                 refusal = await StoreAsync(open, range.At, range.Length, bytes, cancel);
             }
             else

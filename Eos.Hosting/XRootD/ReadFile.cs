@@ -1,11 +1,14 @@
 using Eos.Kernel;
+using Eos.Traffic;
 using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
 /// <summary>A file that is open for reading.</summary>
-internal sealed class ReadFile(FileReader reader) : ServedFile
+internal sealed class ReadFile(FileReader reader, TransferAccount? account) : ServedFile
 {
+    public override TransferAccount? Account => account;
+
     public override FileId Id => reader.Record.File;
 
     public override long Length => reader.Length;
@@ -15,5 +18,9 @@ internal sealed class ReadFile(FileReader reader) : ServedFile
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         reader.ReadAsync(into, at, cancel);
 
-    public override ValueTask DisposeAsync() => reader.DisposeAsync();
+    public override ValueTask DisposeAsync()
+    {
+        account?.Dispose();
+        return reader.DisposeAsync();
+    }
 }

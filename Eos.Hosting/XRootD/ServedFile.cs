@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Traffic;
 using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
@@ -17,6 +18,9 @@ internal abstract class ServedFile : IAsyncDisposable
 
     /// <summary>Its part of the node's budget of open files.</summary>
     public IDisposable? Share { get; set; }
+
+    /// <summary>Is told of the client's calls; null: nobody counts.</summary>
+    public abstract TransferAccount? Account { get; }
 
     public abstract FileId Id { get; }
 

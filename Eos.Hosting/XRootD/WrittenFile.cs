@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Traffic;
 using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
@@ -7,6 +8,8 @@ namespace Eos.Host.XRootD;
 internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : ServedFile
 {
     public FileHandle Handle => handle;
+
+    public override TransferAccount? Account => handle.Account;
 
     public override FileId Id => handle.File;
 

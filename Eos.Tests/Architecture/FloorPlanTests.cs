@@ -21,6 +21,7 @@ public class FloorPlanTests
         "Eos.Actors/Journal",
         "Eos.Actors/Instance",
         "Eos.Actors/Logs",
+        "Eos.Actors/Traffic",
         // disks, callers, and where files go
         "Eos.Actors/Fst",
         "Eos.Actors/Identity",

@@ -18,6 +18,7 @@ using Eos.Operations;
 using Eos.Raft;
 using Eos.Services;
 using Eos.Tests.Support;
+using Eos.Traffic;
 using Eos.Views;
 
 namespace Eos.Tests.Architecture;
@@ -81,6 +82,7 @@ public class SettingsTests
         UpkeepSettings.From(Section("eos.upkeep"));
         RouteSettings.From(Section("eos.routes"));
         LogSettings.From(Section("eos.log"));
+        TrafficSettings.From(Section("eos.io"));
         InstanceSettings.From(Section("eos.configuration"));
         GatewaySettings.From(Section("eos.gateway"), "dev", TimeSpan.FromSeconds(60));
         ClientSettings.From(Section("eos.client"));

@@ -19,6 +19,7 @@ internal abstract class DirectHandle : FileHandle
         _ended = ended;
         _lease = new HandleLease(parts, () => (IsHead ? Capability : Capability with { Handle = null }, File));
         Modified = parts.Server.Clock.Now;
+        Account = to.Account;
     }
 
     public override FileId File => _to.Grant.Capability.File;
@@ -40,12 +41,15 @@ internal abstract class DirectHandle : FileHandle
         if (Stored is not null || (Failure ??= FindMissing() ?? await _lease.JudgeAsync()) is not null)
             return Failure;
         (Stored, Failure) = await CommitAsync(cancel);
+        if (Stored is { } stored)
+            Account?.Stored = (File, stored.Size);
         return Failure;
     }
 
     public override async Task AbandonAsync()
     {
         _ended(this);
+        Account?.Dispose();
         await ReleaseAsync();
     }
 

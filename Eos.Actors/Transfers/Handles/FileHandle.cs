@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Traffic;
 
 namespace Eos.Transfers;
 
@@ -20,6 +21,9 @@ internal abstract class FileHandle
 
     /// <summary>What the close has stored; null: not closed, or the bytes went through a draft.</summary>
     public ReplicaRecord? Stored { get; protected set; }
+
+    /// <summary>Counts what the client does; null: nobody does. It ends with the handle.</summary>
+    public TransferAccount? Account { get; set; }
 
     /// <summary>Reads at the offset, with the changes; 0 only at the end.</summary>
     public abstract Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);

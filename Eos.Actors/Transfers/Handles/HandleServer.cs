@@ -20,16 +20,28 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
         if (SignedCapability.Peek(request.Capability) is { HasDraft: true })
         {
             var (draft, why) = await drafts.OpenAsync(request.Capability, request.HasChanged, cancel);
+            draft?.Account = draft.Admission.Counted(request.TellsCalls).Account;
             return new(draft, why);
         }
         var (to, refusal) = _server.Admit(request.Capability, CapabilityOperation.Write, request.Place);
         if (to is null)
             return new(null, refusal);
-        var isUpload = to.Grant.Capability.Updates is null;
-        var opened = await (isUpload ? OpenUploadAsync(to, request, cancel) : OpenUpdateAsync(to, request, cancel));
-        if (opened.Value is DirectHandle handle && to.Grant is { Position: 0, Capability.Handle: not null })
-            _direct[handle] = true;
-        return opened;
+        var isOfClient = to.Grant is { Position: 0, Capability.Handle: not null };
+        to = isOfClient ? to.Counted(request.TellsCalls) : to;
+        var opened = default(TransferOutcome<FileHandle>);
+        try
+        {
+            var isUpload = to.Grant.Capability.Updates is null;
+            opened = await (isUpload ? OpenUploadAsync(to, request, cancel) : OpenUpdateAsync(to, request, cancel));
+            return opened;
+        }
+        finally
+        {
+            if (opened.Value is not DirectHandle handle)
+                to.Account?.Dispose();
+            else if (isOfClient)
+                _direct[handle] = true;
+        }
     }
 
     /// <summary>The length with what was answered to other writers of the file.</summary>
@@ -96,6 +108,9 @@ internal sealed record HandleRequest(string Capability)
 
     /// <summary>The length at which the file is complete, and committed without a close; null: none.</summary>
     public long? Announced { get; init; }
+
+    /// <summary>The port tells the handle's account of its client's calls.</summary>
+    public bool TellsCalls { get; init; }
 
     /// <summary>An upload goes on with the bytes that were noted before this server stopped.</summary>
     public bool IsReopening { get; init; }

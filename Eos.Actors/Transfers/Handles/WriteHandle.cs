@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
@@ -56,6 +57,9 @@ internal sealed class WriteHandle : FileHandle
     /// <summary>Others are to see a greater length than the committed one; any thread may ask.</summary>
     public bool IsLonger => _draft.Basis.IsStored && AnsweredEnd > _draft.Basis.Length;
 
+    /// <summary>The capability of the open, and the filesystem that has the draft.</summary>
+    public Admission Admission => new(new ChainGrant(_capability, _draft.Capability, 0), _gate);
+
     /// <summary>By which the client finds the file again at a gateway, once it is stored.</summary>
     public string HeldAs => Sign(_capability with { File = File });
 
@@ -91,7 +95,7 @@ internal sealed class WriteHandle : FileHandle
         }
         try
         {
-            var empty = _capability with { Handle = null };
+            var empty = _capability with { Handle = null, Client = null };
             await new DraftCommit(_parts, _draft, _capability).StoreAsync(new ChainGrant(empty, Sign(empty), 0));
         }
         catch (EosException)
@@ -107,7 +111,14 @@ internal sealed class WriteHandle : FileHandle
         long at,
         ReadOnlyMemory<byte> bytes,
         CancellationToken cancel
-    ) => await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => Write(bytes, at, now));
+    )
+    {
+        var began = Stopwatch.GetTimestamp();
+        var refusal = await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => Write(bytes, at, now));
+        if (refusal is null && Account is { } account)
+            await account.MovedAsync(isWrite: true, at, bytes.Length, began, cancel);
+        return refusal;
+    }
 
     public override async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
@@ -138,10 +149,16 @@ internal sealed class WriteHandle : FileHandle
     public override async Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
         await ExpectAsync(length, 0, cancel) ?? await ChangeAsync(now => _draft.SetLength(length, now));
 
-    public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        (_capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal
-            ? Task.FromResult(new TransferOutcome<int>(0, refusal))
-            : TransferStep.Run(_reader.ReadAsync(into, at, cancel));
+    public override async Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        if ((_capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal)
+            return new(0, refusal);
+        var began = Stopwatch.GetTimestamp();
+        var read = await TransferStep.Run(_reader.ReadAsync(into, at, cancel));
+        if (Account is { } account)
+            await account.MovedAsync(isWrite: false, at, read.Value, began, cancel);
+        return read;
+    }
 
     /// <summary>Once begun, a commit goes on also when its client is gone.</summary>
     public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => SyncAsync();
@@ -320,6 +337,8 @@ internal sealed class WriteHandle : FileHandle
         finally
         {
             _draft.Dispose();
+            Account?.Stored = _draft.Basis.IsStored ? (File, (ulong)_draft.Basis.Length) : null;
+            Account?.Dispose();
             _ended(this);
         }
     }

@@ -77,6 +77,19 @@ internal static class ClientOnly
                 "service status",
             ]
         ),
+        (
+            "the messages of EOS for it are not read",
+            [
+                "io shaping config ls",
+                "io shaping disable",
+                "io shaping enable",
+                "io shaping ls",
+                "io shaping policy ls",
+                "io shaping policy rm",
+                "io shaping policy set",
+                "io shaping pressure ls",
+            ]
+        ),
     ];
 
     /// <summary>Null: nodes run it, or there is no such command.</summary>

@@ -21,7 +21,7 @@ internal static class MessageCommands
         (7, UserMessages.Remove),
         (9, UserMessages.Route),
         (10, RecycleMessages.Parse),
-        (11, _ => new("io")),
+        (11, IoMessages.Parse),
         (12, ViewMessages.Group),
         (13, InstanceMessages.Debug),
         (14, ViewMessages.Node),

@@ -1,0 +1,191 @@
+using System.Globalization;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Traffic;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Traffic.TrafficProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`io shaping`: rates of users, groups and applications, and their limits and reservations.</summary>
+internal static class ShapingVerbs
+{
+    private const string Noun = "io";
+    private const uint LongestWindow = 300;
+
+    /// <summary>Bytes a second. With less, one block would take longer than a connection may be silent.</summary>
+    private const ulong LeastLimit = 20_000;
+
+    private static readonly (string Option, string Kind)[] Kinds =
+    [
+        ("apps", TrafficKey.App),
+        ("users", TrafficKey.User),
+        ("groups", TrafficKey.Group),
+        ("fs", TrafficKey.Filesystem),
+        ("nodes", TrafficKey.All.Kind),
+    ];
+
+    public static readonly AdminVerb[] All =
+    [
+        new(Noun, "shaping enable", AdminRight.Root, _ => Switch("on", "enabled")),
+        new(Noun, "shaping disable", AdminRight.Root, _ => Switch("off", "disabled")),
+        new(Noun, "shaping ls", AdminRight.Administrator, Rates),
+        new(Noun, "shaping policy ls", AdminRight.Administrator, Policies),
+        new(Noun, "shaping policy set", AdminRight.Root, f => WithKey(f, key => Set(f, key))),
+        new(Noun, "shaping policy rm", AdminRight.Root, f => WithKey(f, Remove)),
+        new(Noun, "shaping pressure ls", AdminRight.Administrator, Pressure),
+        new(Noun, "shaping config ls", AdminRight.Administrator, Configuration),
+    ];
+
+    private static AdminVerdict Switch(string value, string word) =>
+        Change(_ => Revision.Set(IoConfiguration.Section, IoConfiguration.Shaping, value), $"success: {word} shaping");
+
+    private static AdminVerdict Configuration(AdminFacts f)
+    {
+        var configuration = IoConfiguration.Of(f.Instance);
+        return Rows([
+            AdminRecord
+                .Empty.Add("enabled", configuration.IsOn(IoConfiguration.Shaping) ? "true" : "false")
+                .Add("policies", (ulong)configuration.Policies.Count),
+        ]);
+    }
+
+    private static AdminVerdict Rates(AdminFacts f)
+    {
+        var window = f.Has("window") ? f.Option("window") : "60";
+        if (!uint.TryParse(window, CultureInfo.InvariantCulture, out var seconds) || seconds is 0 or > LongestWindow)
+            return Refuse(Errno.Invalid, $"'{window}' is no window of 1 to {LongestWindow} seconds");
+        var kinds = Kinds
+            .Where(k => f.Has(k.Option) || f.Has("all"))
+            .Select(k => k.Kind)
+            .DefaultIfEmpty(TrafficKey.App);
+        return Collect([.. kinds], []);
+
+        // the present second is not over
+        AdminVerdict Collect(string[] left, AdminRecord[] records) =>
+            left is [var kind, .. var rest]
+                ? IoStatistics.Survey(new Ask(Subject.Interval, kind, seconds, Ago: 1), answers =>
+                    Collect(rest, [.. records, .. RecordsOf(kind, answers)])
+                )
+                : Rows(records);
+
+        IEnumerable<AdminRecord> RecordsOf(string kind, IEnumerable<Answer> answers) =>
+            kind == TrafficKey.All.Kind
+                ? answers.SelectMany(answer => answer.Rows.Select(row => RateOf("node", answer.Node, [.. row.Values])))
+                : IoStatistics
+                    .Sum(answers)
+                    .Select(sum => RateOf(kind, IoStatistics.NameOf(f, kind, sum.Key), sum.Value));
+
+        AdminRecord RateOf(string kind, string name, ulong[] counts) =>
+            AdminRecord
+                .Empty.Add("type", kind)
+                .Add("id", name)
+                .Add("window_sec", seconds)
+                .Add("read_rate_bps", counts[(int)IoCounter.BytesRead] / seconds)
+                .Add("write_rate_bps", counts[(int)IoCounter.BytesWritten] / seconds)
+                .Add(
+                    "read_iops",
+                    (counts[(int)IoCounter.ReadCalls] + counts[(int)IoCounter.VectorCalls]) / (double)seconds
+                )
+                .Add("write_iops", counts[(int)IoCounter.WriteCalls] / (double)seconds);
+    }
+
+    private static AdminVerdict Policies(AdminFacts f)
+    {
+        var kinds = Kinds.Where(kind => f.Has(kind.Option)).Select(kind => kind.Kind).ToList();
+        return Rows(
+            IoConfiguration
+                .Of(f.Instance)
+                .Policies.Where(policy => kinds.Count == 0 || kinds.Contains(policy.Key.Kind))
+                .OrderBy(policy => IoConfiguration.KeyOf(policy.Key), StringComparer.Ordinal)
+                .Select(policy =>
+                    AdminRecord
+                        .Empty.Add("type", policy.Key.Kind)
+                        .Add("id", policy.Key.Name)
+                        .Add("is_enabled", policy.Value.IsOn ? "true" : "false")
+                        .Add("limit_read_bytes_per_sec", policy.Value.ReadLimit)
+                        .Add("limit_write_bytes_per_sec", policy.Value.WriteLimit)
+                        .Add("reservation_read_bytes_per_sec", policy.Value.ReadReserve)
+                        .Add("reservation_write_bytes_per_sec", policy.Value.WriteReserve)
+                )
+        );
+    }
+
+    private static AdminVerdict Pressure(AdminFacts f) =>
+        IoStatistics.Survey(new Ask(Subject.Pressure), answers =>
+            Rows(
+                answers.SelectMany(answer =>
+                    answer.Rows.Select(row =>
+                        AdminRecord
+                            .Empty.Add("app", row.Keys[1])
+                            .Add("node", answer.Node)
+                            .Add("access", row.Keys[2])
+                            .Add("rate_bps", row.Values[0])
+                            .Add("pressure", row.Values[1] / 100.0)
+                            .Add("limit_of_others_bps", row.Values[2])
+                    )
+                )
+            )
+        );
+
+    private static AdminVerdict WithKey(AdminFacts f, Func<TrafficKey, AdminVerdict> decide)
+    {
+        if (((string[])[TrafficKey.App, TrafficKey.User, TrafficKey.Group]).Where(f.Has).ToList() is not [var kind])
+            return Refuse(Errno.Invalid, "a policy is for one of --app, --uid and --gid");
+        var given = f.Option(kind);
+        var name =
+            kind == TrafficKey.App
+                ? (given.Length > 0 && !given.Any(c => char.IsWhiteSpace(c) || char.IsControl(c)) ? given : null)
+            : kind == TrafficKey.User ? f.Users.Uid(given)?.ToString(CultureInfo.InvariantCulture)
+            : f.Users.Gid(given)?.ToString(CultureInfo.InvariantCulture);
+        return name is null
+            ? Refuse(Errno.Invalid, $"--{kind}: {PlainText.Quoted(given)} names nobody")
+            : decide(new TrafficKey(kind, name));
+    }
+
+    /// <summary>What is not named stays as it is.</summary>
+    private static AdminVerdict Set(AdminFacts f, TrafficKey key)
+    {
+        string[] options = ["limit-read", "limit-write", "reservation-read", "reservation-write"];
+        var rates = options.Select(option => f.Has(option) ? ByteCount.Parse(f.Option(option)) : null).ToArray();
+        if (options.Where((option, i) => f.Has(option) && rates[i] is null).FirstOrDefault() is { } wrong)
+            return Refuse(Errno.Invalid, $"--{wrong}: '{f.Option(wrong)}' is no number of bytes a second");
+        if (rates[..2].Any(limit => limit is > 0 and < LeastLimit))
+            return Refuse(Errno.Invalid, $"a limit is 0, for none, or at least {LeastLimit} bytes a second");
+        if (key.Kind != TrafficKey.App && rates[2..].Any(reserve => reserve > 0))
+            return Refuse(Errno.Invalid, "only applications have reservations");
+        if (f.Has("enable") && f.Has("disable"))
+            return Refuse(Errno.Invalid, "--enable and --disable exclude each other");
+        return Change(
+            state =>
+            {
+                var old = IoConfiguration.Of(state).Policies.GetValueOrDefault(key, ShapingPolicy.None);
+                var policy = new ShapingPolicy(
+                    rates[0] ?? old.ReadLimit,
+                    rates[1] ?? old.WriteLimit,
+                    rates[2] ?? old.ReadReserve,
+                    rates[3] ?? old.WriteReserve,
+                    f.Has("enable") || (old.IsOn && !f.Has("disable"))
+                );
+                return ((bool[])[false, true]).Any(way =>
+                    policy.Limit(way) > 0 && policy.Limit(way) < policy.Reserve(way)
+                )
+                    ? Revision.Refuse(Errno.Invalid, "a limit can't be below the reservation")
+                    : Revision.Set(IoConfiguration.Section, IoConfiguration.KeyOf(key), policy.Write());
+            },
+            IoConfiguration.Of(f.Instance).IsOn(IoConfiguration.Shaping)
+                ? $"success: set the policy of {key.Kind} {key.Name}"
+                : $"success: set the policy of {key.Kind} {key.Name}; it counts after `io shaping enable`"
+        );
+    }
+
+    private static AdminVerdict Remove(TrafficKey key) =>
+        Change(
+            state =>
+                state[IoConfiguration.Section, IoConfiguration.KeyOf(key)] is null
+                    ? Revision.Refuse(Errno.NoEntry, $"{key.Kind} {key.Name} has no policy")
+                    : Revision.Remove(IoConfiguration.Section, IoConfiguration.KeyOf(key)),
+            $"success: removed the policy of {key.Kind} {key.Name}"
+        );
+}

@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Instance;
+
+namespace Eos.Traffic;
+
+/// <summary>What administrators have said by `io enable` and `io shaping`.</summary>
+internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> keys)
+{
+    public const string Section = "io";
+
+    /// <summary>Keys of switches, and the beginnings of others.</summary>
+    public const string Statistics = "stat",
+        Reports = "report",
+        Popular = "popularity",
+        ByPath = "reportnamespace",
+        Shaping = "shaping",
+        Target = "udp.",
+        Policy = "policy.";
+
+    public static IoConfiguration Of(InstanceState instance) => new(instance.Section(Section));
+
+    public IEnumerable<string> Targets => After(Target).Select(pair => pair.Key);
+
+    public ImmutableDictionary<TrafficKey, ShapingPolicy> Policies =>
+        After(Policy)
+            .Where(pair => pair.Key.Contains('.'))
+            .ToImmutableDictionary(
+                pair => new TrafficKey(pair.Key.Split('.', 2)[0], pair.Key.Split('.', 2)[1]),
+                pair => ShapingPolicy.Parse(pair.Value)
+            );
+
+    public static string KeyOf(TrafficKey policy) => $"{Policy}{policy.Kind}.{policy.Name}";
+
+    public bool IsOn(string key) => keys.TryGetValue(key, out var value) ? value == "on" : key is Statistics or Popular;
+
+    private IEnumerable<KeyValuePair<string, string>> After(string prefix) =>
+        keys.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(pair => KeyValuePair.Create(pair.Key[prefix.Length..], pair.Value));
+}
+
+/// <summary>Bytes a second for one user, group or application in the whole instance; 0: no such rule.</summary>
+internal sealed record ShapingPolicy(
+    ulong ReadLimit,
+    ulong WriteLimit,
+    ulong ReadReserve,
+    ulong WriteReserve,
+    bool IsOn
+)
+{
+    public static readonly ShapingPolicy None = new(0, 0, 0, 0, IsOn: true);
+
+    public ulong Limit(bool isWrite) => isWrite ? WriteLimit : ReadLimit;
+
+    public ulong Reserve(bool isWrite) => isWrite ? WriteReserve : ReadReserve;
+
+    public string Write() => $"{ReadLimit},{WriteLimit},{ReadReserve},{WriteReserve},{(IsOn ? "on" : "off")}";
+
+    /// <summary>What can't be read limits nobody.</summary>
+    public static ShapingPolicy Parse(string text)
+    {
+        return text.Split(',') is [var a, var b, var c, var d, var state]
+            ? new ShapingPolicy(Number(a), Number(b), Number(c), Number(d), state == "on")
+            : None;
+
+        static ulong Number(string word) => ulong.TryParse(word, CultureInfo.InvariantCulture, out var n) ? n : 0;
+    }
+}

@@ -1,0 +1,88 @@
+using System.Globalization;
+using System.Text;
+using Eos.Kernel;
+
+namespace Eos.Traffic;
+
+/// <summary>What a client has done with one file, from its open to its close.</summary>
+internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Closed, IoCounts Counts)
+{
+    public CallSizes Reads { get; init; }
+    public CallSizes Writes { get; init; }
+    public CallSizes Vectors { get; init; }
+    public CallSizes Ranges { get; init; }
+    public CallSizes RangesOfVector { get; init; }
+
+    /// <summary>How many went forward and back, and how many of those far.</summary>
+    public long[] Seeks { get; init; } = [0, 0, 0, 0];
+    public TimeSpan ReadTime { get; init; }
+    public TimeSpan WriteTime { get; init; }
+
+    /// <inheritdoc cref="TransferAccount.Stored"/>
+    public (FileId File, ulong Size)? Stored { get; init; }
+
+    /// <summary>The record of EOS's report files: `key=value&amp;…`.</summary>
+    /// <param name="node">Where the data server is.</param>
+    public string Line(string node)
+    {
+        var (client, open, busy) = (Facts.Client, Closed - Opened, ReadTime + WriteTime);
+        var line = new ReportLine();
+        line.Add("path", Facts.Path).Add("ruid", Facts.Uid).Add("rgid", Facts.Gid);
+        line.Add("td", $"{client.Name}@{client.Host}").Add("host", node).Add("lid", Facts.Layout.Value);
+        line.Add("fid", (Stored?.File ?? Facts.File).Value).Add("fsid", Facts.Fs.Value);
+        line.Add("ots", Opened.Seconds).Add("otms", Opened.NanosecondOfSecond / 1_000_000);
+        line.Add("cts", Closed.Seconds).Add("ctms", Closed.NanosecondOfSecond / 1_000_000);
+        line.Add("nrc", Reads.Count).Add("nwc", Writes.Count);
+        line.Add("rb", Counts.Of(IoCounter.BytesRead) - Vectors.Sum).AddSpread("rb", Reads);
+        line.Add("rv_op", Vectors.Count).AddSpread("rvb", Vectors).Add("rvb_sum", Vectors.Sum);
+        line.Add("rs_op", Ranges.Count).AddSpread("rsb", Ranges).Add("rsb_sum", Ranges.Sum);
+        line.AddSpread("rc", RangesOfVector).Add("rc_sum", RangesOfVector.Sum);
+        line.Add("wb", Counts.Of(IoCounter.BytesWritten)).AddSpread("wb", Writes);
+        line.Add("sfwdb", Counts.Of(IoCounter.SeekedForward)).Add("sbwdb", Counts.Of(IoCounter.SeekedBack));
+        line.Add("sxlfwdb", Counts.Of(IoCounter.SeekedFarForward)).Add("sxlbwdb", Counts.Of(IoCounter.SeekedFarBack));
+        line.Add("nfwds", Seeks[0]).Add("nbwds", Seeks[1]).Add("nxlfwds", Seeks[2]).Add("nxlbwds", Seeks[3]);
+        line.Add("iot", open.TotalMilliseconds, "F3");
+        line.Add("idt", open > busy ? 100 * (1 - (busy / open)) : 0, "F3");
+        line.Add("rt", ReadTime.TotalMilliseconds, "F3").Add("wt", WriteTime.TotalMilliseconds, "F3");
+        line.Add("osize", Facts.Size).Add("csize", Stored?.Size ?? Facts.Size);
+        line.Add("delete_on_close", Facts.Writes && Stored is null ? 1 : 0);
+        line.Add("sec.prot", client.Protocol).Add("sec.name", client.Name).Add("sec.host", client.Host);
+        return line.Add("sec.app", client.App).ToString();
+    }
+
+    /// <inheritdoc cref="Line"/>
+    public static string LineOf(Deletion deletion, string node)
+    {
+        var line = new ReportLine();
+        line.Add("host", node).Add("fid", deletion.File.Value).Add("fxid", deletion.File.ToString());
+        line.Add("fsid", deletion.Fs.Value);
+        line.Add("del_ts", deletion.At.Seconds).Add("del_tns", deletion.At.NanosecondOfSecond);
+        line.Add("dm_ts", deletion.Modified.Seconds).Add("dm_tns", deletion.Modified.NanosecondOfSecond);
+        return line.Add("dsize", deletion.Size).Add("sec.app", "deletion").ToString();
+    }
+
+    private sealed class ReportLine
+    {
+        private readonly StringBuilder _text = new();
+
+        /// <summary>What would end the value or the line is written as in a URL.</summary>
+        public ReportLine Add(string key, string value)
+        {
+            _text.Append(_text.Length > 0 ? "&" : "").Append(key).Append('=');
+            foreach (var c in value)
+                if (c is '&' or '%' || char.IsControl(c))
+                    _text.Append(Uri.EscapeDataString(c.ToString()));
+                else
+                    _text.Append(c);
+            return this;
+        }
+
+        public ReportLine Add<T>(string key, T number, string? format = null)
+            where T : IFormattable => Add(key, number.ToString(format, CultureInfo.InvariantCulture));
+
+        public ReportLine AddSpread(string key, CallSizes calls) =>
+            Add($"{key}_min", calls.Least).Add($"{key}_max", calls.Most).Add($"{key}_sigma", calls.Sigma, "F2");
+
+        public override string ToString() => _text.ToString();
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using static Eos.Traffic.TrafficProtocol;
+
+namespace Eos.Traffic;
+
+/// <summary>What one node knows of its transfers, and its answers about them.</summary>
+internal sealed class TrafficBook(TrafficMeter meter)
+{
+    /// <summary>Bytes of an answer, about: the rows that rank lowest are left out.</summary>
+    private const int Room = 100_000;
+    private const int MostDurations = 2000;
+    private static readonly TimeSpan Lately = TimeSpan.FromMinutes(5);
+
+    private readonly Popularity _popularity = new();
+    private readonly Queue<(Instant At, Row Row)> _durations = new();
+    private readonly Dictionary<TransferAccount, IoCounts> _active = [];
+
+    public IoLedger Ledger { get; } = new();
+
+    /// <summary>Counts what has happened since the last call.</summary>
+    /// <returns>The transfers that have ended.</returns>
+    public List<IoReport> Sample(IoConfiguration configuration, Instant now)
+    {
+        var counts = configuration.IsOn(IoConfiguration.Statistics);
+        foreach (var account in meter.Open)
+            Count(account, counts, now);
+        var reports = new List<IoReport>();
+        foreach (var (account, closed) in meter.TakeEnded())
+        {
+            Count(account, counts, now);
+            var report = account.ReportAt(closed);
+            reports.Add(report);
+            if (counts)
+                NoteDuration(report);
+            if (!report.Facts.Writes && configuration.IsOn(IoConfiguration.Popular))
+                _popularity.Add(report.Facts.Path, report.Counts.Of(IoCounter.BytesRead), now);
+        }
+        return reports;
+    }
+
+    public void Count(Deletion deletion, Instant now)
+    {
+        var counts = new IoCounts();
+        counts.Add(IoCounter.BytesDeleted, (long)deletion.Size);
+        counts.Add(IoCounter.FilesDeleted, 1);
+        Ledger.Add([TrafficKey.All], counts, now);
+    }
+
+    /// <summary>What each flow has done since the last call, so long ago.</summary>
+    public Dictionary<Flow, FlowLoad> TakeLoads(ShapingPlan plan, TimeSpan since)
+    {
+        var loads = new Dictionary<Flow, FlowLoad>();
+        foreach (var (account, counts) in _active)
+        foreach (var isWrite in (bool[])[false, true])
+        {
+            var bytes = counts.Of(isWrite ? IoCounter.BytesWritten : IoCounter.BytesRead);
+            if (bytes == 0 && !(account.IsWaiting && account.Facts.Writes == isWrite))
+                continue;
+            var busy = counts.Of(isWrite ? IoCounter.WriteTime : IoCounter.ReadTime) / since.TotalMilliseconds;
+            foreach (var flow in plan.FlowsOf(account.Facts, isWrite))
+                loads[flow] = loads.GetValueOrDefault(flow) + new FlowLoad(1, bytes / since.TotalSeconds, busy);
+        }
+        _active.Clear();
+        return loads;
+    }
+
+    /// <summary>Highest rank first.</summary>
+    public IEnumerable<Row> RowsFor(Ask ask, Instant now) =>
+        ask.Subject switch
+        {
+            Subject.Counts => Counts(ask.Text, now),
+            Subject.Interval => Ledger
+                .Sum(ask.Text, now, (long)ask.Length, (long)ask.Ago)
+                .OrderByDescending(sum => BytesOf(sum.Value))
+                .Select(sum => new Row([sum.Key], [.. ValuesOf(sum.Value)])),
+            Subject.Durations => _durations.Where(one => now - one.At <= Lately).Select(one => one.Row),
+            Subject.Popular => _popularity
+                .Of((int)ask.Length, now)
+                .OrderByDescending(one => ask.Text == "bytes" ? one.Bytes : one.Reads)
+                .Select(one => new Row([one.Directory], [(ulong)one.Reads, (ulong)one.Bytes])),
+            Subject.Open => meter
+                .Open.CountBy(one => (one.Facts.Writes, one.Facts.Fs, one.Facts.File, one.Facts.Path))
+                .OrderByDescending(one => one.Value)
+                .Select(one => new Row(
+                    [WordOf(one.Key.Writes), one.Key.Fs.ToString(), one.Key.File.ToString(), one.Key.Path],
+                    [(ulong)one.Value]
+                )),
+            _ => [],
+        };
+
+    /// <summary>The first rows, as many as fit into a message.</summary>
+    public static ImmutableArray<Row> Fit(IEnumerable<Row> rows)
+    {
+        var room = Room;
+        return [.. rows.TakeWhile(row => (room -= row.Keys.Sum(k => k.Length + 4) + (4 * row.Values.Length)) > 0)];
+    }
+
+    private static long BytesOf(IoCounts counts) => counts.Of(IoCounter.BytesRead) + counts.Of(IoCounter.BytesWritten);
+
+    private static IEnumerable<ulong> ValuesOf(IoCounts counts) =>
+        Enumerable.Range(0, IoCounts.Count).Select(i => (ulong)counts[i]);
+
+    private IEnumerable<Row> Counts(string kind, Instant now)
+    {
+        var windows = Windows.Select(seconds => Ledger.Sum(kind, now, seconds)).ToList();
+        return from total in Ledger.Totals
+            where total.Key.Kind == kind
+            let all = windows.Select(window => window.GetValueOrDefault(total.Key.Name)).Append(total.Value).ToList()
+            orderby BytesOf(all[^2]) descending, BytesOf(total.Value) descending
+            select new Row([total.Key.Name], [.. all.SelectMany(ValuesOf)]);
+    }
+
+    private void Count(TransferAccount account, bool isCounted, Instant now)
+    {
+        var fresh = account.Sample();
+        if (!((ReadOnlySpan<long>)fresh).ContainsAnyExcept(0) && !account.IsWaiting)
+            return;
+        if (isCounted)
+            Ledger.Add(account.Facts.Keys, fresh, now);
+        fresh.Add(_active.GetValueOrDefault(account));
+        _active[account] = fresh;
+    }
+
+    private void NoteDuration(IoReport report)
+    {
+        if (_durations.Count >= MostDurations)
+            _durations.Dequeue();
+        var took = (ulong)Math.Max(0, (report.Closed - report.Opened).TotalMilliseconds);
+        _durations.Enqueue(
+            (report.Closed, new Row([WordOf(report.Facts.Writes)], [took, (ulong)BytesOf(report.Counts)]))
+        );
+    }
+}

@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using Eos.Kernel;
+
+namespace Eos.Traffic;
+
+/// <summary>
+/// The open files of one node, and those that were closed since <see cref="TrafficActor"/> has last looked. Safe for
+/// concurrent use.
+/// </summary>
+internal sealed class TrafficMeter(IClock clock)
+{
+    /// <summary>Further ends are not counted: nobody is looking.</summary>
+    private const int MostWaiting = 1 << 18;
+
+    private readonly ConcurrentDictionary<TransferAccount, bool> _open = new();
+    private readonly ConcurrentQueue<(TransferAccount Account, Instant At)> _ended = new();
+    private readonly ConcurrentQueue<Deletion> _deleted = new();
+    private int _waiting;
+
+    public Shaper Shaper { get; } = new(TimeProvider.System);
+
+    public IEnumerable<TransferAccount> Open => _open.Select(pair => pair.Key);
+
+    /// <param name="hearsCalls">As <see cref="TransferAccount.HearsCalls"/>.</param>
+    public TransferAccount Begin(TransferFacts facts, bool hearsCalls)
+    {
+        var account = new TransferAccount(this, facts, clock.Now) { HearsCalls = hearsCalls };
+        _open[account] = true;
+        return account;
+    }
+
+    public void End(TransferAccount account)
+    {
+        _open.TryRemove(account, out _);
+        Enqueue(_ended, (account, clock.Now));
+    }
+
+    public void Deleted(Deletion deletion) => Enqueue(_deleted, deletion);
+
+    public IEnumerable<(TransferAccount Account, Instant At)> TakeEnded() => Drain(_ended);
+
+    public IEnumerable<Deletion> TakeDeleted() => Drain(_deleted);
+
+    private void Enqueue<T>(ConcurrentQueue<T> queue, T item)
+    {
+        if (Interlocked.Increment(ref _waiting) <= MostWaiting)
+            queue.Enqueue(item);
+        else
+            Interlocked.Decrement(ref _waiting);
+    }
+
+    private IEnumerable<T> Drain<T>(ConcurrentQueue<T> queue)
+    {
+        for (var left = queue.Count; left > 0 && queue.TryDequeue(out var item); left--)
+        {
+            Interlocked.Decrement(ref _waiting);
+            yield return item;
+        }
+    }
+}
+
+/// <summary>A replica or stripe that a filesystem has deleted.</summary>
+internal sealed record Deletion(FileId File, FsId Fs, ulong Size, Instant Modified, Instant At);

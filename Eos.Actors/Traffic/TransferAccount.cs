@@ -1,0 +1,139 @@
+using System.Diagnostics;
+using Eos.Kernel;
+
+namespace Eos.Traffic;
+
+/// <summary>
+/// Counts what a client does with one open file, and holds it to the limits of its user, group and application.
+/// Disposing it ends the transfer. Safe for concurrent use.
+/// </summary>
+internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, Instant opened) : IDisposable
+{
+    private const long FarSeek = 128 << 10;
+
+    private readonly Lock _lock = new();
+    private readonly long[] _seeks = new long[4];
+    private IoCounts _counts;
+    private IoCounts _sampled;
+    private (CallSizes Reads, CallSizes Writes, CallSizes Vectors, CallSizes Ranges, CallSizes RangesOfVector) _calls;
+    private (TimeSpan Read, TimeSpan Write) _took;
+    private long _position;
+    private int _waiting;
+    private int _ends;
+
+    public TransferFacts Facts => facts;
+
+    /// <summary>The port tells of its client's calls; else each piece that moves counts as one.</summary>
+    public bool HearsCalls { get; init; }
+
+    /// <summary>What was stored; null: nothing.</summary>
+    public (FileId File, ulong Size)? Stored { get; set; }
+
+    /// <summary>It is held back just now.</summary>
+    public bool IsWaiting => Volatile.Read(ref _waiting) > 0;
+
+    /// <summary>Bytes have moved; returns when more may.</summary>
+    /// <param name="began">The <see cref="Stopwatch"/>'s time when the server began with them.</param>
+    public ValueTask MovedAsync(bool isWrite, long at, long bytes, long began, CancellationToken cancel)
+    {
+        if (bytes == 0)
+            return ValueTask.CompletedTask;
+        var took = Stopwatch.GetElapsedTime(began);
+        lock (_lock)
+        {
+            _counts.Add(isWrite ? IoCounter.BytesWritten : IoCounter.BytesRead, bytes);
+            (isWrite ? ref _took.Write : ref _took.Read) += took;
+        }
+        if (!HearsCalls)
+            Called(isWrite, at, bytes);
+        return meter.Shaper.Take(facts, isWrite, bytes) is { Ticks: > 0 } wait ? WaitAsync(wait, cancel) : default;
+    }
+
+    public void Called(bool isWrite, long at, long bytes)
+    {
+        lock (_lock)
+        {
+            _counts.Add(isWrite ? IoCounter.WriteCalls : IoCounter.ReadCalls, 1);
+            (isWrite ? ref _calls.Writes : ref _calls.Reads).Add(bytes);
+            Seek(at - _position);
+            _position = at + bytes;
+        }
+    }
+
+    /// <summary>One call has read ranges of these lengths.</summary>
+    public void CalledVector(IReadOnlyCollection<int> lengths)
+    {
+        lock (_lock)
+        {
+            _counts.Add(IoCounter.VectorCalls, 1);
+            _calls.Vectors.Add(lengths.Sum(length => (long)length));
+            _calls.RangesOfVector.Add(lengths.Count);
+            foreach (var length in lengths)
+                _calls.Ranges.Add(length);
+        }
+    }
+
+    /// <summary>What was counted since the last call.</summary>
+    public IoCounts Sample()
+    {
+        lock (_lock)
+        {
+            _counts[(int)IoCounter.ReadTime] = (long)_took.Read.TotalMilliseconds;
+            _counts[(int)IoCounter.WriteTime] = (long)_took.Write.TotalMilliseconds;
+            var fresh = _counts;
+            fresh.Add(_sampled, -1);
+            _sampled = _counts;
+            return fresh;
+        }
+    }
+
+    public IoReport ReportAt(Instant closed)
+    {
+        lock (_lock)
+            return new IoReport(facts, opened, closed, _counts)
+            {
+                Reads = _calls.Reads,
+                Writes = _calls.Writes,
+                Vectors = _calls.Vectors,
+                Ranges = _calls.Ranges,
+                RangesOfVector = _calls.RangesOfVector,
+                Seeks = [.. _seeks],
+                ReadTime = _took.Read,
+                WriteTime = _took.Write,
+                Stored = Stored,
+            };
+    }
+
+    public void Dispose()
+    {
+        if (Interlocked.Increment(ref _ends) == 1)
+            meter.End(this);
+    }
+
+    private void Seek(long distance)
+    {
+        if (distance == 0)
+            return;
+        var direction = distance > 0 ? 0 : 1;
+        _seeks[direction]++;
+        _counts.Add(IoCounter.SeekedForward + direction, Math.Abs(distance));
+        if (Math.Abs(distance) <= FarSeek)
+            return;
+        _seeks[2 + direction]++;
+        _counts.Add(IoCounter.SeekedFarForward + direction, Math.Abs(distance));
+    }
+
+    private async ValueTask WaitAsync(TimeSpan wait, CancellationToken cancel)
+    {
+        Interlocked.Increment(ref _waiting);
+        try
+        {
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)));
+            await timer.WaitForNextTickAsync(cancel);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waiting);
+        }
+    }
+}
