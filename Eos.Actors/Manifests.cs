@@ -26,6 +26,7 @@ public static class Manifests
         .. OwnershipWire.Manifests,
         .. EntryWire.Manifests,
         .. GhostWire.Manifests,
+        ChangeTape.Manifest,
         .. QuotaStore.Manifests,
         .. MoveWire.Manifests,
         .. DetachedWire.Manifests,

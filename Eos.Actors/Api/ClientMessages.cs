@@ -11,6 +11,7 @@ public static class ClientMessages
         .. GatewayWire.Manifests,
         .. GatewayEntryWire.Manifests,
         .. HandleProtocol.Manifests,
+        .. WorkflowProtocol.Manifests,
         .. GatewayOwnershipWire.Manifests,
         .. AdminWire.Manifests,
         .. GatewayWire.TreeManifests,

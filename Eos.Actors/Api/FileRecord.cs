@@ -31,7 +31,12 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
         LacksStripes || (AwaitsReplicas && !Locations.IsEmpty && Locations.Length < Layout.Stripes);
 
     /// <summary>The file has bytes, and more or fewer places than its layout.</summary>
-    internal bool IsIrregular => Locations.Length != Layout.Stripes && (Size > 0 || !Locations.IsEmpty);
+    internal bool IsIrregular => Locations.Length != Layout.Stripes && !NeedsNoPlace;
+
+    /// <summary>It has lost its last place while a tape had its bytes.</summary>
+    internal bool IsEvicted { get; init; }
+
+    internal bool NeedsNoPlace => Locations.IsEmpty && (Size == 0 || IsEvicted);
 
     /// <summary>How often they were changed since the file was uploaded.</summary>
     public uint Generation { get; init; }
@@ -73,6 +78,7 @@ public sealed record FileRecord(
             Content = Content with
             {
                 Locations = locations,
+                IsEvicted = locations.IsEmpty && this.IsOnTape(),
                 AwaitsReplicas = Content.AwaitsReplicas && locations.Length < Content.Layout.Stripes,
             },
         };

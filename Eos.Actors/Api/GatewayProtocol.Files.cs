@@ -31,6 +31,9 @@ public static partial class GatewayProtocol
         /// <summary>The file that must have the name, unless it is a link, else ESTALE; null: any.</summary>
         public FileId? Only { get; init; }
 
+        /// <summary>A sudoer's wish that no event of a workflow comes of it.</summary>
+        internal bool SkipsWorkflows { get; init; }
+
         string IRequest.Command => "Rm";
     }
 
@@ -259,6 +262,9 @@ public static partial class GatewayProtocol
 
         /// <summary>Of an erasure-coded file; 0 for all else.</summary>
         public LayoutId Layout { get; init; }
+
+        /// <summary>A tape has a copy of the file.</summary>
+        public bool IsOnTape { get; init; }
     }
 
     /// <param name="Mode">Permission bits (07777).</param>

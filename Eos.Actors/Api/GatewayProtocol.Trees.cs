@@ -20,6 +20,9 @@ public static partial class GatewayProtocol
         /// <summary>Root's wish to pass by the recycle bin.</summary>
         public bool IsForced { get; init; }
 
+        /// <summary>A sudoer's wish that no event of a workflow comes of it.</summary>
+        internal bool SkipsWorkflows { get; init; }
+
         string IRequest.Command => "RmTree";
     }
 

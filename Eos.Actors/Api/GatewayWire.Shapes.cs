@@ -63,6 +63,7 @@ public static partial class GatewayWire
             w.Part(10, KernelShapes.Sum, v.Checksum);
             w.Text(11, v.Target);
             w.UInt(12, v.Layout.Value);
+            w.Flag(13, v.IsOnTape);
         },
         r => new Entry(
             r.Text(1),
@@ -76,6 +77,7 @@ public static partial class GatewayWire
         {
             Target = r.Text(11),
             Layout = new LayoutId(r.UInt32(12)),
+            IsOnTape = r.Flag(13),
         }
     );
 

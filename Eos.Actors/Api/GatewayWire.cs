@@ -32,9 +32,15 @@ public static partial class GatewayWire
                 {
                     w.Text(2, m.Path);
                     w.Flag(12, m.IsForced);
+                    w.Flag(14, m.SkipsWorkflows);
                     w.Optional(13, m.Only?.Value);
                 },
-                r => new RemoveFile(HeadOf(r), r.Text(2)) { IsForced = r.Flag(12), Only = FileOf(r, 13) }
+                r => new RemoveFile(HeadOf(r), r.Text(2))
+                {
+                    IsForced = r.Flag(12),
+                    Only = FileOf(r, 13),
+                    SkipsWorkflows = r.Flag(14),
+                }
             ),
             Request<RemoveDirectory>(
                 "gw.rmdir",

@@ -37,11 +37,13 @@ public static class RecordShapes
             w.Filesystems(4, v.Locations);
             w.UInt(5, v.Generation);
             w.Flag(6, v.AwaitsReplicas);
+            w.Flag(9, v.IsEvicted);
         },
         r => new Content(r.UInt(1), r.Part(2, KernelShapes.Sum), new LayoutId(r.UInt32(3)), r.Filesystems(4))
         {
             Generation = r.UInt32(5),
             AwaitsReplicas = r.Flag(6),
+            IsEvicted = r.Flag(9),
         }
     );
 

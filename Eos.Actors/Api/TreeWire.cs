@@ -105,8 +105,9 @@ public static partial class GatewayWire
                 {
                     w.Text(2, m.Path);
                     w.Flag(12, m.IsForced);
+                    w.Flag(14, m.SkipsWorkflows);
                 },
-                r => new RemoveTree(HeadOf(r), r.Text(2)) { IsForced = r.Flag(12) }
+                r => new RemoveTree(HeadOf(r), r.Text(2)) { IsForced = r.Flag(12), SkipsWorkflows = r.Flag(14) }
             ),
             Request<CheckNamespace>("gw.check", (_, _) => { }, r => new CheckNamespace(HeadOf(r))),
             Request<Find>(

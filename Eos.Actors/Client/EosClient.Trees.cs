@@ -74,7 +74,12 @@ public sealed partial class EosClient
         Action<TreePart>? take = null,
         bool forced = false,
         CancellationToken cancel = default
-    ) => await ChangeAsync(head => new RemoveTree(head, path) { IsForced = forced }, take, cancel);
+    ) =>
+        await ChangeAsync(
+            head => new RemoveTree(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
+            take,
+            cancel
+        );
 
     /// <summary>
     /// Compares everything with what is said of it elsewhere: <paramref name="take"/> hears of each difference.

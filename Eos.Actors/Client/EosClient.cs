@@ -39,6 +39,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>Shared with clients for others, so that directories hear soon which answers have arrived.</summary>
     private OpSequence Operations { get; } = new();
 
+    private bool SkipsWorkflows { get; init; }
+
     private Func<Claim, Claim> Prove { get; init; } = c => c;
 
     /// <summary>
@@ -49,6 +51,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>The same with proofs that end.</summary>
     /// <param name="prove">Adds a proof to the claim of each request.</param>
     public EosClient As(Claim other, Func<Claim, Claim> prove) => new(this, link, other, timeout) { Prove = prove };
+
+    /// <summary>The same client, whose removals cause no events if it is a sudoer.</summary>
+    public EosClient WithoutWorkflows() => new(this, link, claim, timeout) { SkipsWorkflows = true };
 
     /// <summary>The same client, which waits for an answer as long as that takes.</summary>
     public EosClient WithoutTimeout() => new(this, link, claim, timeout: null);
@@ -99,7 +104,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     /// <param name="forced">Past the recycle bin; root only.</param>
     public Task RemoveAsync(string path, bool forced = false, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new RemoveFile(head, path) { IsForced = forced }, cancel);
+        AskAsync<Done>(
+            head => new RemoveFile(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
+            cancel
+        );
 
     /// <summary>Removes the path only while it is that file: ESTALE if it is another one by now.</summary>
     public Task RemoveAsync(string path, FileId only, CancellationToken cancel = default) =>

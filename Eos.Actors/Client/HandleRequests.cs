@@ -26,6 +26,12 @@ internal static class HandleRequests
     public static Task RenewAsync(this EosClient client, string capability, FileId file, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new HandleProtocol.Renew(head, capability, file), cancel);
 
+    /// <summary>A synchronous action may take long.</summary>
+    public static Task ClosedAsync(this EosClient client, string capability, FileId file) =>
+        client
+            .WithoutTimeout()
+            .AskAsync<Done>(head => new WorkflowProtocol.FileClosed(head, capability, file), default);
+
     public static Task<Redirect> UpdateHeldAsync(this EosClient client, string capability, CancellationToken cancel) =>
         client.AskAsync<Redirect>(head => new HandleProtocol.UpdateHeld(head, capability), cancel);
 

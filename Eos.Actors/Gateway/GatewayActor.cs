@@ -21,6 +21,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
 {
     private const int MaxSessions = 100_000;
     private readonly GatewayParts _parts;
+    private readonly AuditTrail _audit;
     private readonly Props _workerProps;
     private readonly PathCache _cache;
     private readonly OperationFacts _facts;
@@ -57,6 +58,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _instance = parts.Instance.IsNobody() ? InstanceState.Empty : null;
         _cache = new PathCache(settings.PathCacheTtl, settings.PathCacheGrace, settings.PathCacheSize);
         _facts = FactsOf(parts);
+        _audit = new AuditTrail(parts.Audit);
         _admission = new Admission<(IRequest, IActorRef)>(
             settings.MaxRequests,
             settings.MaxRequestsPerClient,
@@ -166,6 +168,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             TokenKey = () => TokenRules.KeyOf(parts.Keys()),
             Endpoints = () => Volatile.Read(ref _endpoints),
             Locations = parts.Locations,
+            IsAudited = parts.Audit is not null,
         };
 
     private void HandleRequest(IRequest request, IActorRef client)
@@ -210,6 +213,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         }
         _callers[request.Head.Op] = who.Caller;
         Note(request, who);
+        _audit.Begin(request, who, begun);
         var access = _access;
         var facts = _facts with
         {
@@ -326,6 +330,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         if (done is { Why: Errno.QuotaExceeded, Command: "OpenWrite" or "Touch" })
             _statistics.Add("OpenFailedQuota", _parts.Clock.Now, done.Took, caller);
         Book(done);
+        _audit.End(done);
         foreach (var (request, client) in _admission.Leave(done.Op).ToList())
             StartRequest(request, client);
     }

@@ -41,6 +41,12 @@ public sealed record GatewayParts(
     /// <summary>Whether data ports answer; null: clients are sent there without a question.</summary>
     public PortProbe? Ports { get; init; }
 
+    /// <summary>Runs synchronous actions; null: they fail.</summary>
+    internal Workflows.WorkflowRunner? Workflows { get; init; }
+
+    /// <summary>Takes the records of the audit log; null: there is none.</summary>
+    internal IActorRef? Audit { get; init; }
+
     /// <summary>Where directories were heard from.</summary>
     public ShardLocations Locations { get; init; } = new(ShardLocations.UsualShards);
 

@@ -8,6 +8,7 @@ using Eos.Master;
 using Eos.Namespace;
 using Eos.Operations;
 using Eos.Views;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
@@ -125,6 +126,16 @@ internal sealed partial class RequestWorker : IOperationContext
         if (!asked.Refusing.IsEmpty)
             _parts.Views.Tell(new ViewProtocol.PortsRefuse(asked.Refusing), Self);
         return asked.Refusing;
+    }
+
+    async Task<WorkflowOutcome> IOperationContext.RunWorkflowAsync(WorkflowJob job)
+    {
+        if (_parts.Workflows is not { } runner)
+            return WorkflowOutcome.Failed(Errno.NotSupported, "this gateway runs no actions");
+        _ = runner
+            .RunOnceAsync(job)
+            .PipeTo(Self, success: outcome => new GatewaySignals.WorkflowEnded(job.Id, outcome));
+        return (await ReceiveAsync<GatewaySignals.WorkflowEnded>(ended => ended.Job == job.Id)).Outcome;
     }
 
     async Task<ulong?> IOperationContext.AskAnsweredLengthAsync(ReplicaPlace place, string capability)

@@ -9,6 +9,7 @@ public enum Errno
     None = 0,
     NotPermitted = 1,
     NoEntry = 2,
+    Interrupted = 4,
     InputOutput = 5,
     TooBig = 7,
     TryAgain = 11,
@@ -35,10 +36,12 @@ public enum Errno
     Communication = 70,
     BadMessage = 74,
     Stale = 116,
+    TooManyUsers = 87,
     NotSupported = 95,
     NetworkUnreachable = 101,
     TimedOut = 110,
     QuotaExceeded = 122,
+    NoMedium = 123,
     KeyExpired = 127,
 }
 
@@ -81,6 +84,9 @@ public static class Errnos
             Errno.NetworkUnreachable => "Network is unreachable",
             Errno.TimedOut => "Connection timed out",
             Errno.QuotaExceeded => "Disk quota exceeded",
+            Errno.NoMedium => "No medium found",
+            Errno.TooManyUsers => "Too many users",
+            Errno.Interrupted => "Interrupted system call",
             Errno.KeyExpired => "Key has expired",
             _ => $"Unknown error {(int)errno}",
         };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -17,7 +18,7 @@ public static class ConversionRules
             return c.Refuse(Errno.NotPermitted, "only root changes layouts");
         if (s.Entries.Find(c.Name) is not FileEntry entry || !IsSource(entry, c.Plan))
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' is not there any more, or has other bytes");
-        if (entry.File.Content.Locations.IsEmpty)
+        if (entry.File.Content.Locations.IsEmpty && !entry.File.IsOffline())
             return c.Refuse(Errno.NoDevice, $"'{c.Name}' has no bytes to store in another way");
         // an earlier conversion ends: whoever began it may have died
         if (s.Current.TryGetValue(c.Name, out var current) && s.Opens[current].Plan.Converts is null)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -46,6 +47,10 @@ public static partial class DirectoryProtocol
         bool Truncate
     ) : IFileCommand
     {
+        /// <summary>Those of a new file. They are not judged: only gateways give any.</summary>
+        internal ImmutableSortedDictionary<string, string> Attributes { get; init; } =
+            Gateway.GatewayProtocol.NoOptions;
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.TouchFile(directory, this, facts);
@@ -156,6 +161,7 @@ public static class EntryWire
                     w.UInt(4, m.File.Value);
                     w.UInt(5, m.Layout.Value);
                     w.Flag(6, m.Truncate);
+                    w.Map(7, m.Attributes);
                 },
                 r => new TouchFile(
                     To(r),
@@ -165,6 +171,9 @@ public static class EntryWire
                     new LayoutId(r.UInt32(5)),
                     r.Flag(6)
                 )
+                {
+                    Attributes = r.Map(7),
+                }
             ),
             Command<TagPlace>(
                 "dir.tag-place",

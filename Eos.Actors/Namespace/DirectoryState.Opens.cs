@@ -53,7 +53,9 @@ public sealed partial record DirectoryState
         if (ConversionRules.FindSource(this, open) is not { } entry)
             return this;
         var file = entry.File;
-        var content = file.Content with { Layout = open.Plan.Layout, Locations = x.Locations };
+        var content = file.Content with { Layout = open.Plan.Layout, Locations = x.Locations, IsEvicted = false };
+        if (file.IsOffline())
+            file = file with { Attributes = TapeCopy.AfterRetrieve(file) };
         var left = file.Content.Locations.Union(open.Plan.Locations).Except(x.Locations);
         return WithRecord(entry, file with { Open = open.Id, Content = content }).WithUnlinked(file.Id, [.. left]);
     }
@@ -87,7 +89,7 @@ public sealed partial record DirectoryState
             new Content(x.Size, x.Checksum, open.Plan.Layout, x.Locations),
             old is null
                 ? ImmutableSortedDictionary<string, string>.Empty
-                : AttributeRules.AfterOverwrite(old.Attributes)
+                : AttributeRules.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
         );
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         return cleared

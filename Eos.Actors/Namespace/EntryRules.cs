@@ -119,6 +119,7 @@ public static class EntryRules
         if ((EosPath.CheckName(c.Name) ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.Create)) is { } refusal)
             return c.Refuse(refusal);
         var file = EmptyFile(s, c.Call, c.File, (uint)facts.Settings.FileMode, c.Layout, facts);
+        file = file with { Attributes = file.Attributes.SetItems(c.Attributes) };
         return Decision.Accept(new FileMade(c.StampAt(facts), c.Name, file), c.Done());
     }
 

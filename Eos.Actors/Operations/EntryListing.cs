@@ -19,6 +19,7 @@ internal static class EntryListing
         )
         {
             Target = file.Link,
+            IsOnTape = file.IsOnTape(),
             Layout = file.Content.Layout is { IsCoded: true } coded ? coded : default,
         };
 

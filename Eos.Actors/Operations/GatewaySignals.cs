@@ -34,6 +34,8 @@ public static class GatewaySignals
     /// <summary>The filesystems whose data ports refuse connections.</summary>
     internal sealed record PortsAsked(ImmutableArray<FsId> Refusing);
 
+    internal sealed record WorkflowEnded(string Job, Workflows.WorkflowOutcome Outcome);
+
     /// <summary>What a data port has said to that question.</summary>
     internal sealed record LengthAsked(OpId Question, ulong? Length);
 

@@ -5,6 +5,7 @@ using Eos.Kernel;
 using Eos.Kv;
 using Eos.Master;
 using Eos.Namespace;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -78,6 +79,10 @@ public interface IOperationContext
     /// <returns>Null: it does not say.</returns>
     internal Task<ulong?> AskAnsweredLengthAsync(ReplicaPlace place, string capability) =>
         Task.FromResult<ulong?>(null);
+
+    /// <summary>Runs a synchronous action on this node, once for its id.</summary>
+    internal Task<WorkflowOutcome> RunWorkflowAsync(WorkflowJob job) =>
+        Task.FromResult(WorkflowOutcome.Failed(Errno.NotSupported, "this gateway runs no actions"));
 
     /// <summary>Gives orders to filesystems. They are not answered.</summary>
     void Order(ImmutableArray<FstProtocol.IOrder> orders);

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Traffic;
 using Eos.Views;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -13,6 +15,8 @@ namespace Eos.Operations;
 public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFacts facts) : Operation(head, who, facts)
 {
     private const ulong Megabyte = 1_000_000;
+
+    private readonly Head _head = head;
 
     /// <summary>Filesystems that this request has found out to refuse connections.</summary>
     protected ImmutableHashSet<FsId> Lost { get; private set; } = [];
@@ -30,9 +34,27 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         return filesystems.Any(Lost.Contains);
     }
 
-    /// <summary>What data servers know of who opens a file.</summary>
-    private protected static TransferClient ClientOf(VirtualIdentity who) =>
-        new(who.Name, who.Host, who.Protocol, who.App);
+    /// <summary>The events of who opens a file; null: there are none.</summary>
+    private protected WorkflowEvents? EventsOf(VirtualIdentity who, RequestOptions options) =>
+        WorkflowEvents.For(_head, who, options.Workflow, Facts, Context);
+
+    /// <summary>What data servers know of who opens a file, and whether they tell of its close.</summary>
+    private protected async Task<TransferClient> ClientOfAsync(
+        VirtualIdentity who,
+        RequestOptions options,
+        DirectoryRecord directory,
+        bool writes
+    )
+    {
+        var events = EventsOf(who, options);
+        var close = writes ? WorkflowNames.CloseWrite : WorkflowNames.CloseRead;
+        var hasEvent = events is not null && await events.HasAsync(close, directory);
+        return new TransferClient(who.Name, who.Host, who.Protocol, who.App)
+        {
+            Workflow = hasEvent ? events!.Workflow : "",
+            TellsClose = hasEvent || (writes && Facts.IsAudited),
+        };
+    }
 
     /// <summary>How the bytes go, by the I/O policies of space, directory and client.</summary>
     protected CapabilityPace Pace(

@@ -5,7 +5,9 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
+using Eos.Traffic;
 using Eos.Views;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -17,28 +19,36 @@ namespace Eos.Operations;
 public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
+    private const string ImplicitRequest = "eos:implicit-prepare";
+
     /// <summary>The file is open already; null: it is found by its path, and rights are judged.</summary>
     internal HeldFile? Held { get; init; }
 
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return await OpenAsync(held.Path, held.Found, RequestOptions.None);
+            return await OpenAsync(held.Path, held.Path, held.Found, RequestOptions.None);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
         var (options, bad) = RequestOptions.ParseToRead(request.Options);
         if (bad is not null)
             return Refuse(bad, path);
-        var ((_, found), end) = await LookAtAsync(path, follow: true);
+        var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
         return AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied
             ? Refuse(denied, path)
-            : await OpenAsync(path, found, options);
+            : await OpenAsync(path, real, found, options);
     }
 
-    private async Task<IFinal> OpenAsync(EosPath path, DirectoryProtocol.Found found, RequestOptions options)
+    /// <param name="real">The same path without symbolic links.</param>
+    private async Task<IFinal> OpenAsync(
+        EosPath path,
+        EosPath real,
+        DirectoryProtocol.Found found,
+        RequestOptions options
+    )
     {
         if (found.Entry is ChildEntry or FileEntry { File.IsLink: true })
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
@@ -47,13 +57,36 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         if (LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now) is { } locked)
             return Refuse(locked, path);
 
+        if (file.File.IsOffline())
+            return await StageAsync(real);
+
         var holders = Holders(file.File, options);
         while (!holders.IsEmpty && await HasLostAsync([holders[0]]))
             holders = Holders(file.File, options);
-        var answer = RedirectTo(path, found.Self, file.File, options, holders);
-        if (answer is Redirect)
-            NoteAccess(found, file);
+        var client = await ClientOfAsync(Who, options, found.Self, writes: false);
+        var answer = RedirectTo(path, found.Self, file.File, options, holders, client);
+        if (answer is not Redirect)
+            return answer;
+        if (Held is null && EventsOf(Who, options) is { } events)
+            if (await events.FireAsync(WorkflowNames.Open, real, found.Self, file.File) is { } failure)
+                return failure;
+        NoteAccess(found, file);
         return answer;
+    }
+
+    /// <summary>The reader is refused. Unless it has come by HTTP, the file is brought back for its next try.</summary>
+    private async Task<IFinal> StageAsync(EosPath file)
+    {
+        var stage = new WorkflowProtocol.Prepare(request.Head, file.ToString(), TapeStep.Stage, ImplicitRequest);
+        var answer = request.Head.Claim.Door is "http" or "https"
+            ? null
+            : await new PrepareOperation(stage, Who, Facts) { CausedBy = WorkflowNames.Offline }.RunAsync(Context);
+        return answer is null or Status
+            ? Refuse(
+                Errno.NoMedium,
+                $"{file}: it is on tape only; {(answer is null ? "stage it first" : "it is being staged")}"
+            )
+            : answer;
     }
 
     /// <summary>
@@ -100,7 +133,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         DirectoryRecord directory,
         FileRecord file,
         RequestOptions options,
-        ImmutableArray<FsId> holders
+        ImmutableArray<FsId> holders,
+        TransferClient client
     )
     {
         var excluded = Excluded(file, options);
@@ -148,7 +182,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         )
         {
             Generation = file.Content.Generation,
-            Client = ClientOf(Who),
+            Client = client,
             Pace = Pace(
                 SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named
                     ? named

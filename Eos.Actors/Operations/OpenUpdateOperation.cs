@@ -69,7 +69,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return RedirectTo(capability.ToReadBasis());
         if (Held is { Modified: not null })
             return await StoreOpenAsync(path, real, file, capability);
-        capability = capability with { Client = ClientOf(Writer) };
+        capability = capability with
+        {
+            Client = await ClientOfAsync(Writer, RequestOptions.None, found.Self, writes: true),
+        };
         if (request.Opening == Opening.Transfer)
             return await StoreOpenAsync(path, real, file, capability with { Handle = HandleHolder.Direct(Writer) });
         var isAllOrNothing = request.Opening == Opening.HandleAllOrNothing;
@@ -102,9 +105,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     }
 
     private Refusal? AgainstUpdating(FileRecord file) =>
-        file.Content.Locations.IsEmpty
+        file.IsOffline() ? new Refusal(Errno.NoMedium, "it is on tape only; stage it first")
+        : file.Content.Locations.IsEmpty
             ? new Refusal(Errno.NoDevice, "it has no replica that could be changed: store it whole")
-            : LockRules.Against(file, Writer.Uid, Writer.App, Facts.Now);
+        : LockRules.Against(file, Writer.Uid, Writer.App, Facts.Now);
 
     /// <summary>The client waits while places may only be unknown here, or away for a moment. Null: they do.</summary>
     private async Task<IFinal?> AgainstPlacesAsync(EosPath path, EosPath real, Content content, int online, bool isLook)

@@ -5,7 +5,9 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
+using Eos.Traffic;
 using Eos.Views;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -38,7 +40,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? Contradiction(options)) is { } contradiction)
             return Refuse(contradiction, path);
-        return await OpenAsync(path, options);
+        return options.IsInjection
+            ? await new InjectOperation(request.Head, request, Who, Facts).RunAsync(Context)
+            : await OpenAsync(path, options);
     }
 
     /// <summary>Through symbolic links to the file that they lead to; one that is not there is made.</summary>
@@ -81,7 +85,14 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (end is not null)
             return end;
         if (reply is DirectoryProtocol.FileOpened opened)
-            return RedirectTo(path, directory.Record, opened, choice, options, await AgreeAsync(path, options));
+        {
+            if (Modified is not null)
+                return RedirectTo(path, directory.Record, opened, choice, options, null, null);
+            if (await AnnounceAsync(place.Path.Child(path.Name), directory.Record, opened, options) is { } failure)
+                return failure;
+            var client = await ClientOfAsync(Who, options, directory.Record, writes: true);
+            return RedirectTo(path, directory.Record, opened, choice, options, await AgreeAsync(path, options), client);
+        }
         if (reply is not DirectoryProtocol.LinkMet met)
             return Refuse(reply, path);
         (var target, end) = Follow(place, path.Name, met.Target);
@@ -97,11 +108,29 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
         && ((choice.Stripes > 1 && Facts.IsLearning) || JustLost.Any());
 
-    /// <summary>Null: a draft is committed. A size or a checksum that is announced can only be met by all.</summary>
-    private async Task<HandleTerms?> AgreeAsync(EosPath path, RequestOptions options)
+    /// <summary>Causes the event of a new file. If its action fails, the open is given up.</summary>
+    private async Task<IFinal?> AnnounceAsync(
+        EosPath real,
+        DirectoryRecord directory,
+        DirectoryProtocol.FileOpened opened,
+        RequestOptions options
+    )
+    {
+        if (EventsOf(Who, options) is not { } events)
+            return null;
+        var failure = await events.FireAsync(WorkflowNames.Create, real, directory, opened.Open.File, null);
+        if (failure is not null)
+            Context.TellDirectory(
+                new FstProtocol.AbandonOpen(opened.Directory, Facts.NewOp(), opened.Open.Id, opened.Open.File)
+            );
+        return failure;
+    }
+
+    /// <summary>A size or a checksum that is announced can only be met by all.</summary>
+    private async Task<HandleTerms> AgreeAsync(EosPath path, RequestOptions options)
     {
         if (request.Opening == Opening.Transfer)
-            return Modified is null ? HandleHolder.Direct(Who) : null;
+            return HandleHolder.Direct(Who);
         var replaced =
             request.Overwrite && await LookAtAsync(path) is ({ Found.Entry: FileEntry there }, null)
                 ? there.File.Id
@@ -191,7 +220,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         DirectoryProtocol.FileOpened opened,
         LayoutChoice choice,
         RequestOptions options,
-        HandleTerms? handle
+        HandleTerms? handle,
+        TransferClient? client
     )
     {
         var plan = opened.Open.Plan;
@@ -224,7 +254,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Pace = Pace(choice.Space, directory.Attributes, options, writes: true),
             Modified = options.Modified ?? Modified,
             Handle = handle,
-            Client = handle is null ? null : ClientOf(Who),
+            Client = client,
             Allowed = hasDraft ? plan.Limit : null,
         };
         return new Redirect(

@@ -49,6 +49,9 @@ public sealed record OperationFacts(
     /// <summary>How the endpoints of routes are.</summary>
     public Func<EndpointStandings> Endpoints { get; init; } = () => EndpointStandings.None;
 
+    /// <summary>The audit log wants to hear of files that were written.</summary>
+    internal bool IsAudited { get; init; }
+
     public ShardLocations Locations { get; init; } = new(ShardLocations.UsualShards);
 
     public PlacementFacts Placement { get; init; } = new(Settings.OfflineAfter);

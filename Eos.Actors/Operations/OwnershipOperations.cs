@@ -5,6 +5,7 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -18,6 +19,9 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         var (command, refusal) = OwnershipCommands.Of(request, Who, Facts.Users());
         if (command is null)
             return Refuse(refusal!);
+        foreach (var (key, value) in (request as ChangeAttributes)?.Set ?? NoOptions)
+            if (WorkflowNames.Against(key, value) is { } wrong)
+                return Refuse(wrong);
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;

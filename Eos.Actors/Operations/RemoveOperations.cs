@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -25,15 +26,35 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         var (home, missing) = await KnowAsync(path.Parent);
         if (missing is not null)
             return missing;
-        if (request.IsForced)
-            return Who.IsRoot
-                ? await RemoveAsync(path)
-                : Refuse(Errno.NotPermitted, $"{path}: only root passes by the recycle bin");
+        if (request.IsForced && !Who.IsRoot)
+            return Refuse(Errno.NotPermitted, $"{path}: only root passes by the recycle bin");
         var real = home.Path.Child(path.Name);
-        var (takes, wrong) = RecycleBin.Takes(Policy, Bin, real, home.Record);
+        var (takes, wrong) = request.IsForced ? default : RecycleBin.Takes(Policy, Bin, real, home.Record);
         if (wrong is not null)
             return Refuse(wrong, path);
-        return takes ? await RecycleAsync(path, real) : await RemoveAsync(path);
+        return await AnnounceAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
+            ?? (takes ? await RecycleAsync(path, real) : await RemoveAsync(path));
+    }
+
+    /// <summary>Causes the event, if the file is there and may be removed. Null: the removal goes on.</summary>
+    private async Task<IFinal?> AnnounceAsync(string name, EosPath real, DirectoryRecord directory)
+    {
+        var events = WorkflowEvents.For(
+            request.Head,
+            Who,
+            request.SkipsWorkflows ? WorkflowNames.None : null,
+            Facts,
+            Context
+        );
+        if (events is null || !await events.HasAsync(name, directory))
+            return null;
+        var ((_, found), end) = await LookAtAsync(real);
+        if (end is not null || found.Entry is not FileEntry file)
+            return end;
+        var denied = Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, file);
+        return denied is not null || file.File.IsLink || (request.Only ?? file.File.Id) != file.File.Id
+            ? null
+            : await events.FireAsync(name, real, found.Self, file.File);
     }
 
     /// <summary>It has no name any more: its replicas go.</summary>

@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -17,6 +18,10 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 {
     private readonly BackgroundTasks _removals = new();
     private readonly Queue<TreeNode> _toRecycle = new();
+
+    /// <summary>Files that may have an action for their removal. Actions run one after the other.</summary>
+    private readonly Queue<(TreeNode Directory, FileEntry File)> _toAnnounce = new();
+    private WorkflowEvents? _events;
     private TreeReport _report = null!;
     private DirectoryRecord _above = null!;
     private ChildEntry _top = null!;
@@ -48,7 +53,11 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     private async Task<IFinal> RemoveFileAsync(EosPath path)
     {
-        var file = new RemoveFile(request.Head, path.ToString()) { IsForced = request.IsForced };
+        var file = new RemoveFile(request.Head, path.ToString())
+        {
+            IsForced = request.IsForced,
+            SkipsWorkflows = request.SkipsWorkflows,
+        };
         var removed = await new RemoveFileOperation(file, Who, Facts).RunAsync(Context);
         _report.Files++;
         return removed is Done ? _report.Done : removed;
@@ -58,6 +67,13 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     {
         _above = above;
         _top = top;
+        _events = WorkflowEvents.For(
+            request.Head,
+            Who,
+            request.SkipsWorkflows ? WorkflowNames.None : null,
+            Facts,
+            Context
+        );
         _names = (path.ToString(), real);
         var walk = new TreeWalk(Context, this, () => Caller, Facts)
         {
@@ -65,6 +81,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             Limit = LimitBelow(path, real),
         };
         await walk.RunAsync([new TreeNode(path.ToString(), 0, top.Id, null, null)]);
+        await AnnounceAsync();
         await _removals.WhenAllAsync();
         await _report.SendAsync();
         return _report.Done;
@@ -149,7 +166,10 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     void ITreeVisitor.File(TreeNode directory, FileEntry file)
     {
         directory.Pending++;
-        _removals.Start(RemoveFileAsync(directory, file.Name));
+        if (_events is null || file.File.IsLink)
+            _removals.Start(RemoveFileAsync(directory, file.Name));
+        else
+            _toAnnounce.Enqueue((directory, file));
     }
 
     void ITreeVisitor.Leave(TreeNode directory)
@@ -165,11 +185,35 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     async Task ITreeVisitor.PauseAsync()
     {
+        await AnnounceAsync();
         if (_toRecycle.Count > 0)
             await RecycleBelowAsync();
         while (Context.OpenQuestions >= Facts.Settings.WalkWidth)
             await Context.NextAnswerAsync();
         await _report.SendIfDueAsync();
+    }
+
+    private async Task AnnounceAsync()
+    {
+        while (_toAnnounce.TryDequeue(out var next))
+        {
+            var (directory, file) = next;
+            var failure = AccessRules.Check(Caller, directory.Self!, Intent.Delete, file) is null
+                ? await _events!.FireAsync(
+                    WorkflowNames.Delete,
+                    RealPathOf(directory).Child(file.Name),
+                    directory.Self!,
+                    file.File
+                )
+                : null;
+            if (failure is null)
+            {
+                _removals.Start(RemoveFileAsync(directory, file.Name));
+                continue;
+            }
+            Fail(directory, new Refusal(failure.Why, failure.Text));
+            FinishIn(directory, hasFailed: true);
+        }
     }
 
     /// <summary>Trees below the top go to the bin one after the other, when nothing else is under way.</summary>

@@ -24,8 +24,8 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
             return end;
         var file = found.Record;
         var content = file.Content;
-        if (content is { Size: 0, Locations.IsEmpty: true })
-            return new Arranged(Op, []); // it was only touched: there is nothing to store
+        if (content.NeedsNoPlace)
+            return new Arranged(Op, []);
         var serving = Serving(file);
         var wanted = new AdjustmentRequest(content.Locations, serving, content.Layout, content.Size, Facts.Turn)
         {

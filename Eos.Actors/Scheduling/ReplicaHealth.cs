@@ -68,7 +68,7 @@ internal sealed record FileHealth(
     ImmutableArray<FilePlace> Dead
 )
 {
-    /// <summary>The file has no bytes, and needs no place.</summary>
+    /// <summary>The file has no bytes, or has them on tape, and needs no place.</summary>
     public bool IsEmpty { get; init; }
 
     public IEnumerable<FilePlace> All => [.. Good, .. Surplus, .. Bad, .. Away, .. Dead];
@@ -123,7 +123,7 @@ internal static class ReplicaHealth
             [.. places.Where(place => place.Presence == Presence.Dead)]
         )
         {
-            IsEmpty = content.Size == 0 && places.Count == 0,
+            IsEmpty = content.NeedsNoPlace,
         };
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Gateway;
 using Eos.Kernel;
+using Eos.Workflows;
 
 namespace Eos.Scheduling;
 
@@ -74,6 +75,12 @@ public sealed record RequestOptions
     /// <summary>EOS's word of how the file is written.</summary>
     public string? IoType { get; init; }
 
+    /// <summary>The workflow of the file's events; null: the usual one.</summary>
+    internal string? Workflow { get; init; }
+
+    /// <summary>The tape system brings back the bytes of the file that has the name.</summary>
+    internal bool IsInjection { get; init; }
+
     /// <summary>Root's wish to pass by what directories and spaces say.</summary>
     public bool NoForce { get; init; }
 
@@ -111,6 +118,8 @@ public sealed record RequestOptions
         key switch
         {
             "eos.space" => options with { Space = value },
+            "eos.workflow" => WorkflowNames.IsName(value) ? options with { Workflow = value } : null,
+            "eos.injection" => value is "0" or "1" ? options with { IsInjection = value == "1" } : null,
             "eos.group" => options with { Group = value },
             "eos.placementpolicy" => PlacementPolicy.Parse(value) is { } policy
                 ? options with

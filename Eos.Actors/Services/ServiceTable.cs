@@ -56,6 +56,9 @@ public sealed record ServiceParts(
     /// <summary>How the instance is, as this node has last seen it.</summary>
     internal LastHealth Health { get; init; } = new();
 
+    /// <summary>Runs the actions of workflows; null: this node runs none.</summary>
+    internal Workflows.WorkflowRunner? Workflows { get; init; }
+
     internal Settings Section(string path) => new(System.Settings.Config, path);
 }
 
@@ -73,6 +76,14 @@ public static class ServiceTable
             new(SweepOrders.Name, token => SweepOrders.Props(parts.Views, token, parts.Holds)),
             new(ProcMaker.Name, _ => ProcMaker.Props(settings.Instance, parts.Holds, settings.RetryInterval)),
             Runner(parts, settings),
+            .. parts.Workflows is { } runner
+                ?
+                [
+                    new(WorkflowEngine.Name, _ =>
+                        WorkflowEngine.Props(WorkflowParts.Of(parts, runner, settings.Instance))
+                    ),
+                ]
+                : Array.Empty<MasterProtocol.Service>(),
             .. parts.Rows is { } rows ? OnMasterWith(rows, parts) : [],
         ];
 

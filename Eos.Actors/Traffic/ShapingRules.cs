@@ -19,7 +19,7 @@ internal readonly record struct FlowLoad(int Transfers, double Rate, double Busy
 /// </summary>
 internal static class ShapingRules
 {
-    /// <summary>An application that gets less than is reserved for it with less pressure does not ask for more.</summary>
+    /// <summary>With less pressure, an application that gets less than is reserved wants no more.</summary>
     private const double LeastPressure = 0.5;
 
     /// <summary>What applications without a reservation keep at a node, in bytes a second.</summary>

@@ -17,9 +17,6 @@ namespace Eos.Traffic;
 /// </summary>
 internal sealed class TrafficActor : ReceiveActor, IWithTimers
 {
-    /// <summary>It writes files.</summary>
-    private const string OwnThread = "akka.io.pinned-dispatcher";
-
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DemandLife = 3 * Step;
     private static readonly TimeSpan SaveInterval = TimeSpan.FromMinutes(1);
@@ -55,16 +52,6 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     private Instant Now => _parts.Clock.Now;
-
-    /// <inheritdoc cref="TrafficParts"/>
-    public static TrafficMeter Start(ActorSystem system, string node, IActorRef instance, IClock clock)
-    {
-        var settings = TrafficSettings.From(new Kernel.Settings(system.Settings.Config, "eos.io"));
-        var mediator = DistributedPubSub.Get(system).Mediator;
-        var parts = new TrafficParts(node, new TrafficMeter(clock), settings, instance, mediator, clock);
-        system.ActorOf(Props.Create(() => new TrafficActor(parts)).WithDispatcher(OwnThread), Name);
-        return parts.Meter;
-    }
 
     protected override void PreStart()
     {
@@ -211,14 +198,3 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
 
     private sealed record Prune;
 }
-
-/// <param name="Node">`host:port`.</param>
-/// <param name="Instance">Tells the configuration.</param>
-internal sealed record TrafficParts(
-    string Node,
-    TrafficMeter Meter,
-    TrafficSettings Settings,
-    IActorRef Instance,
-    IActorRef Mediator,
-    IClock Clock
-);

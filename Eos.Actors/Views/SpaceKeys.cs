@@ -162,6 +162,12 @@ public static class SpaceKeys
                 );
         if (OfServices.TryGetValue(key, out var rule))
             return rule.Check(key, value);
+        if ((key, value) is ("wfe", "paused"))
+            return null;
+        if (key is "wfe.interval" or "wfe.ntx" or "wfe.keeptime")
+            return int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
+                ? null
+                : Invalid($"'{key}' is a number above 0, not '{value}'");
         if (Switches.Contains(key))
             return value is "on" or "off" ? null : Invalid($"'{key}' is on or off, not '{value}'");
         if (Sizes.Contains(key))

@@ -19,6 +19,7 @@ internal static class FileCommand
         command.Add(ConvertCommand.OfFile(session));
         command.Add(FileCopyCommand.Build(session));
         command.Add(FileShareCommand.Build(session));
+        command.Add(TapeCommands.Workflow(session));
         foreach (var verb in EntryCommands.All(session))
             command.Add(verb);
         foreach (var verb in MvCommand.Verbs(session))

@@ -23,6 +23,7 @@ internal static class Nouns
         new("du", DuCommand.Build),
         new("fileinfo", FileCommand.BuildInfo),
         new("file", FileCommand.Build),
+        new("evict", TapeCommands.Evict),
         new("attr", AttrCommand.Build),
         new("acl", AclCommand.Build),
         new("chmod", ChmodCommand.Build),

@@ -3,6 +3,7 @@ using System.Globalization;
 using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Cli.Render;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -31,7 +32,7 @@ internal static class RmCommand
         {
             Description = "Remove for good, not to the recycle bin (root only).",
         };
-        var noWorkflow = new Option<bool>("-n", "--no-workflow") { Description = "Accepted for EOS, without effect." };
+        var noWorkflow = new Option<bool>("-n", "--no-workflow") { Description = "Cause no event (sudoers only)." };
         var literal = new Option<bool>("--no-globbing") { Description = "Do not treat * ? [ ] as patterns." };
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
         var command = new Command("rm", "Remove files or trees.")
@@ -47,6 +48,7 @@ internal static class RmCommand
             async (parsed, cancel) =>
             {
                 var code = 0;
+                var client = parsed.GetValue(noWorkflow) ? session.Client.WithoutWorkflows() : session.Client;
                 foreach (var typed in parsed.GetValue(paths)!)
                 {
                     try
@@ -71,11 +73,13 @@ internal static class RmCommand
                             if (!isSure && await IsNearRootAsync(session, path, cancel))
                                 Confirm(session, path);
                             if (isTree)
-                                code = await RemoveTreeAsync(session, path, forced, cancel) is var failed and not 0
+                                code = await RemoveTreeAsync(session, client, path, forced, cancel)
+                                    is var failed
+                                        and not 0
                                     ? failed
                                     : code;
                             else
-                                await session.Client.RemoveAsync(path, forced, cancel);
+                                await client.RemoveAsync(path, forced, cancel);
                         }
                     }
                     catch (EosException failure) when (failure.Why != Errno.NoNetwork)
@@ -98,12 +102,18 @@ internal static class RmCommand
         return path.TrimEnd('/').Count(c => c == '/') < ShallowDepth;
     }
 
-    private static async Task<int> RemoveTreeAsync(Session session, string path, bool forced, CancellationToken cancel)
+    private static async Task<int> RemoveTreeAsync(
+        Session session,
+        EosClient client,
+        string path,
+        bool forced,
+        CancellationToken cancel
+    )
     {
         var key = "";
         var code = await TreeProgress.ShowAsync(session, "removed", async take =>
         {
-            var done = await session.Client.RemoveTreeAsync(path, take, forced, cancel);
+            var done = await client.RemoveTreeAsync(path, take, forced, cancel);
             key = done.RestoreKey;
             return done;
         });

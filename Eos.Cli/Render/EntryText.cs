@@ -38,13 +38,14 @@ internal static class EntryText
         if (style.Checksum)
             line.Append(entry.Checksum.Hex.PadRight(34)).Append(' ');
         if (style.Copies)
-            line.Append($"d{Number((ulong)entry.Layout.Redundancy((int)entry.Replicas))}::t0".PadRight(9)).Append(' ');
+            line.Append(FileFields.Redundancy(entry.Layout, (int)entry.Replicas, entry.IsOnTape).PadRight(9))
+                .Append(' ');
         if (style.IsDetailed)
         {
             var owner = entry.Attributes.Owner;
             line.Append(Mode(entry.Kind, entry.Attributes))
                 .Append(' ')
-                .Append(Number(entry.Replicas).PadLeft(3))
+                .Append(Number(entry.Replicas + (entry.IsOnTape ? 1u : 0)).PadLeft(3))
                 .Append(' ')
                 .Append((style.NumericIds ? Number(owner.Uid) : names.User(owner.Uid)).PadRight(8))
                 .Append(' ')

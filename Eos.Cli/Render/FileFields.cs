@@ -73,7 +73,10 @@ internal static class FileFields
 
     /// <summary>Copies on disk and on tape.</summary>
     public static string Redundancy(FileInformation info) =>
-        $"d{info.File.Content.Layout.Redundancy(info.GoodCopies)}::t0";
+        Redundancy(info.File.Content.Layout, info.GoodCopies, info.File.IsOnTape());
+
+    public static string Redundancy(LayoutId layout, int places, bool isOnTape) =>
+        $"d{layout.Redundancy(places)}::t{(isOnTape ? 1 : 0)}";
 
     public static FsView? View(FileInformation info, FsId fs) => info.Replicas.FirstOrDefault(v => v.Id == fs);
 

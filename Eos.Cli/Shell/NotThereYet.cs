@@ -14,6 +14,7 @@ internal static class NotThereYet
         ["daemon"] = "nodes are started by ./eos up, or by systemd",
         ["devices"] = "'fs ls' and 'fs status' say how filesystems are",
         ["evict"] = "there is no tape",
+        ["fsck"] = "'ns check' compares the namespace with the filesystems, 'file verify' reads replicas",
         ["fuse"] = "",
         ["fusex"] = "",
         ["io"] = "'ns stat' counts commands, 'fs ls --io' shows the load",
@@ -30,6 +31,7 @@ internal static class NotThereYet
         ["transfer"] = "'cp' copies files",
         ["tui"] = "",
         ["file workflow"] = "",
+        ["file convert"] = "'file layout' and 'file adjustreplica' change the number of replicas",
     };
 
     /// <summary>ENOTSUP if the line calls for one of them; null: it does not.</summary>

@@ -33,6 +33,9 @@ internal sealed class CallerResolver(TicketSigner? tickets)
         return node.As(claim with { Uid = identity.User.Uid }, next => next with { Ticket = TicketFor(proof) });
     }
 
+    /// <summary>A client of root, for what a port keeps below `proc` on its own account.</summary>
+    public static EosClient OwnClient(EosClient node, string app) => node.As(new(0, 0, "root", "localhost", app));
+
     /// <summary>The node's signature that it has seen the proof. Empty: proofs count for nothing.</summary>
     public string TicketFor(CallerProof proof) =>
         tickets?.Sign(proof.Identity.Proof, proof.Identity.User, proof.Identity.Name, proof.Host) ?? "";

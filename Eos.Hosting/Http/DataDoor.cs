@@ -78,15 +78,27 @@ internal sealed class DataDoor(
 
         using var share = TakeShare(http, admission.Grant, isOfPlace: place is not null);
         if (operation == CapabilityOperation.Read)
-        {
-            var from = place is null && HttpMethods.IsGet(request.Method) ? admission.Counted(false) : admission;
-            using (from.Account)
-                return await _downloads.RunAsync(http, from, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
-        }
+            return await DownloadAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
         // a place behind the head gets its bytes at the client's pace, which the head judges
         if (admission.Grant.Position > 0)
             http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
         return await _uploads.RunAsync(http, admission.Grant);
+    }
+
+    /// <param name="alone">Another server asks for what lies here.</param>
+    private async Task<TransferRefusal?> DownloadAsync(HttpContext http, Admission from, bool alone)
+    {
+        if (alone || HttpMethods.IsHead(http.Request.Method))
+            return await _downloads.RunAsync(http, from, alone);
+        from = from.Counted(hearsCalls: false);
+        try
+        {
+            return await _downloads.RunAsync(http, from, alone);
+        }
+        finally
+        {
+            handles.EndRead(from);
+        }
     }
 
     /// <summary>Null: another server asks, for a file that counts there.</summary>

@@ -32,5 +32,6 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
         new(server, settings, (ask, cancel) => Gateway().ReopenAsync(ask, cancel), Task.Delay, CommitPatience)
         {
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),
+            Closed = (capability, file) => Gateway().ClosedAsync(capability, file),
         };
 }

@@ -143,6 +143,7 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var server = Build(settings, settings.MgmPort, log, _ => { }, settings.Tls);
+        var tape = new TapeDoor(client, callers, _meter);
         var door = new NamespaceDoor(client, callers, _meter, server.Logger);
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -150,6 +151,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 null => HttpFailure.AnswerForPeopleAsync(http, Errno.Invalid, RequestPath.Rule),
                 "/health" => HealthPage.AnswerAsync(http, health()),
                 "/metrics" => MetricsAsync(http),
+                var path when TapeDoor.Serves(path) => tape.RunAsync(http, path),
                 "/eos" => door.RunAsync(http, "/eos"),
                 var path when path.StartsWith("/eos/", StringComparison.Ordinal) => door.RunAsync(http, path),
                 _ => HttpFailure.AnswerForPeopleAsync(

@@ -74,7 +74,7 @@ internal sealed partial class DataRequests
 
         if (path.Value("tpc.dst").Length > 0)
             grants.Add(copyKey, path.Path, capability);
-        return GiveHandle(new ReadFile(reader, from.Account), from.Grant.Capability, path, options, share);
+        return GiveHandle(new ReadFile(reader, from, handles.Server), from.Grant.Capability, path, options, share);
     }
 
     private async Task<Reply> OpenToWriteAsync(

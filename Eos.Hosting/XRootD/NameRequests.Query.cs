@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Text;
-using System.Text.Json;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
@@ -17,7 +15,7 @@ internal sealed partial class NameRequests
             QueryType.Checksum => await ChecksumAsync(RootPath.Parse($"{request.Text}?{session.ChecksumKeys}"), cancel),
             QueryType.Space => Reply.Text(SpaceText.OfBytes(await SpaceAsync(RootPath.Parse(request.Text), cancel))),
             QueryType.Attributes => await AttributeTextAsync(RootPath.Parse(request.Text), cancel),
-            QueryType.Prepare => await PreparedAsync(request.Text, cancel),
+            QueryType.Prepare => await new PrepareRequests(ClientFor).QueryAsync(request.Text, cancel),
             QueryType.OpaqueFile => await AskOfEosAsync(RootPath.Parse(request.Text), cancel),
             QueryType.Opaque => await AskOfEosAsync(new RootPath("/", RootPath.ParseQuery(request.Text)), cancel),
             var other => Reply.Error(RootError.Unsupported, $"query {(int)other} is not supported"),
@@ -56,41 +54,5 @@ internal sealed partial class NameRequests
                     + $"&oss.ct={times.Changed.Seconds}&oss.at={times.Modified.Seconds}&oss.u=*&oss.g=*&oss.fs=w&ofs.ap=a"
             )
         );
-    }
-
-    /// <summary>What became of a request to fetch files, in EOS's words: each file that is there is on disk.</summary>
-    private async Task<Reply> PreparedAsync(string text, CancellationToken cancel)
-    {
-        var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        var rows = new List<object>();
-        foreach (var line in lines.Skip(1))
-        {
-            var path = RootPath.Parse(line);
-            var problem = "";
-            try
-            {
-                await ClientFor(path).StatAsync(path.Path, cancel);
-            }
-            catch (EosException refusal)
-            {
-                problem = refusal.Message;
-            }
-            var isThere = problem.Length == 0;
-            rows.Add(
-                new
-                {
-                    path = path.Path,
-                    path_exists = isThere,
-                    on_tape = false,
-                    online = isThere,
-                    requested = false,
-                    has_reqid = false,
-                    req_time = "",
-                    error_text = problem,
-                }
-            );
-        }
-        var answer = new { request_id = lines.FirstOrDefault(""), responses = rows };
-        return Reply.Ok(Encoding.UTF8.GetBytes(JsonSerializer.Serialize(answer) + "\0"));
     }
 }

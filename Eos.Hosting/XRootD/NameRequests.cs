@@ -53,7 +53,7 @@ internal sealed partial class NameRequests(
             RequestCode.Chmod => await ChangeModeAsync(request, cancel),
             RequestCode.Query => await QueryAsync(request, cancel),
             RequestCode.Attributes => await ChangeAttributesAsync(request, cancel),
-            RequestCode.Prepare => await PrepareAsync(request, cancel),
+            RequestCode.Prepare => await new PrepareRequests(ClientFor).AnswerAsync(request, cancel),
             RequestCode.Close or RequestCode.Read or RequestCode.PageRead or RequestCode.ReadVector =>
                 throw new RootException(RootError.FileNotOpen, "files are open at data ports only"),
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
@@ -110,7 +110,7 @@ internal sealed partial class NameRequests(
         {
             var path = RootPath.Parse(line);
             var entry = await ClientFor(path).StatAsync(path.Path, cancel);
-            flags.Add(StatText.FlagsOf(entry.Kind == GatewayProtocol.EntryKind.Directory, entry.Attributes.Mode));
+            flags.Add(StatText.FlagsOf(entry));
         }
         return Reply.Ok(flags.ToArray());
     }
@@ -240,24 +240,6 @@ internal sealed partial class NameRequests(
         var path = RootPath.Parse(request.Text);
         await ClientFor(path).ChangeModeAsync(path.Path, request.UInt16(18), cancel);
         return Reply.Done;
-    }
-
-    /// <summary>
-    /// All files are on disk, so there is nothing to fetch; but it is said of a file that is not there.
-    /// </summary>
-    private async Task<Reply> PrepareAsync(Request request, CancellationToken cancel)
-    {
-        const int cancels = 1,
-            withoutErrors = 4;
-        if ((request.Byte(4) & cancels) != 0)
-            return Reply.Done;
-        foreach (var line in request.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var path = RootPath.Parse(line);
-            if ((request.Byte(4) & withoutErrors) == 0)
-                await ClientFor(path).StatAsync(path.Path, cancel);
-        }
-        return Reply.Ok(Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("n")));
     }
 
     /// <summary>The space that the query names, else the default one.</summary>

@@ -5,9 +5,9 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <summary>A file that is open for reading.</summary>
-internal sealed class ReadFile(FileReader reader, TransferAccount? account) : ServedFile
+internal sealed class ReadFile(FileReader reader, Admission from, HandleServer handles) : ServedFile
 {
-    public override TransferAccount? Account => account;
+    public override TransferAccount? Account => from.Account;
 
     public override FileId Id => reader.Record.File;
 
@@ -20,7 +20,7 @@ internal sealed class ReadFile(FileReader reader, TransferAccount? account) : Se
 
     public override ValueTask DisposeAsync()
     {
-        account?.Dispose();
+        handles.EndRead(from);
         return reader.DisposeAsync();
     }
 }

@@ -11,8 +11,10 @@ internal static class StatText
 {
     private const int MayEnter = 1,
         IsDirectory = 2,
+        IsOffline = 8,
         MayRead = 16,
-        MayWrite = 32;
+        MayWrite = 32,
+        HasBackup = 128;
 
     public static string Of(ServedFile file) =>
         string.Create(
@@ -30,7 +32,7 @@ internal static class StatText
         var id = (long)(isDirectory ? entry.Id : new FileId(entry.Id).Inode); // signed in the protocol
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{id} {entry.Size} {FlagsOf(isDirectory, mode)} {times.Modified.Seconds} {times.Changed.Seconds} "
+            $"{id} {entry.Size} {FlagsOf(entry)} {times.Modified.Seconds} {times.Changed.Seconds} "
                 + $"{times.Modified.Seconds} {Octal(mode)} {Word(users.User(owner.Uid))} {Word(users.Group(owner.Gid))}"
         );
     }
@@ -57,9 +59,12 @@ internal static class StatText
         );
     }
 
-    public static byte FlagsOf(bool isDirectory, uint mode)
+    public static byte FlagsOf(GatewayProtocol.Entry entry)
     {
+        var (isDirectory, mode) = (entry.Kind == GatewayProtocol.EntryKind.Directory, entry.Attributes.Mode);
         var flags = isDirectory ? IsDirectory : 0;
+        if (entry.IsOnTape)
+            flags |= HasBackup | (entry is { Replicas: 0, Size: > 0 } ? IsOffline : 0);
         if (isDirectory && (mode & 0x49) != 0) // 0111
             flags |= MayEnter;
         if ((mode & 0x124) != 0) // 0444

@@ -25,6 +25,7 @@ public class FloorPlanTests
         // disks, callers, and where files go
         "Eos.Actors/Fst",
         "Eos.Actors/Identity",
+        "Eos.Actors/Workflows",
         "Eos.Actors/Scheduling",
         // the instance
         "Eos.Actors/Views",

@@ -20,6 +20,7 @@ using Eos.Services;
 using Eos.Tests.Support;
 using Eos.Traffic;
 using Eos.Views;
+using Eos.Workflows;
 
 namespace Eos.Tests.Architecture;
 
@@ -83,6 +84,8 @@ public class SettingsTests
         RouteSettings.From(Section("eos.routes"));
         LogSettings.From(Section("eos.log"));
         TrafficSettings.From(Section("eos.io"));
+        AuditSettings.From(Section("eos.audit"));
+        WorkflowSettings.From(Section("eos.workflow"));
         InstanceSettings.From(Section("eos.configuration"));
         GatewaySettings.From(Section("eos.gateway"), "dev", TimeSpan.FromSeconds(60));
         ClientSettings.From(Section("eos.client"));

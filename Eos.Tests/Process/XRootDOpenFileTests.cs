@@ -132,6 +132,28 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
             """
         );
 
+    [MountFact]
+    public async Task Appends_and_changes_on_a_mount_of_xrootdfs_all_arrive()
+    {
+        const string script = """
+            mkdir "$2"; xrootdfs "$2" -f -o "rdr=$1" > /dev/null 2>&1 &
+            trap 'cd /; fusermount3 -uz "$2" || umount -l "$2"; kill $! 2> /dev/null' EXIT
+            until mountpoint -q "$2"; do kill -0 $! || exit 1; sleep 0.1; done
+            set -e; cd "$2"; mkdir mounted
+            for line in 1 2 3 4 5 6 7 8 9; do echo $line >> mounted/log; done
+            printf x | dd of=mounted/log bs=1 seek=2 conv=notrunc status=none
+            mv mounted/log mounted/moved
+            """;
+        var outcome = await Child.RunAsync(
+            "/bin/bash",
+            ["-c", script, "mount", Tools.Url("/eos/dev"), _folder.Of("m")]
+        );
+
+        Assert.True(outcome.Code == 0, $"{outcome}");
+        const string expected = "1\nx\n3\n4\n5\n6\n7\n8\n9\n";
+        await Eventually.Is(() => CatAsync("mounted/moved"), text => text == expected, "the last close has come");
+    }
+
     [Fact]
     public async Task The_command_line_makes_what_is_missing_for_a_copy_and_for_a_lock()
     {
@@ -152,4 +174,13 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
         var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", text, Tools.Url("/eos/dev/")]);
         Assert.True(outcome.Code == 0, $"{outcome}");
     }
+}
+
+public sealed class MountFactAttribute : FactAttribute
+{
+    public MountFactAttribute() =>
+        Skip =
+            Environment.UserName == "root" && File.Exists("/dev/fuse")
+                ? Child.Missing("needs the Debian package xrootd-fuse", "xrootdfs")
+                : "needs root and /dev/fuse";
 }

@@ -9,12 +9,14 @@ namespace Eos.Transfers;
 internal abstract class DirectHandle : FileHandle
 {
     private readonly Action<DirectHandle> _ended;
+    private readonly HandleParts _parts;
     private readonly Admission _to;
     private readonly HandleLease _lease;
 
     /// <param name="ended">Is called when the open needs no renewal any more.</param>
     protected DirectHandle(HandleParts parts, Admission to, Action<DirectHandle> ended)
     {
+        _parts = parts;
         _to = to;
         _ended = ended;
         _lease = new HandleLease(parts, () => (IsHead ? Capability : Capability with { Handle = null }, File));
@@ -41,9 +43,10 @@ internal abstract class DirectHandle : FileHandle
         if (Stored is not null || (Failure ??= FindMissing() ?? await _lease.JudgeAsync()) is not null)
             return Failure;
         (Stored, Failure) = await CommitAsync(cancel);
-        if (Stored is { } stored)
-            Account?.Stored = (File, stored.Size);
-        return Failure;
+        if (Stored is not { } stored)
+            return Failure;
+        Account?.Stored = (File, stored.Size);
+        return Failure = IsHead ? await _parts.TellClosedAsync(_to.Grant.Capability, File) : null;
     }
 
     public override async Task AbandonAsync()

@@ -15,6 +15,28 @@ internal sealed record HandleParts(
 )
 {
     public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
+
+    /// <summary>Tells a gateway of a close, by the capability of the open.</summary>
+    public Func<string, FileId, Task> Closed { get; init; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>Tells a gateway of a close, if it wants to hear. Null: no event of a workflow has failed.</summary>
+    public async Task<TransferRefusal?> TellClosedAsync(Capability opened, FileId file)
+    {
+        if (opened.Client is not { TellsClose: true } client)
+            return null;
+        try
+        {
+            await Closed(SignedCapability.Sign(opened, Server.Keys().Current), file);
+            return null;
+        }
+        catch (EosException failure)
+        {
+            Server.Notice($"the close of {opened.Path}: {failure.Message}");
+            return client.Workflow.Length > 0
+                ? new TransferRefusal(failure.Why, $"stored, but {failure.Message}")
+                : null;
+        }
+    }
 }
 
 /// <summary>Tells a gateway that a file is still open.</summary>

@@ -48,6 +48,13 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
     public long LengthOf(FileHandle handle) =>
         handle is WriteHandle ? Math.Max(handle.Length, AnsweredLength(handle.File)) : handle.Length;
 
+    /// <summary>A client has closed a file that it has read. Nobody waits for the event.</summary>
+    public void EndRead(Admission from)
+    {
+        from.Account?.Dispose();
+        _ = parts.TellClosedAsync(from.Grant.Capability, from.Grant.Capability.File);
+    }
+
     /// <inheritdoc cref="OpenHandles.AnsweredLength"/>
     public long AnsweredLength(FileId file) => drafts.AnsweredLength(file);
 

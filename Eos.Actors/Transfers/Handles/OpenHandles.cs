@@ -30,7 +30,7 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     public Task<TransferOutcome<WriteHandle>> OpenAsync(string capability, bool isAgain, CancellationToken cancel) =>
         TransferStep.Run(FindOrBeginAsync(capability, isAgain, cancel));
 
-    /// <summary>Where the uncommitted bytes of the file's writers end, which all come to this server; 0: none.</summary>
+    /// <summary>Where the uncommitted bytes of the file's writers end, who all come here; 0: none.</summary>
     public long AnsweredLength(FileId file)
     {
         lock (_writers)

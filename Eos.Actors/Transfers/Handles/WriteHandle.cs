@@ -30,6 +30,7 @@ internal sealed class WriteHandle : FileHandle
     private TransferRefusal? _failure;
     private bool _isOver;
     private bool _wasLonger;
+    private bool _hasCommitted;
 
     /// <summary>Blocks that the changes touch, some perhaps counted several times, and the last of them.</summary>
     private long _blocks;
@@ -97,6 +98,7 @@ internal sealed class WriteHandle : FileHandle
         {
             var empty = _capability with { Handle = null, Client = null };
             await new DraftCommit(_parts, _draft, _capability).StoreAsync(new ChainGrant(empty, Sign(empty), 0));
+            _hasCommitted = true;
         }
         catch (EosException)
         {
@@ -205,7 +207,8 @@ internal sealed class WriteHandle : FileHandle
         if (_failure is null ? IsChanged || !_draft.Basis.IsStored : IsKeptUnasked)
             await StepAsync(CommitAsync);
         await EndAsync(keepsDraft: false);
-        return _failure;
+        var untold = await TellClosedAsync();
+        return _failure ??= untold;
     }
 
     public override Task AbandonAsync() => EndAsync(keepsDraft: false);
@@ -221,8 +224,12 @@ internal sealed class WriteHandle : FileHandle
         var refusal = IsKeptUnasked ? await TransferStep.Run(CommitAsync(since)) : null;
         var mayPass = refusal?.Why is not (Errno.Stale or Errno.NotPermitted or Errno.AccessDenied or Errno.Exists);
         await EndAsync(keepsDraft: refusal is null ? _failure is null : mayPass);
+        await TellClosedAsync();
         return refusal;
     }
+
+    private async Task<TransferRefusal?> TellClosedAsync() =>
+        _hasCommitted ? await _parts.TellClosedAsync(_capability, File) : null;
 
     private async Task AdmitAsync(long at, long bytes, CancellationToken cancel)
     {
@@ -315,6 +322,7 @@ internal sealed class WriteHandle : FileHandle
     {
         await _reader.DisposeAsync();
         await new DraftCommit(_parts, _draft, _capability).RunAsync(goneSince);
+        _hasCommitted = true;
     }
 
     private async Task EndAsync(bool keepsDraft)

@@ -29,7 +29,7 @@ internal static class FileMessages
             (15, version => Of("version").OptionalText(KeyedFileCommands.Count(version.Number(1)))),
             (16, versions => Of("versions").OptionalText(KeyedFileCommands.Count(versions.Text(1)))),
             (17, share => Of("share").OptionalText(KeyedFileCommands.LifetimeUntil(share.Number(1)))),
-            (18, _ => new("file", "workflow")),
+            (18, flow => Of("workflow").Text(flow.Text(1), "the workflow").Text(flow.Text(2), "the event")),
             (19, _ => new("register")),
             (20, rename => Of("rename").Path(rename.Text(1))),
             (21, rename => Of("rename_with_symlink").Path(rename.Text(1))),

@@ -35,7 +35,7 @@ internal static class MessageCommands
         (29, FileMessages.Parse),
         (51, UserMessages.Df),
         (52, _ => new("sched")),
-        (53, _ => new("evict")),
+        (53, UserMessages.Evict),
         (54, _ => new("devices")),
     ];
 

@@ -31,6 +31,15 @@ internal static class UserMessages
         return words.Path(remove.Number(5) is { Length: > 0 } directory ? $"cid:{directory}" : remove.Text(4));
     }
 
+    public static CommandWords Evict(Fields evict) =>
+        evict
+            .Parts(1)
+            .Aggregate(
+                WithFlags(new CommandWords("evict"), evict, (3, "--ignore-evict-counter"))
+                    .Option("--fsid", evict.Part(2)?.Number(1) ?? ""),
+                (words, file) => words.Path(file.Number(2) is { Length: > 0 } id ? $"fid:{id}" : file.Text(1))
+            );
+
     public static CommandWords Route(Fields route) =>
         ParseOne(
             "route",

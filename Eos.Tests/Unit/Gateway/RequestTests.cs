@@ -45,10 +45,10 @@ public class RequestTests
             .Distinct()
             .Order(StringComparer.Ordinal);
         Assert.Equal(
-            "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Convert DropStripe FileInfo Find "
+            "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Close Convert DropStripe FileInfo Find "
                 + "ListFilesystems ListGroups ListNodes ListSpaces Ls Mkdir NsMaster NsStat OpenRead OpenUpdate "
-                + "OpenWrite Rename RenameWithSymlink RenewOpen Reopen "
-                + "Rm RmDir RmTree SetLayout Stat Symlink Tag Touch VerifyStripe Version",
+                + "OpenWrite Prepare Rename RenameWithSymlink RenewOpen Reopen "
+                + "Rm RmDir RmTree SetLayout Stat Symlink Tag Touch VerifyStripe Version Workflow",
             string.Join(' ', names)
         );
     }

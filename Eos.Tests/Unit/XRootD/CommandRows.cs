@@ -321,6 +321,8 @@ internal static class CommandRows
         (Query((11, Write((1, Write((1, true), (2, true), (9, 60)))))), "io stat -a -m --sa=60"),
         (Query((11, Write((2, Write((1, true), (2, true)))))), "io enable -r"),
         (Query((11, Write((2, Write((5, "192.0.2.1:9")))))), "io disable --udp=192.0.2.1:9"),
+        (Query((53, Write((1, Write((1, "/eos/a"))), (3, true)))), "evict --ignore-evict-counter -- /eos/a"),
+        (File((18, Write((1, "default"), (2, "closew")))), "file workflow -- /eos/a default closew"),
         (Query((11, Write((3, Write((1, "/eos/a")))))), "io report -- /eos/a"),
         (Query((11, Write((4, Write((2, true), (6, 1)))))), "io ns -b -100"),
         (File((2, Write((1, true), (4, "3")))), "file adjustreplica --nodrop --exclude-fs=3 -- /eos/a"),

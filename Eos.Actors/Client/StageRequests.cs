@@ -1,0 +1,54 @@
+using System.Text.Json;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>One file of a request to stage, and why it was not taken; empty: it was.</summary>
+internal sealed record StagedPath(string Path, string Error);
+
+/// <summary>
+/// The requests of the tape REST API. Each is a directory below `proc`, whose empty files have its paths in an
+/// attribute.
+/// </summary>
+/// <param name="root">A client of root.</param>
+internal sealed class StageRequests(EosClient root, string instance)
+{
+    private const string PathsKey = "sys.stage.paths";
+
+    /// <summary>Characters of JSON in one attribute, about.</summary>
+    private const int PartSize = 30_000;
+
+    public static string FolderOf(string instance) => $"/eos/{instance}/proc/tape-rest-api/bulkrequests/stage";
+
+    public async Task KeepAsync(Guid id, IEnumerable<StagedPath> paths, CancellationToken cancel)
+    {
+        await root.MakeDirectoryAsync(PathOf(id), parents: true, cancel: cancel);
+        var size = 0;
+        var parts = paths
+            .Select(path => JsonSerializer.Serialize(path))
+            .GroupBy(json => (size += json.Length) / PartSize);
+        foreach (var part in parts)
+        {
+            var file = $"{PathOf(id)}/{part.Key:d6}";
+            await root.TouchAsync(file, cancel: cancel);
+            await root.SetAttributesAsync(file, [new(PathsKey, $"[{string.Join(',', part)}]")], cancel: cancel);
+        }
+    }
+
+    /// <exception cref="EosException">ENOENT: there is none.</exception>
+    public async Task<(Instant Created, List<StagedPath> Paths)> ReadAsync(Guid id, CancellationToken cancel)
+    {
+        var created = (await root.StatAsync(PathOf(id), cancel)).Attributes.Times.Born;
+        var paths = new List<StagedPath>();
+        await foreach (var part in root.ListAsync(PathOf(id), cancel: cancel))
+            if ((await root.AttributesAsync($"{PathOf(id)}/{part.Name}", cancel)).TryGetValue(PathsKey, out var json))
+                paths.AddRange(JsonSerializer.Deserialize<StagedPath[]>(json)!);
+        return (created, paths);
+    }
+
+    public Task<TreeDone> RemoveAsync(Guid id, CancellationToken cancel) =>
+        root.RemoveTreeAsync(PathOf(id), forced: true, cancel: cancel);
+
+    private string PathOf(Guid id) => $"{FolderOf(instance)}/{id}";
+}

@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Gateway;
+
+/// <summary>One line of the audit log.</summary>
+/// <param name="Operation">EOS's word for it.</param>
+/// <param name="Account">The name by which the client has proved who it is.</param>
+internal sealed record AuditRecord(
+    string Operation,
+    string Path,
+    uint Uid,
+    uint Gid,
+    string Account,
+    string Host,
+    string Protocol,
+    string App
+)
+{
+    public const string Read = "READ",
+        List = "LIST";
+
+    /// <summary>The new name, or where a link points.</summary>
+    public string Target { get; init; } = "";
+
+    /// <summary>What was asked for: a mode, an owner, attributes.</summary>
+    public ImmutableArray<KeyValuePair<string, string>> After { get; init; } = [];
+
+    public string Trace { get; init; } = "";
+
+    public Instant At { get; init; }
+}
+
+/// <summary>Tells the audit log of a gateway's requests that have succeeded.</summary>
+/// <param name="log">Null: there is none.</param>
+internal sealed class AuditTrail(IActorRef? log)
+{
+    private readonly Dictionary<OpId, AuditRecord> _running = [];
+
+    public void Begin(IRequest request, VirtualIdentity who, Instant now)
+    {
+        if (log is not null && RecordOf(request, who) is { } record)
+            _running[request.Head.Op] = record with { At = now, Trace = $"{request.Head.Op}" };
+    }
+
+    public void End(GatewaySignals.Finished done)
+    {
+        if (_running.Remove(done.Op, out var record) && done.IsDone)
+            log!.Tell(record);
+    }
+
+    /// <summary>Null: it is not audited.</summary>
+    public static AuditRecord? RecordOf(IRequest request, VirtualIdentity who)
+    {
+        var path = (request as IPathRequest)?.Path ?? "";
+        var isTree = request is RemoveTree or IOwnershipRequest { Recursive: true };
+        return request switch
+        {
+            MakeDirectory => Of("MKDIR"),
+            RemoveDirectory or RemoveTree => Of("RMDIR"),
+            RemoveFile => Of("DELETE"),
+            Rename rename => Of("RENAME") with { Path = rename.From, Target = rename.To },
+            RenameWithLink rename => Of("RENAME") with { Path = rename.Path, Target = rename.Target },
+            MakeLink link => Of("SYMLINK") with { Path = link.Path, Target = link.Target },
+            TouchFile touch => Of(touch.Truncate ? "TRUNCATE" : "CREATE"),
+            OpenWrite => Of("CREATE"),
+            OpenUpdate => Of("UPDATE"),
+            OpenRead => Of(AuditRecord.Read),
+            List { After.Length: 0 } => Of(AuditRecord.List),
+            ChangeMode change => Of("CHMOD", ("mode", Convert.ToString(change.Mode, 8))),
+            ChangeOwner change => Of("CHOWN", ("user", change.User), ("group", change.Group)),
+            EditAcl edit => Of("SET_ACL", ("acl", edit.Edit)),
+            ChangeAttributes { Removed.Length: > 0 } change => Of("RM_XATTR", (change.Removed, "")),
+            ChangeAttributes change => Of("SET_XATTR", [.. change.Set.Select(pair => (pair.Key, pair.Value))]),
+            WorkflowProtocol.FileClosed closed => Written(SignedCapability.Peek(closed.Capability), closed.File),
+            _ => null,
+        };
+
+        AuditRecord Of(string operation, params (string Key, string Value)[] after) =>
+            new(operation, path, who.Uid, who.Gid, who.Name, who.Host, who.Protocol, who.App)
+            {
+                After =
+                [
+                    .. after
+                        .Concat(isTree ? [("recursive", "true")] : [])
+                        .Select(p => KeyValuePair.Create(p.Item1, p.Item2)),
+                ],
+            };
+    }
+
+    private static AuditRecord? Written(Capability? opened, FileId file) =>
+        opened is { Operation: CapabilityOperation.Write, Client: { } client, Grant: var grant }
+            ? new("WRITE", opened.Path, grant.Uid, grant.Gid, client.Name, client.Host, client.Protocol, client.App)
+            {
+                After = [new("fxid", file.ToString())],
+            }
+            : null;
+}

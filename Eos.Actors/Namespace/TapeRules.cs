@@ -1,0 +1,173 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>One step of a file and its copy on tape; see <see cref="TapeCopy"/>.</summary>
+/// <param name="File">The file that must have the name.</param>
+internal sealed record ChangeTape(
+    DirectoryId Directory,
+    Call Call,
+    string Name,
+    FileId File,
+    TapeStep Step,
+    string Text
+) : INamedCommand
+{
+    /// <summary>The only filesystem to evict from; null: all.</summary>
+    public FsId? Fs { get; init; }
+
+    LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
+
+    Decision ICommand.Decide(DirectoryState directory, Facts facts) => TapeRules.Decide(directory, this, facts);
+
+    public static Manifest Manifest =>
+        DirectoryWire.Command<ChangeTape>(
+            "dir.change-tape",
+            (m, w) =>
+            {
+                w.Text(3, m.Name);
+                w.UInt(4, m.File.Value);
+                w.UInt(5, (ulong)m.Step);
+                w.Text(6, m.Text);
+                w.Optional(7, m.Fs?.Value);
+            },
+            r => new ChangeTape(
+                DirectoryWire.To(r),
+                DirectoryWire.CallOf(r),
+                r.Text(3),
+                new FileId(r.UInt(4)),
+                (TapeStep)r.UInt(5),
+                r.Text(6)
+            )
+            {
+                Fs = r.Optional(7) is { } fs ? new FsId((uint)fs) : null,
+            }
+        );
+}
+
+/// <summary>Bytes leave the disks only while the very same are on tape.</summary>
+internal static class TapeRules
+{
+    private const int MostRequests = 64;
+    private const int LongestText = 1024;
+
+    public static Decision Decide(DirectoryState s, ChangeTape c, Facts facts)
+    {
+        if (s.Entries.Find(c.Name) is not FileEntry { File: { IsLink: false } file } || file.Id != c.File)
+            return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
+        if (Against(c.Call.Caller, s.Self!, c.Step) is { } denied)
+            return c.Refuse(denied);
+        if (c.Text.Length > LongestText)
+            return c.Refuse(Errno.TooBig, $"at most {LongestText} characters are kept");
+        return c.Step switch
+        {
+            TapeStep.Stage => Stage(c, file, facts),
+            TapeStep.Abort when file.Requests().Contains(c.Text) => Await(
+                c,
+                [.. file.Requests().Except([c.Text])],
+                facts
+            ),
+            TapeStep.Abort => c.Refuse(Errno.Invalid, $"request '{c.Text}' does not wait for it"),
+            TapeStep.Evict or TapeStep.EvictNow => Evict(s, c, file, facts),
+            TapeStep.Archived when c.Text == TapeCopy.VersionOf(file) => Change(
+                c,
+                facts,
+                [(TapeCopy.CopyKey, c.Text), (TapeCopy.ArchiveErrorKey, null)]
+            ),
+            TapeStep.Archived => c.Refuse(Errno.Stale, $"its version is {TapeCopy.VersionOf(file)}, not '{c.Text}'"),
+            TapeStep.ArchiveFailed => Change(c, facts, [(TapeCopy.ArchiveErrorKey, Reason(c))]),
+            TapeStep.RetrieveFailed => Change(
+                c,
+                facts,
+                [(TapeCopy.RetrieveErrorKey, Reason(c)), (TapeCopy.RequestsKey, null), (TapeCopy.RequestTimeKey, null)]
+            ),
+            _ => c.Refuse(Errno.Invalid, "no such step"),
+        };
+    }
+
+    /// <summary>Users need `p` in the directory's `sys.acl`; the tape system is an administrator.</summary>
+    public static Refusal? Against(Caller caller, DirectoryRecord directory, TapeStep step)
+    {
+        if (caller.IsPrivileged)
+            return null;
+        if (step is TapeStep.Archived or TapeStep.ArchiveFailed or TapeStep.RetrieveFailed)
+            return new Refusal(Errno.NotPermitted, "only administrators speak for the tape system");
+        return AccessRules.RightsOf(caller, directory).Grants(AclFlags.Prepare)
+            ? null
+            : new Refusal(Errno.NotPermitted, "it takes the right p in the directory");
+    }
+
+    private static Decision Stage(ChangeTape c, FileRecord file, Facts facts)
+    {
+        if (c.Text.Length == 0 || c.Text.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
+            return c.Refuse(Errno.Invalid, "the id of a request is one word");
+        if (file.IsOnDisk())
+            return Change(c, facts, [(TapeCopy.EvictCounterKey, Number(file.Holders() + 1))]);
+        if (!file.IsOnTape())
+            return c.Refuse(Errno.NoData, "it is neither on disk nor on tape");
+        string[] requests = [.. file.Requests().Union([c.Text])];
+        return requests.Length > MostRequests
+            ? c.Refuse(Errno.TooManyUsers, $"{MostRequests} requests wait for it already")
+            : Await(c, requests, facts, since: file.Attributes.GetValueOrDefault(TapeCopy.RequestTimeKey));
+    }
+
+    /// <param name="since">When the first of them came; null: now.</param>
+    private static Decision Await(ChangeTape c, string[] requests, Facts facts, string? since = null)
+    {
+        if (requests.Length == 0)
+            return Change(c, facts, [(TapeCopy.RequestsKey, null), (TapeCopy.RequestTimeKey, null)]);
+        (string, string?)[] more =
+            c.Step == TapeStep.Stage
+                ? [(TapeCopy.RequestTimeKey, since ?? Number(facts.Now.Seconds)), (TapeCopy.RetrieveErrorKey, null)]
+                : [];
+        return Change(c, facts, [(TapeCopy.RequestsKey, string.Join(' ', requests)), .. more]);
+    }
+
+    private static Decision Evict(DirectoryState s, ChangeTape c, FileRecord file, Facts facts)
+    {
+        if (!file.IsOnTape())
+            return c.Refuse(Errno.Invalid, "it has no copy on tape");
+        if (c.Step == TapeStep.Evict && file.Holders() > 1)
+            return Change(c, facts, [(TapeCopy.EvictCounterKey, Number(file.Holders() - 1))]);
+        if (s.Current.ContainsKey(c.Name) && !file.Content.Locations.IsEmpty)
+            return c.Refuse(Errno.Busy, "it is being written");
+        if (c.Fs is { } only && !file.Content.Locations.Contains(only))
+            return c.Refuse(Errno.NoEntry, $"it has no replica on filesystem {only}");
+        // an empty file can be read only where it has a replica
+        var dropped =
+            file.Content.Size == 0 ? [] : file.Content.Locations.RemoveAll(fs => c.Fs is { } one && fs != one);
+        var change = Change(c, facts, c.Fs is null ? [(TapeCopy.EvictCounterKey, null)] : []);
+        return change with
+        {
+            Events =
+            [
+                .. change.Events,
+                .. dropped.Select(fs => new ReplicaDetached(c.StampAt(facts), c.Name, file.Id, fs)),
+            ],
+            Effects = [.. dropped.Select(fs => DeletionRules.Order(fs, c.Directory, file.Id))],
+        };
+    }
+
+    /// <param name="changes">Without a value, the attribute goes.</param>
+    private static Decision Change(ChangeTape c, Facts facts, (string Key, string? Value)[] changes)
+    {
+        var set = changes
+            .Where(change => change.Value is not null)
+            .ToImmutableSortedDictionary(one => one.Key, one => one.Value!, StringComparer.Ordinal);
+        ImmutableArray<string> removed =
+        [
+            .. changes.Where(change => change.Value is null).Select(change => change.Key),
+        ];
+        return Decision.Accept(new AttributesChanged(c.StampAt(facts), c.Name, set, removed), c.Done());
+    }
+
+    private static string Reason(ChangeTape c) => c.Text.Length > 0 ? c.Text : "the tape system gave no reason";
+
+    private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Traffic;
+using Eos.Workflows;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// The events that one request causes: a synchronous action is run, and another one is put into the queue. It acts as
+/// root.
+/// </summary>
+internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, OperationFacts facts, IOperationContext context)
+    : DirectoryClient(head, HeldFileOperation.Finder, facts, context)
+{
+    /// <summary>Null: workflows are off, or a sudoer wants none.</summary>
+    /// <param name="workflow">Null: the usual one.</param>
+    public static WorkflowEvents? For(
+        Head head,
+        VirtualIdentity who,
+        string? workflow,
+        OperationFacts facts,
+        IOperationContext context
+    )
+    {
+        if (!SwitchesOf(facts).Records || (workflow == WorkflowNames.None && who.IsSudoer))
+            return null;
+        var client = new TransferClient(who.Name, who.Host, who.Protocol, who.App)
+        {
+            Workflow = workflow is null or WorkflowNames.None ? WorkflowNames.Usual : workflow,
+        };
+        return new WorkflowEvents(head, new WorkflowCaller(who.Uid, who.Gid, client), facts, context);
+    }
+
+    public static WorkflowSwitches SwitchesOf(OperationFacts facts) =>
+        new(facts.View().Configuration.SpaceKeys(WorkflowSwitches.Space));
+
+    public string Workflow => caller.Client.Workflow;
+
+    /// <summary>Whether the directory has an action for the event.</summary>
+    public async Task<bool> HasAsync(string name, DirectoryRecord directory) =>
+        WorkflowNames.Has(await AttributesOfAsync(directory), name, Workflow);
+
+    public Task<ImmutableSortedDictionary<string, string>> AttributesOfAsync(DirectoryRecord directory) =>
+        EffectiveAsync(directory);
+
+    /// <inheritdoc cref="FireAsync(string, EosPath, DirectoryRecord, FileId, FileRecord?, string)"/>
+    public Task<Refused?> FireAsync(
+        string name,
+        EosPath path,
+        DirectoryRecord directory,
+        FileRecord file,
+        string detail = ""
+    ) => FireAsync(name, path, directory, file.Id, file, detail);
+
+    /// <param name="path">Without symbolic links.</param>
+    /// <param name="record">Null: the file is not stored yet.</param>
+    /// <returns>Why the request fails; null: it goes on.</returns>
+    public async Task<Refused?> FireAsync(
+        string name,
+        EosPath path,
+        DirectoryRecord directory,
+        FileId file,
+        FileRecord? record,
+        string detail = ""
+    )
+    {
+        if (!SwitchesOf(Facts).Records)
+            return null;
+        var attributes = await AttributesOfAsync(directory);
+        var what = new WorkflowEvent(name, Workflow, caller, path.ToString(), file, record, directory.Id, attributes)
+        {
+            Detail = detail,
+        };
+        var atOnce = what with { Name = WorkflowNames.Sync + name };
+        if (
+            ActionOf(atOnce) is { } action
+            && SwitchesOf(Facts).Runs
+            && await RunAsync(atOnce, action, path) is { } failure
+        )
+            return failure;
+        return ActionOf(what) is { } queued ? await QueueAsync(what, queued) : null;
+    }
+
+    private static string? ActionOf(WorkflowEvent what) =>
+        what.Attributes.GetValueOrDefault(WorkflowNames.KeyOf(what.Name, what.Workflow));
+
+    private async Task<Refused?> RunAsync(WorkflowEvent what, string action, EosPath path)
+    {
+        var id = $"{Op.Client:N}.{Op.Number}:{what.Path}:{what.Name}";
+        var job = new WorkflowJob(id, action, what, Facts.Now)
+        {
+            Instance = Facts.Settings.Instance,
+            Users = Facts.Users(),
+        };
+        var outcome = await Context.RunWorkflowAsync(job);
+        if (outcome.ForClient(what.Name) is { } failure)
+            return Refuse(failure, path);
+        if (outcome.OfFile.IsEmpty || what.Record is null)
+            return null;
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
+            what.Directory,
+            call,
+            path.Name,
+            outcome.OfFile,
+            [],
+            OnlyNew: false
+        ));
+        return reply is DirectoryProtocol.Done ? null : Refuse(reply, path);
+    }
+
+    /// <summary>An event of the same name that waits since the same second is the same entry.</summary>
+    private async Task<Refused?> QueueAsync(WorkflowEvent what, string action)
+    {
+        var now = Facts.Now;
+        var folder =
+            $"{WorkflowNames.Root(Facts.Settings.Instance)}/{WorkflowNames.DayOf(now)}/{WorkflowNames.Queued}/{Workflow}";
+        var entry = EosPath.Parse($"{folder}/{now.Seconds}:{what.File}:{what.Name}").Path!;
+        var attributes = NoOptions
+            .SetItem(WorkflowNames.Action, action)
+            .SetItem(WorkflowNames.Caller, caller.Write())
+            .SetItem(WorkflowNames.Path, what.Path)
+            .SetItem(WorkflowNames.Retries, "0");
+        if (what.Detail.Length > 0)
+            attributes = attributes.SetItem(WorkflowNames.Detail, what.Detail);
+        var file = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
+        var made = await MakeAsync();
+        if (made is Refused { Why: Errno.NoEntry })
+        {
+            await WithOwnIdAsync(call =>
+                new MakeDirectoryOperation(new MakeDirectory(HeadOf(call), folder, true, null), Who, Facts).RunAsync(
+                    Context
+                )
+            );
+            made = await MakeAsync();
+        }
+        return made is Done
+            ? null
+            : Refuse(Errno.TryAgain, $"{what.Path}: its event {what.Name} can't be queued: {(made as Refused)?.Text}");
+
+        Task<IFinal> MakeAsync() =>
+            WithOwnIdAsync(call =>
+                ChangeAtAsync(entry.Parent, entry, directory => new DirectoryProtocol.TouchFile(
+                    directory,
+                    call,
+                    entry.Name,
+                    file,
+                    Facts.Settings.Usual.Layout,
+                    false
+                )
+                {
+                    Attributes = attributes,
+                })
+            );
+    }
+}

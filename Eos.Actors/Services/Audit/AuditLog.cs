@@ -1,0 +1,125 @@
+using Akka.Actor;
+using Akka.Event;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Kernel;
+using Eos.Traffic;
+
+namespace Eos.Services;
+
+/// <summary>Writes what its node's gateway has done to the audit files, each second. Path: `/user/audit`.</summary>
+internal sealed class AuditLog : ReceiveActor, IWithTimers
+{
+    public const string Name = "audit";
+
+    /// <summary>Records that wait while the files can't be written. Further ones are counted and lost.</summary>
+    private const int MostWaiting = 1_000_000;
+    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(6);
+
+    private readonly AuditSettings _settings;
+    private readonly AuditFiles _files;
+    private readonly Lazy<EosClient> _client;
+    private readonly IClock _clock;
+    private readonly List<AuditRecord> _waiting = [];
+
+    /// <summary>The modes of the directories that were asked in this second.</summary>
+    private readonly Dictionary<string, Task<string>> _modes = [];
+    private bool _isFailing;
+    private long _lost;
+
+    public AuditLog(AuditSettings settings, TrafficSettings files, IClock clock)
+    {
+        var system = Context.System;
+        (_settings, _client, _clock) = (settings, new(() => OwnClient.Connect(system, Name)), clock);
+        _files = new AuditFiles(Path.Combine(files.Folder, AuditFiles.Folder), settings.Rotation);
+        Receive<AuditRecord>(
+            _ => settings.Mode == AuditSettings.ByAttribute,
+            record => ModeOfAsync(record).PipeTo(Self, success: mode => new Judged(record, mode))
+        );
+        Receive<AuditRecord>(record => Keep(record, settings.Mode));
+        Receive<Judged>(judged => Keep(judged.Record, judged.Mode));
+        Receive<Flush>(_ => Write());
+        Receive<Prune>(_ => Attempt(() => files.Prune(AuditFiles.Folder, clock.Now)));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart()
+    {
+        Timers.StartPeriodicTimer(nameof(Flush), new Flush(), Step);
+        Timers.StartPeriodicTimer(nameof(Prune), new Prune(), 60 * Step, PruneInterval);
+    }
+
+    protected override void PostStop() => Write();
+
+    private void Keep(AuditRecord record, string mode)
+    {
+        if (!_settings.Records(record, mode))
+            return;
+        if (_waiting.Count < MostWaiting)
+            _waiting.Add(record);
+        else
+            _lost++;
+    }
+
+    /// <summary>That of the directory above the path; of a listing that of the directory itself.</summary>
+    private Task<string> ModeOfAsync(AuditRecord record)
+    {
+        var path = record.Path.TrimEnd('/');
+        var directory =
+            record.Operation == AuditRecord.List
+                ? record.Path
+                : path[..Math.Clamp(path.LastIndexOf('/'), 0, path.Length)];
+        return _modes.TryGetValue(directory, out var asked) ? asked : _modes[directory] = AskAsync(_client.Value);
+
+        // where nobody can say, the record is kept
+        async Task<string> AskAsync(EosClient client)
+        {
+            try
+            {
+                return (await client.AttributesAsync(directory).ConfigureAwait(false)).GetValueOrDefault(
+                    AuditSettings.Key,
+                    "off"
+                );
+            }
+            catch (EosException)
+            {
+                return "modifications";
+            }
+        }
+    }
+
+    private void Write()
+    {
+        _modes.Clear();
+        if (_waiting.Count == 0 || !Attempt(() => _files.Append(_waiting, _clock.Now)))
+            return;
+        _waiting.Clear();
+        if (_lost > 0)
+            Context.GetLogger().Error("{0} audit records are lost", _lost);
+        _lost = 0;
+    }
+
+    private bool Attempt(Action work)
+    {
+        try
+        {
+            work();
+            _isFailing = false;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            if (!_isFailing)
+                Context.GetLogger().Error("the audit files can't be written: {0}", failure.Message);
+            _isFailing = true;
+        }
+        return !_isFailing;
+    }
+
+    private sealed record Judged(AuditRecord Record, string Mode);
+
+    private sealed record Flush;
+
+    private sealed record Prune;
+}

@@ -1,0 +1,27 @@
+using Akka.Actor;
+using Eos.Kernel;
+using Eos.Traffic;
+
+namespace Eos.Services;
+
+internal static class Auditing
+{
+    /// <summary>The actor writes files.</summary>
+    private const string OwnThread = "akka.io.pinned-dispatcher";
+
+    /// <summary>Starts the node's <see cref="AuditLog"/>.</summary>
+    /// <returns>Null: nothing is audited.</returns>
+    public static IActorRef? Start(ActorSystem system, IClock clock)
+    {
+        var settings = AuditSettings.From(new Kernel.Settings(system.Settings.Config, "eos.audit"));
+        var files = TrafficSettings.From(new Kernel.Settings(system.Settings.Config, "eos.io"));
+        if (!settings.IsOn)
+            return null;
+        return files.Folder.Length > 0
+            ? system.ActorOf(
+                Props.Create(() => new AuditLog(settings, files, clock)).WithDispatcher(OwnThread),
+                AuditLog.Name
+            )
+            : throw new Akka.Configuration.ConfigurationException("eos.audit.mode needs eos.io.folder");
+    }
+}

@@ -1,0 +1,185 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Client;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Workflows;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>Runs entries of the queues, and moves each to where its outcome belongs.</summary>
+/// <param name="client">Of root.</param>
+internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, WorkflowParts parts)
+{
+    /// <summary>Their files need not be there.</summary>
+    private static readonly string[] OfMissing = [WorkflowNames.Create, WorkflowNames.Delete, WorkflowNames.Recycle];
+
+    /// <summary>The rename into the queue of running entries is the claim: only one master gets it.</summary>
+    /// <param name="stop">Interrupts the action; its outcome is still written down.</param>
+    /// <returns>Why it has failed; null: it has not.</returns>
+    public async Task<string?> RunAsync(QueueEntry waiting, CancellationToken stop, CancellationToken cancel)
+    {
+        QueueEntry entry;
+        try
+        {
+            entry = await queue.MoveAsync(waiting, waiting with { Queue = WorkflowNames.Running }, cancel);
+        }
+        catch (EosException taken) when (taken.Why is Errno.NoEntry or Errno.Exists)
+        {
+            return null;
+        }
+        return await FinishAsync(entry, job => parts.Runner.RunAsync(job, stop), cancel);
+    }
+
+    /// <summary>Of an entry that an earlier master has left running.</summary>
+    public Task<string?> RecoverAsync(QueueEntry entry, CancellationToken cancel) =>
+        FinishAsync(
+            entry,
+            _ => Task.FromResult(WorkflowOutcome.Failed(Errno.Interrupted, "its master was lost")),
+            cancel
+        );
+
+    private async Task<string?> FinishAsync(
+        QueueEntry entry,
+        Func<WorkflowJob, Task<WorkflowOutcome>> run,
+        CancellationToken cancel
+    )
+    {
+        var path = queue.PathOf(entry);
+        var own = await client.AttributesAsync(path, cancel);
+        var action = own.GetValueOrDefault(WorkflowNames.Action, "");
+        var key = WorkflowNames.KeyOf(entry.Event, entry.Workflow);
+        var what = await FindAsync(entry, own, cancel);
+        var against =
+            what.Record is null && !OfMissing.Contains(entry.Event)
+                ? new Refusal(Errno.NoEntry, "the file is gone")
+                : WorkflowNames.Against(key, action);
+        var outcome =
+            against is not null ? WorkflowOutcome.Failed(against.Why, against.Text)
+            : own.GetValueOrDefault(WorkflowNames.Code) == "0" ? WorkflowOutcome.Done // only the rename was left
+            : await run(await JobOfAsync(path, action, what, cancel));
+        outcome = await SetOnFileAsync(what, outcome, cancel);
+
+        var retries = uint.TryParse(
+            own.GetValueOrDefault(WorkflowNames.Retries),
+            CultureInfo.InvariantCulture,
+            out var n
+        )
+            ? n
+            : 0;
+        var (next, delay) = against is null
+            ? RetryRules.After(outcome, action, retries, key, what.Attributes)
+            : (WorkflowNames.Gone, default);
+        var isRetried = next == WorkflowNames.Retried;
+        var result = NoOptions
+            .SetItem(WorkflowNames.Code, outcome.Code.ToString(CultureInfo.InvariantCulture))
+            .SetItem(WorkflowNames.Retries, (retries + (isRetried ? 1 : 0)).ToString(CultureInfo.InvariantCulture));
+        if (outcome.Text.Length > 0)
+            result = result.SetItem(outcome.Code == 0 ? WorkflowNames.Log : WorkflowNames.Error, outcome.Text);
+        await TrySetAsync(path, outcome.OfEntry, cancel);
+        await client.SetAttributesAsync(path, result, cancel: cancel);
+        var due = isRetried ? (parts.Clock.Now + delay).Seconds : entry.At;
+        await queue.MoveAsync(entry, entry with { Queue = next, At = due }, cancel);
+        return next == WorkflowNames.Failed
+            ? $"{entry.Event} of {what.Path}: {outcome.ForClient(entry.Event)!.Text}"
+            : null;
+    }
+
+    private async Task<WorkflowJob> JobOfAsync(
+        string path,
+        string action,
+        WorkflowEvent what,
+        CancellationToken cancel
+    ) =>
+        new($"{new FileId((await client.StatAsync(path, cancel)).Id)}", action, what, parts.Clock.Now)
+        {
+            Instance = parts.InstanceName,
+            Users = await UserFiles.ReadAsync(),
+            Entry = path,
+        };
+
+    /// <summary>A program that is done has failed if its attributes can't be set.</summary>
+    private async Task<WorkflowOutcome> SetOnFileAsync(
+        WorkflowEvent what,
+        WorkflowOutcome outcome,
+        CancellationToken cancel
+    )
+    {
+        if (what.Record is null || outcome.OfFile.IsEmpty)
+            return outcome;
+        var refusal = await LookAsync(what.File, what.Path, cancel) is { } now
+            ? await TrySetAsync(now.Path, outcome.OfFile, cancel)
+            : null;
+        return refusal is null || outcome.Code != 0 ? outcome : WorkflowOutcome.Failed(refusal.Why, refusal.Message);
+    }
+
+    private async Task<EosException?> TrySetAsync(
+        string path,
+        ImmutableSortedDictionary<string, string> attributes,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            if (!attributes.IsEmpty)
+                await client.SetAttributesAsync(path, attributes, cancel: cancel);
+            return null;
+        }
+        catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
+        {
+            return refusal;
+        }
+    }
+
+    private async Task<WorkflowEvent> FindAsync(
+        QueueEntry entry,
+        ImmutableSortedDictionary<string, string> own,
+        CancellationToken cancel
+    )
+    {
+        var named = own.GetValueOrDefault(WorkflowNames.Path, "/");
+        var file = await LookAsync(entry.File, named, cancel);
+        var path = file is null || OfMissing.Contains(entry.Event) ? named : file.Path;
+        var attributes = await OrNullAsync(client.AttributesAsync(path[..Math.Max(1, path.LastIndexOf('/'))], cancel));
+        var caller = WorkflowCaller.Parse(own.GetValueOrDefault(WorkflowNames.Caller, ""));
+        return new WorkflowEvent(
+            entry.Event,
+            entry.Workflow,
+            caller,
+            path,
+            entry.File,
+            file?.File,
+            file?.Parent ?? default,
+            attributes ?? NoOptions
+        )
+        {
+            Detail = own.GetValueOrDefault(WorkflowNames.Detail, ""),
+        };
+    }
+
+    /// <summary>Where it was, or else by its number; null: it is gone.</summary>
+    private async Task<FileInformation?> LookAsync(FileId file, string path, CancellationToken cancel)
+    {
+        foreach (var name in (string[])[path, $"fxid:{file}"])
+            if (
+                await OrNullAsync(client.InfoAsync(name, cancel)) is FileInformation { Path: ['/', ..] } info
+                && info.File.Id == file
+            )
+                return info;
+        return null;
+    }
+
+    private static async Task<T?> OrNullAsync<T>(Task<T> question)
+        where T : class
+    {
+        try
+        {
+            return await question;
+        }
+        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.NotSupported)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using Akka.Actor;
+using Akka.Event;
+using Eos.Client;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Views;
+using Eos.Workflows;
+
+namespace Eos.Services;
+
+/// <summary>
+/// A service of the master: runs what is due in the queues of workflows. While workflows are off or paused it starts
+/// nothing; the programs that run are interrupted when they are switched off, or the master role ends.
+/// </summary>
+internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
+{
+    public const string Name = "workflow-engine";
+
+    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(1);
+
+    private readonly WorkflowParts _parts;
+    private readonly EosClient _client;
+    private readonly WorkflowQueue _queue;
+    private readonly QueuedJobs _jobs;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly CancellationTokenSource _end = new();
+    private volatile WorkflowSwitches _switches = new(Gateway.GatewayProtocol.NoOptions);
+
+    /// <summary>Interrupts the programs of the pass that runs; null: none does.</summary>
+    private CancellationTokenSource? _pass;
+    private Instant _passed;
+    private Instant _pruned;
+
+    public WorkflowEngine(WorkflowParts parts)
+    {
+        _parts = parts;
+        _client = OwnClient.Connect(Context.System, Name);
+        _queue = new WorkflowQueue(_client, parts.InstanceName);
+        _jobs = new QueuedJobs(_client, _queue, parts);
+        Receive<InstanceProtocol.Published>(p =>
+        {
+            _switches = new(ViewConfiguration.Parse(p.State).SpaceKeys(WorkflowSwitches.Space));
+            if (!_switches.Records)
+                _pass?.Cancel();
+        });
+        Receive<Look>(_ => Begin());
+        Receive<Passed>(passed =>
+        {
+            _pass?.Dispose();
+            _pass = null;
+            _passed = passed.HadWork ? default : parts.Clock.Now;
+            if (passed.Failure is { } failure)
+                _log.Warning("the queues of workflows can't be read: {0}", failure.Message);
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(WorkflowParts parts) => Akka.Actor.Props.Create(() => new WorkflowEngine(parts));
+
+    private bool MayRun => _switches.Runs && _parts.MayAct();
+
+    protected override void PreStart()
+    {
+        _parts.Instance.Tell(new InstanceProtocol.Subscribe());
+        Timers.StartPeriodicTimer(nameof(Look), new Look(), Step);
+    }
+
+    protected override void PostStop()
+    {
+        _end.Cancel();
+        _ = _client.DisposeAsync().AsTask();
+    }
+
+    private void Begin()
+    {
+        var now = _parts.Clock.Now;
+        if (_pass is not null || !MayRun || (now - _passed).Duration() < _switches.Interval - (Step / 2))
+            return;
+        var prunes = (now - _pruned).Duration() >= PruneInterval;
+        _pruned = prunes ? now : _pruned;
+        _pass = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+        PassAsync(now, prunes, _pass.Token).PipeTo(Self, failure: failure => new Passed(false, failure));
+    }
+
+    /// <summary>No entry runs when a pass begins: one in that queue was interrupted.</summary>
+    private async Task<Passed> PassAsync(Instant now, bool prunes, CancellationToken stop)
+    {
+        var cancel = _end.Token;
+        await foreach (
+            var left in _queue
+                .ListAsync(WorkflowNames.Running, new Instant(long.MaxValue), cancel)
+                .ConfigureAwait(false)
+        )
+            Note(await _jobs.RecoverAsync(left, cancel).ConfigureAwait(false));
+        var hadWork = false;
+        await Parallel
+            .ForEachAsync(
+                _queue
+                    .ListAsync(WorkflowNames.Retried, now, cancel)
+                    .Concat(_queue.ListAsync(WorkflowNames.Queued, now, cancel))
+                    .TakeWhile(_ => MayRun),
+                new ParallelOptions { MaxDegreeOfParallelism = _switches.AtOnce },
+                async (entry, _) =>
+                {
+                    hadWork = true;
+                    Note(await _jobs.RunAsync(entry, stop, cancel));
+                }
+            )
+            .ConfigureAwait(false);
+        if (prunes)
+            await _queue.PruneAsync(now, _switches.Keep, cancel).ConfigureAwait(false);
+        return new Passed(hadWork, null);
+    }
+
+    private void Note(string? failure)
+    {
+        if (failure is not null)
+            _log.Warning("{0}", failure);
+    }
+
+    private sealed record Look;
+
+    private sealed record Passed(bool HadWork, Exception? Failure);
+}

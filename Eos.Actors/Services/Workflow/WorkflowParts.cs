@@ -1,0 +1,19 @@
+using Akka.Actor;
+using Eos.Kernel;
+using Eos.Workflows;
+
+namespace Eos.Services;
+
+/// <param name="Instance">Tells the configuration.</param>
+/// <param name="MayAct">Whether the session of this node holds.</param>
+internal sealed record WorkflowParts(
+    WorkflowRunner Runner,
+    IActorRef Instance,
+    string InstanceName,
+    Func<bool> MayAct,
+    IClock Clock
+)
+{
+    public static WorkflowParts Of(ServiceParts node, WorkflowRunner runner, string instance) =>
+        new(runner, node.Instance, instance, node.Holds, node.Clock);
+}

@@ -1,0 +1,121 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Workflows;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>An event that waits, runs or has ended: an empty file below `proc/workflow`.</summary>
+/// <param name="At">When it is due, in seconds.</param>
+internal sealed record QueueEntry(string Day, string Queue, string Workflow, long At, FileId File, string Event)
+{
+    public string Folder => $"{Day}/{Queue}/{Workflow}";
+
+    public string Name => $"{At}:{File}:{Event}";
+
+    /// <summary>Null: it is no name of an entry.</summary>
+    public static QueueEntry? Parse(string day, string queue, string workflow, string name) =>
+        name.Split(':', 3) is [var at, var file, var what]
+        && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+        && ulong.TryParse(file, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
+            ? new QueueEntry(day, queue, workflow, seconds, new FileId(id), what)
+            : null;
+}
+
+/// <summary>The queues of workflows, which lie in the namespace and so outlast any master.</summary>
+/// <param name="client">Of root.</param>
+internal sealed class WorkflowQueue(EosClient client, string instance)
+{
+    private static readonly string[] Ended = [WorkflowNames.Done, WorkflowNames.Failed, WorkflowNames.Gone];
+
+    /// <summary>Requests of the tape REST API are forgotten after this time.</summary>
+    private static readonly TimeSpan StageLife = TimeSpan.FromDays(14);
+
+    private readonly string _root = WorkflowNames.Root(instance);
+
+    public string PathOf(QueueEntry entry) => $"{_root}/{entry.Folder}/{entry.Name}";
+
+    /// <summary>The entries of a queue that are due, day by day, the oldest first.</summary>
+    public async IAsyncEnumerable<QueueEntry> ListAsync(
+        string queue,
+        Instant due,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        await foreach (var day in ListAsync(_root, cancel))
+        await foreach (var workflow in ListAsync($"{_root}/{day.Name}/{queue}", cancel))
+        await foreach (var file in ListAsync($"{_root}/{day.Name}/{queue}/{workflow.Name}", cancel))
+        {
+            if (QueueEntry.Parse(day.Name, queue, workflow.Name, file.Name) is not { } entry)
+                continue;
+            if (entry.At > due.Seconds)
+                break;
+            yield return entry;
+        }
+    }
+
+    /// <summary>One rename. An entry that has its new name already is the same event, and is replaced.</summary>
+    /// <exception cref="EosException">ENOENT: another has moved it. EEXIST: the same event runs.</exception>
+    public async Task<QueueEntry> MoveAsync(QueueEntry entry, QueueEntry to, CancellationToken cancel)
+    {
+        var replaces = to.Queue != WorkflowNames.Running;
+        try
+        {
+            await client.RenameAsync(PathOf(entry), PathOf(to), replaces, cancel);
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry)
+        {
+            await client.MakeDirectoryAsync($"{_root}/{to.Folder}", parents: true, cancel: cancel);
+            await client.RenameAsync(PathOf(entry), PathOf(to), replaces, cancel);
+        }
+        return to;
+    }
+
+    /// <summary>Removes what has ended on days long past, and those days if nothing waits.</summary>
+    public async Task PruneAsync(Instant now, TimeSpan keep, CancellationToken cancel)
+    {
+        var oldest = WorkflowNames.DayOf(now - keep);
+        await foreach (var day in ListAsync(_root, cancel))
+        {
+            if (string.CompareOrdinal(day.Name, oldest) >= 0)
+                break;
+            var isEmpty = true;
+            await foreach (var queue in ListAsync($"{_root}/{day.Name}", cancel))
+                if (Ended.Contains(queue.Name))
+                    await RemoveAsync($"{_root}/{day.Name}/{queue.Name}", cancel);
+                else
+                    await foreach (var workflow in ListAsync($"{_root}/{day.Name}/{queue.Name}", cancel))
+                        isEmpty &= !await ListAsync($"{_root}/{day.Name}/{queue.Name}/{workflow.Name}", cancel)
+                            .AnyAsync(cancel);
+            if (isEmpty)
+                await RemoveAsync($"{_root}/{day.Name}", cancel);
+        }
+        await foreach (var request in ListAsync(StageRequests.FolderOf(instance), cancel))
+            if (now - request.Attributes.Times.Born > StageLife)
+                await RemoveAsync($"{StageRequests.FolderOf(instance)}/{request.Name}", cancel);
+    }
+
+    private Task<TreeDone> RemoveAsync(string path, CancellationToken cancel) =>
+        client.WithoutWorkflows().RemoveTreeAsync(path, forced: true, cancel: cancel);
+
+    /// <summary>What is not there is empty.</summary>
+    private async IAsyncEnumerable<Entry> ListAsync(string path, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await using var entries = client.ListAsync(path, cancel: cancel).GetAsyncEnumerator(cancel);
+        while (true)
+        {
+            try
+            {
+                if (!await entries.MoveNextAsync())
+                    yield break;
+            }
+            catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory)
+            {
+                yield break;
+            }
+            yield return entries.Current;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using Akka.Actor;
+using Akka.Cluster.Tools.PublishSubscribe;
+using Eos.Kernel;
+
+namespace Eos.Traffic;
+
+/// <param name="Node">`host:port`.</param>
+/// <param name="Instance">Tells the configuration.</param>
+internal sealed record TrafficParts(
+    string Node,
+    TrafficMeter Meter,
+    TrafficSettings Settings,
+    IActorRef Instance,
+    IActorRef Mediator,
+    IClock Clock
+)
+{
+    /// <summary>The actor writes files.</summary>
+    private const string OwnThread = "akka.io.pinned-dispatcher";
+
+    /// <summary>Starts the node's <see cref="TrafficActor"/>.</summary>
+    public static TrafficMeter Start(ActorSystem system, string node, IActorRef instance, IClock clock)
+    {
+        var settings = TrafficSettings.From(new Kernel.Settings(system.Settings.Config, "eos.io"));
+        var mediator = DistributedPubSub.Get(system).Mediator;
+        var parts = new TrafficParts(node, new TrafficMeter(clock), settings, instance, mediator, clock);
+        system.ActorOf(Props.Create(() => new TrafficActor(parts)).WithDispatcher(OwnThread), TrafficProtocol.Name);
+        return parts.Meter;
+    }
+}

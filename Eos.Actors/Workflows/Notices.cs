@@ -1,0 +1,128 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Mail;
+using System.Net.Sockets;
+using System.Text;
+using Eos.Kernel;
+using Eos.Wire;
+
+namespace Eos.Workflows;
+
+/// <summary>Tells other systems of an event. Each call returns when the other side has taken it.</summary>
+internal static class Notices
+{
+    private const int RedisPort = 6379,
+        StompPort = 61_613,
+        GrpcPort = 50_051,
+        SmtpPort = 25;
+
+    /// <exception cref="SmtpException">It was not taken.</exception>
+    public static async Task MailAsync(
+        WorkflowAction.Mail mail,
+        WorkflowJob job,
+        WorkflowSettings settings,
+        CancellationToken cancel
+    )
+    {
+        var server = new Uri($"smtp://{settings.MailServer}");
+        using var client = new SmtpClient(server.DnsSafeHost, server.Port > 0 ? server.Port : SmtpPort);
+        var subject = $"{job.Instance} ({job.Host}) {job.Event.Name} (fxid={job.Event.File})";
+        using var message = new MailMessage(settings.MailSender, mail.To, subject, job.Fill(mail.Text));
+        await client.SendMailAsync(message, cancel);
+    }
+
+    /// <exception cref="IOException">It was not taken; also as what sockets and HTTP throw.</exception>
+    public static Task SendAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel) =>
+        notice.Protocol switch
+        {
+            "http" => PostAsync(notice, json, cancel),
+            "grpc" => CallAsync(notice, json, cancel),
+            "activemq" => StompAsync(notice, json, cancel),
+            _ => PublishAsync(notice, json, cancel),
+        };
+
+    private static async Task PostAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel)
+    {
+        var url = new UriBuilder(notice.Place);
+        if (notice.Port > 0)
+            url.Port = notice.Port;
+        using var http = DirectHttp.Client(notice.Timeout);
+        using var request = new HttpRequestMessage(HttpMethod.Post, url.Uri);
+        request.Content = new StringContent(json, Encoding.UTF8, "application/json");
+        using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+        answer.EnsureSuccessStatusCode();
+    }
+
+    /// <summary>One call of gRPC without TLS, whose message has the text in field 1.</summary>
+    private static async Task CallAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel)
+    {
+        var message = new FieldWriter();
+        message.Text(1, json);
+        byte[] frame = [0, 0, 0, 0, 0, .. message.Written.Span];
+        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), message.Written.Length);
+        var url = HttpUrl.Build(notice.Place, notice.Port > 0 ? notice.Port : GrpcPort, "/eos.rpc.Eos/Notify");
+        using var http = DirectHttp.Client(notice.Timeout);
+        using var request = new HttpRequestMessage(HttpMethod.Post, url)
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Headers = { { "te", "trailers" } },
+            Content = new ByteArrayContent(frame)
+            {
+                Headers = { ContentType = new MediaTypeHeaderValue("application/grpc") },
+            },
+        };
+        using var answer = await http.SendAsync(request, cancel);
+        var status = answer
+            .TrailingHeaders.Concat(answer.Headers)
+            .FirstOrDefault(header => header.Key == "grpc-status");
+        if (status.Value?.First() is var code and not "0")
+            throw new IOException($"the status of gRPC is {code ?? "missing"}");
+    }
+
+    private static Task PublishAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel) =>
+        ExchangeAsync(
+            notice,
+            RedisPort,
+            $"*3\r\n{Bulk("PUBLISH")}{Bulk(notice.Channel)}{Bulk(json)}",
+            ":",
+            "-",
+            cancel
+        );
+
+    private static Task StompAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel)
+    {
+        var queue = notice.Channel.StartsWith('/') ? notice.Channel : $"/queue/{notice.Channel}";
+        var frames =
+            $"CONNECT\naccept-version:1.0\nhost:{notice.Place}\n\n\0"
+            + $"SEND\ndestination:{queue}\ncontent-type:application/json\npersistent:true\nreceipt:1\n\n{json}\0";
+        return ExchangeAsync(notice, StompPort, frames, "RECEIPT", "ERROR", cancel);
+    }
+
+    private static string Bulk(string text) => $"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n";
+
+    /// <summary>Sends the text, and reads lines until one begins as that of success or that of failure.</summary>
+    private static async Task ExchangeAsync(
+        WorkflowAction.Notice notice,
+        int usualPort,
+        string text,
+        string success,
+        string failure,
+        CancellationToken cancel
+    )
+    {
+        using var connection = new TcpClient();
+        await connection.ConnectAsync(notice.Place, notice.Port > 0 ? notice.Port : usualPort, cancel);
+        await connection.GetStream().WriteAsync(Encoding.UTF8.GetBytes(text), cancel);
+        using var lines = new StreamReader(connection.GetStream());
+        while ((await lines.ReadLineAsync(cancel))?.TrimStart('\0') is { } line)
+        {
+            if (line.StartsWith(success, StringComparison.Ordinal))
+                return;
+            if (line.StartsWith(failure, StringComparison.Ordinal))
+                throw new IOException($"it has answered {line}");
+        }
+        throw new IOException("it has closed the connection without an answer");
+    }
+}

@@ -1,0 +1,89 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using Eos.Kernel;
+
+namespace Eos.Workflows;
+
+/// <summary>Runs one program of a workflow, without a shell. It gets the event as JSON on standard input.</summary>
+internal static class ProgramRun
+{
+    /// <summary>Characters of each output that are kept: the last ones.</summary>
+    private const int MostKept = 128 << 10;
+
+    /// <summary>For the rest of the output: a child of the program may keep the pipes open.</summary>
+    private static readonly TimeSpan AfterExit = TimeSpan.FromSeconds(1);
+
+    /// <exception cref="OperationCanceledException">The program was killed, with its children.</exception>
+    public static async Task<WorkflowOutcome> RunAsync(
+        string file,
+        IEnumerable<string> arguments,
+        WorkflowJob job,
+        CancellationToken cancel
+    )
+    {
+        var start = new ProcessStartInfo(file, arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["EOS_WFE_ID"] = job.Id },
+        };
+        using var process = new Process { StartInfo = start };
+        try
+        {
+            process.Start();
+        }
+        catch (Win32Exception failure)
+        {
+            return new WorkflowOutcome(failure.NativeErrorCode, $"{file}: {((Errno)failure.NativeErrorCode).Text()}");
+        }
+
+        using var pipes = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var output = ReadAsync(process.StandardOutput, pipes.Token);
+        var error = ReadAsync(process.StandardError, pipes.Token);
+        var input = WriteAsync(process.StandardInput.BaseStream, job.Json(), pipes.Token);
+        try
+        {
+            await process.WaitForExitAsync(cancel);
+        }
+        finally
+        {
+            if (!process.HasExited)
+                process.Kill(entireProcessTree: true);
+            pipes.CancelAfter(AfterExit);
+            await Task.WhenAll(output, error, input);
+        }
+        return WorkflowOutcome.OfProgram(process.ExitCode, await output, await error);
+    }
+
+    private static async Task WriteAsync(Stream input, string json, CancellationToken cancel)
+    {
+        try
+        {
+            await using (input)
+                await input.WriteAsync(Encoding.UTF8.GetBytes(json + "\n"), cancel);
+        }
+        catch (Exception unread) when (unread is IOException or OperationCanceledException)
+        {
+            // most programs do not read it
+        }
+    }
+
+    private static async Task<string> ReadAsync(StreamReader from, CancellationToken cancel)
+    {
+        var text = new StringBuilder();
+        var buffer = new char[4096];
+        try
+        {
+            while (await from.ReadAsync(buffer, cancel) is var read and > 0)
+                if (text.Append(buffer, 0, read).Length > 2 * MostKept)
+                    text.Remove(0, MostKept);
+        }
+        catch (OperationCanceledException)
+        {
+            // the program has ended
+        }
+        return text.ToString();
+    }
+}

@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using Eos.Kernel;
+
+namespace Eos.Workflows;
+
+/// <summary>What the value of an attribute `sys.workflow.EVENT.WORKFLOW` says is to be done.</summary>
+internal abstract record WorkflowAction
+{
+    private static readonly string[] Protocols = ["http", "grpc", "qclient", "redis", "activemq"];
+
+    /// <exception cref="EosException">EINVAL: it says nothing.</exception>
+    public static WorkflowAction Parse(string text) =>
+        text.Split(':', 2) switch
+        {
+            ["bash", var rest] => ParseProgram(rest.Split(':', 2)),
+            ["mail", var rest] => ParseMail(rest.Split(':', 2)),
+            ["notify", var rest] => ParseNotice(rest.Split('|')),
+            ["proto", ..] => new Tape(),
+            _ => throw Invalid("an action begins with bash:, mail:, notify: or proto"),
+        };
+
+    private static Program ParseProgram(string[] parts) =>
+        parts[0] is "" or "." or ".." || parts[0].Contains('/')
+            ? throw Invalid("a program is a name in the folder of workflow programs")
+            : new Program(parts[0], Split(parts.ElementAtOrDefault(1) ?? ""));
+
+    private static Mail ParseMail(string[] parts) =>
+        System.Net.Mail.MailAddress.TryCreate(parts[0], out _)
+            ? new Mail(parts[0], (parts.ElementAtOrDefault(1) ?? "").Trim())
+            : throw Invalid($"'{parts[0]}' is no mail address");
+
+    private static Notice ParseNotice(string[] parts)
+    {
+        if (parts is not [var protocol, { Length: > 0 } place, var port, var channel, var timeout])
+            throw Invalid("a notice is PROTOCOL|URI|PORT|CHANNEL|MILLISECONDS");
+        if (!Protocols.Contains(protocol))
+            throw Invalid($"'{protocol}' is none of {string.Join(", ", Protocols)}");
+        if (
+            protocol == "http"
+                ? !Uri.TryCreate(place, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https")
+                : Uri.CheckHostName(place) == UriHostNameType.Unknown
+        )
+            throw Invalid($"'{place}' is no {(protocol == "http" ? "URL" : "host")}");
+        if (channel.Any(char.IsControl))
+            throw Invalid("a channel has printable characters only");
+        return new Notice(protocol, place, Number(port, 0, ushort.MaxValue), channel)
+        {
+            Timeout = TimeSpan.FromMilliseconds(Number(timeout, 2000, 3_600_000)),
+        };
+
+        static int Number(string text, int usual, int most) =>
+            text.Length == 0 ? usual
+            : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n > 0 && n <= most ? n
+            : throw Invalid($"'{text}' is no number of 1 to {most}");
+    }
+
+    /// <summary>Words end at blanks, but not between quotes. This comes before placeholders are filled in.</summary>
+    private static ImmutableArray<string> Split(string text)
+    {
+        var words = ImmutableArray.CreateBuilder<string>();
+        var (word, quote) = (default(StringBuilder), default(char?));
+        foreach (var c in text + " ")
+        {
+            if (quote is null && char.IsWhiteSpace(c))
+            {
+                if (word is not null)
+                    words.Add(word.ToString());
+                word = null;
+                continue;
+            }
+            word ??= new StringBuilder();
+            if (c == quote || (quote is null && c is '"' or '\''))
+                quote = quote is null ? c : null;
+            else
+                word.Append(c);
+        }
+        return quote is null ? words.ToImmutable() : throw Invalid("a quote is not closed");
+    }
+
+    private static EosException Invalid(string text) => new(Errno.Invalid, text);
+
+    public sealed record Program(string Name, ImmutableArray<string> Arguments) : WorkflowAction;
+
+    public sealed record Mail(string To, string Text) : WorkflowAction;
+
+    /// <param name="Port">0: the protocol's usual one.</param>
+    public sealed record Notice(string Protocol, string Place, int Port, string Channel) : WorkflowAction
+    {
+        public TimeSpan Timeout { get; init; }
+    }
+
+    /// <summary>The tape system is told.</summary>
+    public sealed record Tape : WorkflowAction;
+}

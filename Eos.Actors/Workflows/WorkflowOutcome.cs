@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.RegularExpressions;
+using Eos.Kernel;
+
+namespace Eos.Workflows;
+
+/// <summary>What has come of an action.</summary>
+/// <param name="Code">0: done. Of a program its exit code, else an errno; EAGAIN asks for a retry.</param>
+/// <param name="Text">The end of what a program has written, or why the action failed.</param>
+internal sealed partial record WorkflowOutcome(int Code, string Text)
+{
+    private const int LongestText = 2000;
+    private const string Base64 = "base64:";
+
+    public static readonly WorkflowOutcome Done = new(0, "");
+
+    /// <summary>Attributes that the program has asked to be set.</summary>
+    public ImmutableSortedDictionary<string, string> OfFile { get; init; } = Gateway.GatewayProtocol.NoOptions;
+
+    /// <inheritdoc cref="OfFile"/>
+    public ImmutableSortedDictionary<string, string> OfEntry { get; init; } = Gateway.GatewayProtocol.NoOptions;
+
+    /// <summary>As a client is told; null: it is done. A code above those of errno is EIO.</summary>
+    public Refusal? ForClient(string name) =>
+        Code == 0
+            ? null
+            : new Refusal(
+                Enum.IsDefined((Errno)Code) ? (Errno)Code : Errno.InputOutput,
+                $"the workflow for {name} has failed with {Code}: {PlainText.OneLine(Text.Trim())}"
+            );
+
+    public static WorkflowOutcome Failed(Errno why, string text) => new((int)why, text);
+
+    /// <summary>Reads the lines `&lt;eos::wfe::path::fxattr:KEY&gt;VALUE` of a program's standard error.</summary>
+    public static WorkflowOutcome OfProgram(int code, string output, string error)
+    {
+        var said = SetsAttribute().Matches(error).ToLookup(m => m.Groups["of"].Value);
+        var text = (output + SetsAttribute().Replace(error, "")).Trim();
+        return new WorkflowOutcome(code, text[Math.Max(0, text.Length - LongestText)..].TrimStart(Surrogates))
+        {
+            OfFile = AttributesOf(said["path"]),
+            OfEntry = AttributesOf(said["vpath"]),
+        };
+    }
+
+    /// <summary>Second halves of characters, with which a text that was cut may begin.</summary>
+    private static char[] Surrogates { get; } = [.. Enumerable.Range(0xdc00, 0x400).Select(code => (char)code)];
+
+    private static ImmutableSortedDictionary<string, string> AttributesOf(IEnumerable<Match> lines) =>
+        lines.Aggregate(Gateway.GatewayProtocol.NoOptions, (all, line) =>
+            all.SetItem(line.Groups["key"].Value, Decode(line.Groups["value"].Value))
+        );
+
+    private static string Decode(string value)
+    {
+        var bytes = new byte[value.Length];
+        return
+            value.StartsWith(Base64, StringComparison.Ordinal)
+            && Convert.TryFromBase64String(value[Base64.Length..], bytes, out var length)
+            ? Encoding.UTF8.GetString(bytes, 0, length)
+            : value;
+    }
+
+    [GeneratedRegex(@"^<eos::wfe::(?<of>v?path)::fxattr:(?<key>[^>\n]+)>=?(?<value>[^\r\n]*)", RegexOptions.Multiline)]
+    private static partial Regex SetsAttribute();
+}

@@ -1,0 +1,112 @@
+using System.Net.Mail;
+using System.Net.Sockets;
+using Eos.Kernel;
+
+namespace Eos.Workflows;
+
+/// <summary>Runs the actions of one node. Safe for concurrent use.</summary>
+/// <param name="host">How others reach the node.</param>
+internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : IDisposable
+{
+    /// <summary>Outcomes of synchronous actions that are kept for clients that ask again.</summary>
+    private const int MostRemembered = 10_000;
+
+    private readonly CancellationTokenSource _end = new();
+    private readonly SemaphoreSlim _places = new(settings.MostAtOnce);
+    private readonly Dictionary<string, Task<WorkflowOutcome>> _runs = [];
+    private readonly Queue<string> _order = new();
+
+    /// <summary>One that kills its programs when the actor system ends.</summary>
+    public static WorkflowRunner For(Akka.Actor.ActorSystem system, string host)
+    {
+        var runner = new WorkflowRunner(
+            WorkflowSettings.From(new Settings(system.Settings.Config, "eos.workflow")),
+            host
+        );
+        system.RegisterOnTermination(runner.Dispose);
+        return runner;
+    }
+
+    /// <summary>For a client's request. If that comes here again, it gets the outcome of the first run.</summary>
+    public Task<WorkflowOutcome> RunOnceAsync(WorkflowJob job)
+    {
+        lock (_runs)
+        {
+            if (_runs.TryGetValue(job.Id, out var run))
+                return run;
+            while (_order.Count >= MostRemembered && _runs[_order.Peek()].IsCompleted)
+                _runs.Remove(_order.Dequeue());
+            _order.Enqueue(job.Id);
+            return _runs[job.Id] = RunInTurnAsync(job);
+        }
+    }
+
+    /// <summary>What is cancelled has the outcome EINTR.</summary>
+    public async Task<WorkflowOutcome> RunAsync(WorkflowJob job, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var patience = settings.Timeout;
+        try
+        {
+            var action = WorkflowAction.Parse(job.Action);
+            limit.CancelAfter(patience = (action as WorkflowAction.Notice)?.Timeout ?? patience);
+            return await RunAsync(action, job with { Host = host }, limit.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            return cancel.IsCancellationRequested
+                ? WorkflowOutcome.Failed(Errno.Interrupted, "it was interrupted")
+                : WorkflowOutcome.Failed(Errno.TimedOut, $"it has not ended within {patience.TotalSeconds} s");
+        }
+        catch (EosException wrong)
+        {
+            return WorkflowOutcome.Failed(wrong.Why, wrong.Message);
+        }
+        catch (Exception lost) when (lost is IOException or SocketException or HttpRequestException or SmtpException)
+        {
+            return WorkflowOutcome.Failed(Errno.TryAgain, lost.GetBaseException().Message);
+        }
+    }
+
+    /// <summary>Programs that still run are killed.</summary>
+    public void Dispose() => _end.Cancel();
+
+    private async Task<WorkflowOutcome> RunInTurnAsync(WorkflowJob job)
+    {
+        await _places.WaitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        try
+        {
+            return await RunAsync(job, _end.Token);
+        }
+        finally
+        {
+            _places.Release();
+        }
+    }
+
+    private async Task<WorkflowOutcome> RunAsync(WorkflowAction action, WorkflowJob job, CancellationToken cancel)
+    {
+        switch (action)
+        {
+            case WorkflowAction.Program program:
+                var file = Path.Combine(settings.Programs, program.Name);
+                return await ProgramRun.RunAsync(file, program.Arguments.Select(job.Fill), job, cancel);
+            case WorkflowAction.Mail mail:
+                await Notices.MailAsync(mail, job, settings, cancel);
+                return WorkflowOutcome.Done;
+            case WorkflowAction.Notice notice:
+                await Notices.SendAsync(notice, job.Json(), cancel);
+                return WorkflowOutcome.Done;
+            default:
+                if (settings.TapeProgram.Length == 0)
+                    return WorkflowOutcome.Failed(Errno.NotSupported, "eos.workflow.tape-program is not set");
+                string[] words =
+                [
+                    job.Event.Name.Replace(WorkflowNames.Sync, ""),
+                    job.Event.Path,
+                    job.Fill("<eos::wfe::version>"),
+                ];
+                return await ProgramRun.RunAsync(settings.TapeProgram, words, job, cancel);
+        }
+    }
+}

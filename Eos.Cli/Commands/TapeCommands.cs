@@ -1,0 +1,86 @@
+using System.CommandLine;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`evict` and `file workflow`.</summary>
+internal static class TapeCommands
+{
+    public static Command Evict(Session session)
+    {
+        var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
+        var atOnce = new Option<bool>("--ignore-evict-counter")
+        {
+            Description = "Also if others have staged the file.",
+        };
+        var only = new Option<uint?>("--fsid")
+        {
+            Description = "Only from this filesystem; needs --ignore-evict-counter.",
+        };
+        var command = new Command("evict", "Remove the disk copies of files that are on tape.") { atOnce, only, paths };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var fs = parsed.GetValue(only) is { } id ? new FsId(id) : default(FsId?);
+                if (fs is not null && !parsed.GetValue(atOnce))
+                    throw new EosException(Errno.Invalid, "--fsid needs --ignore-evict-counter");
+                var all = parsed.GetValue(paths)!;
+                var (code, removed, kept) = (0, 0, 0);
+                foreach (var typed in all)
+                {
+                    try
+                    {
+                        var file = await session.Client.EvictAsync(
+                            session.Path(typed),
+                            parsed.GetValue(atOnce),
+                            fs,
+                            cancel
+                        );
+                        (file.Replicas == 0 || fs is not null ? ref removed : ref kept)++;
+                    }
+                    catch (EosException failure) when (failure.Why != Errno.NoNetwork)
+                    {
+                        code = Failure.Report(session.Terminal, session.Options.Form, failure); // the other paths go on
+                    }
+                }
+                var what = fs is null ? "all disk replicas" : $"the replica on filesystem {fs}";
+                if (removed + kept > 0)
+                    session.Out.WriteLine(
+                        $"removed {what} for {removed}/{all.Length} files; reduced evict counter for {kept}/{all.Length} files"
+                    );
+                return code;
+            }
+        );
+        return command;
+    }
+
+    public static Command Workflow(Session session)
+    {
+        var path = new Argument<string>("path");
+        var workflow = new Argument<string>("workflow") { Description = "Its name, such as default." };
+        var name = new Argument<string>("event");
+        var detail = new Argument<string?>("detail")
+        {
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = "Of `archived` the version that is on tape; of a failure the reason.",
+        };
+        var command = new Command("workflow", "Cause an event of a file.") { path, workflow, name, detail };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var (file, what) = (session.Path(parsed.GetValue(path)!), parsed.GetValue(name)!);
+                await session.Client.CauseEventAsync(
+                    file,
+                    parsed.GetValue(workflow)!,
+                    what,
+                    parsed.GetValue(detail) ?? "",
+                    cancel
+                );
+                session.Out.WriteLine($"success: caused {what} of {PlainText.Name(file)}");
+                return 0;
+            }
+        );
+        return command;
+    }
+}

@@ -1,0 +1,231 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Eos.Api;
+using Eos.Client;
+using Eos.Host.Callers;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Eos.Host.Http;
+
+/// <summary>The tape REST API of WLCG, version 1. Who knows the id of a request may read and delete it.</summary>
+internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, HttpMeter meter)
+{
+    private const string Discovery = "/.well-known/wlcg-tape-rest-api";
+    private const string Api = "/api/v1/";
+    private const string Switch = "taperestapi.status";
+    private const int LargestBody = 4 << 20;
+    private const int MostPaths = 10_000;
+    private const int LongestPath = 4096;
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    };
+
+    public static bool Serves(string path) => path == Discovery || path.StartsWith(Api, StringComparison.Ordinal);
+
+    public async Task RunAsync(HttpContext http, string path)
+    {
+        using var measured = meter.Begin("mgm", http);
+        try
+        {
+            await DispatchAsync(http, path);
+        }
+        catch (EosException refusal)
+        {
+            var status = HttpFailure.StatusOf(refusal.Why);
+            http.Response.Headers[Fst.FstProtocol.ErrnoHeader] = $"{(int)refusal.Why}";
+            await AnswerAsync(
+                http,
+                new
+                {
+                    title = refusal.Why.Text(),
+                    status,
+                    detail = refusal.Message,
+                },
+                status
+            );
+        }
+        catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+        {
+            http.Abort();
+        }
+    }
+
+    private async Task DispatchAsync(HttpContext http, string path)
+    {
+        var cancel = http.RequestAborted;
+        var root = CallerResolver.OwnClient(client(), "tape-rest-api");
+        var space = (await root.SpacesAsync(cancel)).Rows.FirstOrDefault(space => space.Name == "default");
+        if (space?.Keys.GetValueOrDefault(Switch) != "on")
+            throw new EosException(Errno.NoEntry, $"the tape REST API is off: {Switch} of the space default");
+        var instance = (await root.VersionAsync(cancel)).Instance;
+        var call = new Call(
+            http,
+            callers.ClientFor(client(), HttpCaller.Read(http)),
+            new StageRequests(root, instance)
+        );
+        var words = path == Discovery ? [] : path[Api.Length..].TrimEnd('/').Split('/');
+        await (
+            (http.Request.Method, words) switch
+            {
+                ("GET", []) => DiscoverAsync(http, instance),
+                ("POST", ["stage"]) => call.StageAsync(),
+                ("GET", ["stage", var id]) => call.ShowAsync(IdOf(id)),
+                ("DELETE", ["stage", var id]) => call.DeleteAsync(IdOf(id)),
+                ("POST", ["stage", var id, "cancel"]) => call.CancelAsync(IdOf(id)),
+                ("POST", ["release", _]) => call.ReleaseAsync(),
+                ("POST", ["archiveinfo"]) => call.LocateAsync(),
+                _ => throw new EosException(Errno.NoEntry, $"there is no {http.Request.Method} {path}"),
+            }
+        );
+    }
+
+    private static Task DiscoverAsync(HttpContext http, string instance)
+    {
+        var uri = $"{http.Request.Scheme}://{http.Request.Host}{Api.TrimEnd('/')}";
+        return AnswerAsync(http, new { sitename = instance, endpoints = new[] { new { uri, version = "v1" } } });
+    }
+
+    private static Guid IdOf(string text) =>
+        Guid.TryParse(text, out var id) ? id : throw new EosException(Errno.NoEntry, "there is no such request");
+
+    private static Task AnswerAsync(HttpContext http, object body, int status = StatusCodes.Status200OK)
+    {
+        http.Response.StatusCode = status;
+        var type = status < StatusCodes.Status400BadRequest ? "application/json" : "application/problem+json";
+        return http.Response.WriteAsJsonAsync(body, Json, type, http.RequestAborted);
+    }
+
+    private sealed record Body(Wanted?[]? Files, string?[]? Paths);
+
+    private sealed record Wanted(string? Path);
+
+    /// <summary>One request of a client.</summary>
+    private sealed class Call(HttpContext http, EosClient caller, StageRequests requests)
+    {
+        private readonly CancellationToken _cancel = http.RequestAborted;
+
+        /// <summary>Fails only if no file is taken.</summary>
+        public async Task StageAsync()
+        {
+            var paths = await ReadPathsAsync(body => body.Files?.Select(file => file?.Path));
+            var id = Guid.NewGuid();
+            var failures = await caller.PrepareEachAsync(paths, TapeStep.Stage, $"{id}", _cancel);
+            if (failures.All(failure => failure is not null))
+                throw failures[0]!;
+            await requests.KeepAsync(
+                id,
+                paths.Zip(failures, (path, why) => new StagedPath(path, why?.Message ?? "")),
+                _cancel
+            );
+            http.Response.Headers.Location = $"{http.Request.Scheme}://{http.Request.Host}{Api}stage/{id}";
+            await AnswerAsync(http, new { requestId = id }, StatusCodes.Status201Created);
+        }
+
+        public async Task ShowAsync(Guid id)
+        {
+            var (created, staged) = await requests.ReadAsync(id, _cancel);
+            var found = await caller.LookAtEachAsync([.. staged.Select(one => one.Path)], _cancel);
+            var files = staged.Zip(found, (one, now) => new
+                {
+                    path = one.Path,
+                    onDisk = now.File?.IsOnDisk() == true,
+                    error = one.Error.Length > 0 ? one.Error : ProblemOf(now.File, now.Problem),
+                });
+            await AnswerAsync(
+                http,
+                new
+                {
+                    id,
+                    createdAt = created.Seconds,
+                    startedAt = created.Seconds,
+                    files,
+                }
+            );
+
+            string? ProblemOf(FileRecord? file, string problem) =>
+                file is null ? problem
+                : file.IsOnDisk() || file.Requests().Contains($"{id}") ? null
+                : file.Attributes.GetValueOrDefault(TapeCopy.RetrieveErrorKey, "it was cancelled, or released");
+        }
+
+        public async Task CancelAsync(Guid id)
+        {
+            var paths = await ReadPathsAsync(body => body.Paths);
+            var (_, staged) = await requests.ReadAsync(id, _cancel);
+            if (paths.Except(staged.Select(one => one.Path)).FirstOrDefault() is { } other)
+                throw new EosException(Errno.Invalid, $"{other} is no file of the request");
+            await EndAsync(paths, TapeStep.Abort, $"{id}");
+        }
+
+        public async Task DeleteAsync(Guid id)
+        {
+            var (_, staged) = await requests.ReadAsync(id, _cancel);
+            await EndAsync(
+                [.. staged.Where(one => one.Error.Length == 0).Select(one => one.Path)],
+                TapeStep.Abort,
+                $"{id}"
+            );
+            await requests.RemoveAsync(id, _cancel);
+        }
+
+        public async Task ReleaseAsync() =>
+            await EndAsync(await ReadPathsAsync(body => body.Paths), TapeStep.Evict, "");
+
+        public async Task LocateAsync()
+        {
+            var paths = await ReadPathsAsync(body => body.Paths);
+            var found = await caller.LookAtEachAsync(paths, _cancel);
+            await AnswerAsync(http, paths.Zip(found, (path, now) => new
+                    {
+                        path,
+                        locality = now.File is { } file ? LocalityOf(file) : null,
+                        error = now.File is null
+                            ? now.Problem
+                            : now.File.Attributes.GetValueOrDefault(TapeCopy.ArchiveErrorKey),
+                    }));
+        }
+
+        private static string LocalityOf(FileRecord file) =>
+            (file.IsOnDisk(), file.IsOnTape()) switch
+            {
+                (true, true) => "DISK_AND_TAPE",
+                (true, false) => "DISK",
+                (false, true) => "TAPE",
+                _ => "UNAVAILABLE",
+            };
+
+        /// <summary>A file that is gone, or has nothing to end, is no failure.</summary>
+        private async Task EndAsync(string[] paths, TapeStep step, string id)
+        {
+            var failures = await caller.PrepareEachAsync(paths, step, id, _cancel);
+            if (
+                failures.FirstOrDefault(failure => failure?.Why is not (null or Errno.Invalid or Errno.NoEntry)) is
+                { } first
+            )
+                throw first;
+        }
+
+        private async Task<string[]> ReadPathsAsync(Func<Body, IEnumerable<string?>?> pathsOf)
+        {
+            http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = LargestBody;
+            try
+            {
+                var body = await JsonSerializer.DeserializeAsync<Body>(http.Request.Body, Json, _cancel);
+                var paths = (body is null ? null : pathsOf(body))?.Distinct().ToArray() ?? [];
+                return
+                    paths.Length is > 0 and <= MostPaths
+                    && paths.All(path => path is ['/', ..] and { Length: <= LongestPath })
+                    ? [.. paths.OfType<string>()]
+                    : throw new EosException(Errno.Invalid, $"a request has 1 to {MostPaths} absolute paths");
+            }
+            catch (Exception wrong) when (wrong is JsonException or BadHttpRequestException)
+            {
+                throw new EosException(Errno.Invalid, $"the body is no request: {wrong.Message}");
+            }
+        }
+    }
+}

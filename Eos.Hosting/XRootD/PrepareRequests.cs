@@ -1,0 +1,87 @@
+using System.Text;
+using System.Text.Json;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Host.XRootD;
+
+/// <summary>`prepare` and its query: files are brought from tape, and released.</summary>
+/// <param name="clientFor">The caller, with what it says in the query of a path.</param>
+internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
+{
+    private const int Cancels = 1,
+        WithoutErrors = 4,
+        Stages = 8;
+    private const int Evicts = 1;
+
+    /// <summary>Staging fails only if no file is taken; the query tells of the others.</summary>
+    public async Task<Reply> AnswerAsync(Request request, CancellationToken cancel)
+    {
+        var options = request.Byte(4);
+        var lines = request.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var cancels = (options & Cancels) != 0;
+        var id = cancels ? lines.FirstOrDefault("") : $"{Guid.NewGuid():n}";
+        var step =
+            cancels ? TapeStep.Abort
+            : (request.UInt16(8) & Evicts) != 0 ? TapeStep.Evict
+            : (options & Stages) != 0 ? TapeStep.Stage
+            : default(TapeStep?);
+        var paths = lines.Skip(cancels ? 1 : 0).Select(RootPath.Parse).ToList();
+        var failures = new List<EosException>();
+        foreach (var path in paths)
+        {
+            try
+            {
+                var caller = clientFor(path);
+                var entry = await caller.StatAsync(path.Path, cancel);
+                var isLost = entry is { Replicas: 0, Size: > 0 };
+                if (step is { } wanted && (entry.IsOnTape || (isLost && wanted == TapeStep.Stage)))
+                    await caller.PrepareAsync(path.Path, wanted, id, null, cancel);
+            }
+            catch (EosException gone) when (cancels && gone.Why == Errno.NoEntry)
+            {
+                // nobody waits for it any more
+            }
+            catch (EosException failure)
+            {
+                failures.Add(failure);
+            }
+        }
+        var isTaken = failures.Count == 0 || (step == TapeStep.Stage && failures.Count < paths.Count);
+        if (!isTaken && (options & WithoutErrors) == 0)
+            throw failures[0];
+        return cancels ? Reply.Done : Reply.Ok(Encoding.ASCII.GetBytes(id));
+    }
+
+    /// <summary>What has become of a request, in EOS's words.</summary>
+    /// <param name="text">Its id, then a path on each line.</param>
+    public async Task<Reply> QueryAsync(string text, CancellationToken cancel)
+    {
+        var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var id = lines.FirstOrDefault("");
+        var rows = new List<object>();
+        foreach (var path in lines.Skip(1).Select(RootPath.Parse))
+        {
+            var (file, problem) = (await clientFor(path).LookAtEachAsync([path.Path], cancel))[0];
+            var attributes = file?.Attributes ?? Gateway.GatewayProtocol.NoOptions;
+            var error = attributes.GetValueOrDefault(TapeCopy.RetrieveErrorKey)
+                ?? attributes.GetValueOrDefault(TapeCopy.ArchiveErrorKey);
+            rows.Add(
+                new
+                {
+                    path = path.Path,
+                    path_exists = file is not null,
+                    on_tape = file?.IsOnTape() == true,
+                    online = file?.IsOnDisk() == true,
+                    requested = file?.Requests().Length > 0,
+                    has_reqid = file?.Requests().Contains(id) == true,
+                    req_time = attributes.GetValueOrDefault(TapeCopy.RequestTimeKey, ""),
+                    error_text = error ?? problem,
+                }
+            );
+        }
+        var answer = new { request_id = id, responses = rows };
+        return Reply.Ok(Encoding.UTF8.GetBytes(JsonSerializer.Serialize(answer) + "\0"));
+    }
+}

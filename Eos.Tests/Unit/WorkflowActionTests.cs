@@ -1,0 +1,155 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Eos.Gateway;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Eos.Workflows;
+
+namespace Eos.Tests.Unit;
+
+public sealed class WorkflowActionTests : IDisposable
+{
+    private const string Key = "sys.workflow.closew.default";
+    private readonly TcpListener _server = new(IPAddress.Loopback, 0);
+
+    public WorkflowActionTests() => _server.Start();
+
+    private int Port => ((IPEndPoint)_server.LocalEndpoint).Port;
+
+    public void Dispose() => _server.Dispose();
+
+    [Fact]
+    public void Any_text_is_an_action_or_is_refused()
+    {
+        string[] pieces =
+        [
+            "bash",
+            "mail",
+            "notify",
+            "proto",
+            "http",
+            "redis",
+            ":",
+            "|",
+            "'",
+            "\"",
+            " ",
+            "/",
+            "a@b.c",
+            "1",
+            "\n",
+        ];
+        var random = new Random(1);
+        var verdicts = Enumerable
+            .Range(0, 20_000)
+            .Select(_ => WorkflowNames.Against(Key, string.Concat(random.GetItems(pieces, random.Next(8))))?.Why)
+            .Distinct();
+        Assert.Equal([null, Errno.Invalid], verdicts.Order());
+    }
+
+    [Theory]
+    [InlineData("<eos::wfe::path> <eos::wfe::fxid>", "/eos/d/<eos::wfe::fid> 0000002a")]
+    [InlineData("<eos::wfe::base64:cxattr:k><eos::wfe::cxattr:base64:k>", "dg==dg==")]
+    [InlineData("<eos::wfe::size> <eos::wfe::fxattr:k> <eos::wfe::other>", "UNDEF UNDEF <eos::wfe::other>")]
+    public void Placeholders_are_filled_once(string text, string filled) =>
+        Assert.Equal(filled, Job("proto").Fill(text));
+
+    [Theory]
+    [InlineData("bash:x", 0, 0, "", "d")]
+    [InlineData("bash:x", 11, 0, "", "f")]
+    [InlineData("bash:x", 11, 1, "2", "e")]
+    [InlineData("bash:x", 11, 2, "2", "f")]
+    [InlineData("bash:x", 1, 0, "2", "f")]
+    [InlineData("proto", 1, 24, "", "e")]
+    [InlineData("proto", 1, 25, "", "f")]
+    public void Retries_are_as_the_directory_allows(string action, int code, uint retries, string most, string queue)
+    {
+        var attributes = GatewayProtocol.NoOptions.SetItem($"{Key}.retry.max", most);
+        Assert.Equal(queue, RetryRules.After(new WorkflowOutcome(code, ""), action, retries, Key, attributes).Queue);
+    }
+
+    [Theory]
+    [InlineData("redis|127.0.0.1|{0}|events|60000", ":0\r\n", "PUBLISH\r\n$6\r\nevents", 0)]
+    [InlineData("qclient|127.0.0.1|{0}|events|60000", "-NOAUTH\r\n", "PUBLISH", 11)]
+    [InlineData("activemq|127.0.0.1|{0}|events|60000", "CONNECTED\n\n\0RECEIPT\n\n\0", "destination:/queue/events", 0)]
+    [InlineData("http|http://127.0.0.1/hook|{0}||60000", "HTTP/1.1 204 No Content\r\n\r\n", "POST /hook", 0)]
+    [InlineData("http|http://127.0.0.1:{0}/|||60000", "HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n", "POST /", 11)]
+    public async Task A_notice_is_done_when_it_was_taken(string notice, string answer, string expected, int code)
+    {
+        var run = RunAsync("notify:" + notice.Replace("{0}", $"{Port}"));
+        using var peer = await _server.AcceptTcpClientAsync();
+        var heard = await HearAsync(peer, until: "\"cxattr\":{\"k\":\"v\"}}");
+        await peer.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer));
+
+        Assert.Equal(code, (await run).Code);
+        Assert.Contains(expected, heard);
+        Assert.Contains("\"notify::event\":\"closew\"", heard);
+    }
+
+    [Fact]
+    public async Task A_silent_receiver_is_given_up() =>
+        Assert.Equal((int)Errno.TimedOut, (await RunAsync($"notify:redis|127.0.0.1|{Port}|c|50")).Code);
+
+    [Fact]
+    public async Task A_mail_goes_to_the_server_of_the_settings()
+    {
+        var run = RunAsync("mail:owner@example.org: file <eos::wfe::fxid>");
+        using var peer = await _server.AcceptTcpClientAsync();
+        var heard = "";
+        foreach (
+            var (answer, until) in new[]
+            {
+                ("220", "\n"),
+                ("250", "\n"),
+                ("250", "\n"),
+                ("250", "\n"),
+                ("354", "\r\n.\r\n"),
+                ("250", ""),
+            }
+        )
+        {
+            await peer.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{answer} ok\r\n"));
+            heard += await HearAsync(peer, until);
+        }
+        peer.Client.Shutdown(SocketShutdown.Send);
+
+        Assert.Equal(0, (await run).Code);
+        Assert.Contains("RCPT TO:<owner@example.org>", heard);
+        Assert.Contains("file 0000002a", heard);
+    }
+
+    private static async Task<string> HearAsync(TcpClient peer, string until)
+    {
+        var (heard, buffer) = ("", new byte[4096]);
+        while (
+            !heard.Contains(until)
+            && await peer.GetStream().ReadAsync(buffer).AsTask().WaitAsync(Eventually.Patience) is var read and > 0
+        )
+            heard += Encoding.UTF8.GetString(buffer, 0, read);
+        return heard;
+    }
+
+    private static WorkflowJob Job(string action)
+    {
+        var attributes = GatewayProtocol.NoOptions.SetItem("k", "v");
+        var what = new WorkflowEvent(
+            "closew",
+            "default",
+            WorkflowCaller.Unknown,
+            "/eos/d/<eos::wfe::fid>",
+            new FileId(42),
+            null,
+            default,
+            attributes
+        );
+        return new WorkflowJob("1", action, what, Instant.Epoch);
+    }
+
+    private async Task<WorkflowOutcome> RunAsync(string action)
+    {
+        var settings = new WorkflowSettings("", "", Eventually.Patience, 1, $"127.0.0.1:{Port}", "eos@example.org");
+        using var runner = new WorkflowRunner(settings, "here");
+        return await runner.RunAsync(Job(action), default);
+    }
+}
