@@ -59,6 +59,10 @@ public static class SpaceKeys
     /// <summary>What the services of a space read.</summary>
     private static readonly Dictionary<string, ValueRule> OfServices = new()
     {
+        ["wfe"] = ValueRule.OneOf("on", "off", "paused"),
+        ["wfe.interval"] = ValueRule.Whole(1, 86_400),
+        ["wfe.ntx"] = ValueRule.Whole(1, 9999),
+        ["wfe.keeptime"] = ValueRule.Whole(1, int.MaxValue),
         ["balancer.threshold"] = ValueRule.Decimal(100),
         ["balancer.node.ntx"] = ValueRule.Whole(1),
         ["balancer.max-thread-pool-size"] = ValueRule.Whole(1, 9999),
@@ -162,12 +166,6 @@ public static class SpaceKeys
                 );
         if (OfServices.TryGetValue(key, out var rule))
             return rule.Check(key, value);
-        if ((key, value) is ("wfe", "paused"))
-            return null;
-        if (key is "wfe.interval" or "wfe.ntx" or "wfe.keeptime")
-            return int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
-                ? null
-                : Invalid($"'{key}' is a number above 0, not '{value}'");
         if (Switches.Contains(key))
             return value is "on" or "off" ? null : Invalid($"'{key}' is on or off, not '{value}'");
         if (Sizes.Contains(key))

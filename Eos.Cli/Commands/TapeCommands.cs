@@ -59,7 +59,7 @@ internal static class TapeCommands
     {
         var path = new Argument<string>("path");
         var workflow = new Argument<string>("workflow") { Description = "Its name, such as default." };
-        var name = new Argument<string>("event");
+        var name = new Argument<string>("event") { Description = "Such as closew or archived." };
         var detail = new Argument<string?>("detail")
         {
             Arity = ArgumentArity.ZeroOrOne,

@@ -13,13 +13,8 @@ internal static class NotThereYet
         ["backup"] = "'cp -r' copies trees",
         ["daemon"] = "nodes are started by ./eos up, or by systemd",
         ["devices"] = "'fs ls' and 'fs status' say how filesystems are",
-        ["evict"] = "there is no tape",
-        ["fsck"] = "'ns check' compares the namespace with the filesystems, 'file verify' reads replicas",
         ["fuse"] = "",
         ["fusex"] = "",
-        ["io"] = "'ns stat' counts commands, 'fs ls --io' shows the load",
-        ["geosched"] = "",
-        ["inspector"] = "'find' has its filters and counts",
         ["monit"] = "each node serves /metrics in the format of Prometheus",
         ["rclone"] = "'cp -r' copies trees",
         ["register"] = "",
@@ -30,8 +25,6 @@ internal static class NotThereYet
         ["status"] = "'health' says how the instance is",
         ["transfer"] = "'cp' copies files",
         ["tui"] = "",
-        ["file workflow"] = "",
-        ["file convert"] = "'file layout' and 'file adjustreplica' change the number of replicas",
     };
 
     /// <summary>ENOTSUP if the line calls for one of them; null: it does not.</summary>

@@ -76,7 +76,7 @@ internal sealed class UploadDoor(HandleServer handles)
         if (file.Stored is { } stored)
             FileHeaders.Write(response, stored.File, stored.Checksum, stored.Modified);
         if (file is WriteHandle draft)
-            response.Headers[FstProtocol.HandleHeader] = draft.HeldAs;
+            response.Headers[FstProtocol.HandleHeader] = draft.Writer.HeldAs;
         var size = file.Stored?.Size ?? (ulong)file.Length;
         response.Headers["X-Eos-File-Id"] = file.File.Value.ToString(CultureInfo.InvariantCulture);
         response.Headers[FstProtocol.SizeHeader] = size.ToString(CultureInfo.InvariantCulture);

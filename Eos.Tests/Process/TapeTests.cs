@@ -54,7 +54,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
         Assert.Equal((int)Errno.NoMedium, (await one.Node.CliAsync("cat", path)).Code);
         Assert.Equal(Bytes, await _http.ReadAsync(Http, path));
         Assert.Equal(before, await one.CliAsync("fileinfo", path, "--fxid", "--checksum"));
-        await one.CliAsync("ns", "check");
+        await Eventually.Is(() => one.Node.CliAsync("ns", "check"), check => check.Code == 0, "the disk has reported");
     }
 
     [XRootDPeerFact]

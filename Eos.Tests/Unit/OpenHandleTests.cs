@@ -19,7 +19,7 @@ public sealed class OpenHandleTests : IDisposable
     private const uint User = 8;
 
     private readonly SimServers _servers = new(new Chances(1), nodes: 1);
-    private readonly OpenHandles _handles;
+    private OpenHandles _handles;
     private string _capability = "";
 
     public OpenHandleTests()
@@ -46,10 +46,10 @@ public sealed class OpenHandleTests : IDisposable
     {
         Set(key, value);
         var file = await CreateAsync("he");
-        Assert.Null(await file.SyncAsync());
+        Assert.Null(await file.SyncAsync(default));
         await WriteAsync(file, 2, "llo");
 
-        Assert.Null(await file.CloseAsync());
+        Assert.Null(await file.CloseAsync(default));
         Assert.Equal(("hello", User, 0x180u), (Stored(), Info.Owner.Uid, Info.Mode));
     }
 
@@ -62,17 +62,38 @@ public sealed class OpenHandleTests : IDisposable
         var written = Eos.Now;
         await PauseAsync(TimeSpan.FromDays(3));
 
-        Assert.Null(await file.CloseAsync());
+        Assert.Null(await file.CloseAsync(default));
         Assert.Equal(("ab", written), (Stored(), Info.Times.Modified));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Of_two_writers_of_one_byte_the_later_wins_though_it_closes_first(bool truncates)
+    {
+        var first = await CreateAsync("abc");
+        var second = await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle });
+        await WriteAsync(second, 3, "d");
+        Assert.Equal("", Stored());
+
+        Assert.Null(
+            await (truncates ? second.SetLengthAsync(1, default) : second.WriteAsync(1, "x"u8.ToArray(), default))
+        );
+        Assert.Null(await second.CloseAsync(default));
+        Assert.Null(await first.CloseAsync(default));
+
+        Assert.Equal(truncates ? "a" : "axcd", Stored());
     }
 
     [Fact]
     public async Task An_open_that_writes_nothing_changes_nothing()
     {
-        await (await CreateAsync("a")).CloseAsync();
+        await (await CreateAsync("a")).CloseAsync(default);
         var before = Info;
 
-        Assert.Null(await (await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle })).CloseAsync());
+        Assert.Null(
+            await (await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle })).CloseAsync(default)
+        );
         Assert.Equal((before.Open, before.Times), (Info.Open, Info.Times));
     }
 
@@ -81,11 +102,11 @@ public sealed class OpenHandleTests : IDisposable
     {
         var file = await CreateAsync("a");
         Eos.Must(h => new ChangeMode(h, Folder, 0x1c0));
-        Assert.Null(await file.SyncAsync());
+        Assert.Null(await file.SyncAsync(default));
         Set("sys.acl", "z:i");
         await WriteAsync(file, 0, "b");
 
-        Assert.Equal(Errno.NotPermitted, (await file.CloseAsync())?.Why);
+        Assert.Equal(Errno.NotPermitted, (await file.CloseAsync(default))?.Why);
         Assert.Equal("a", Stored());
     }
 
@@ -93,11 +114,11 @@ public sealed class OpenHandleTests : IDisposable
     public async Task What_is_replaced_keeps_its_bytes_until_the_first_commit_and_becomes_a_version()
     {
         Set("sys.versioning", "3");
-        await (await CreateAsync("old")).CloseAsync();
+        await (await CreateAsync("old")).CloseAsync(default);
         var file = await CreateAsync("new");
         Assert.Equal("old", Stored());
 
-        Assert.Null(await file.CloseAsync());
+        Assert.Null(await file.CloseAsync(default));
         Assert.Equal("new", Stored());
         Assert.Equal("old", Stored($"{Folder}/.sys.v#.f/{Assert.Single(Eos.Ls($"{Folder}/.sys.v#.f"))}"));
     }
@@ -158,10 +179,11 @@ public sealed class OpenHandleTests : IDisposable
     [InlineData(false)]
     public async Task A_server_that_comes_back_does_not_undo_what_was_written_meanwhile(bool replaces)
     {
-        await (await CreateAsync("old")).CloseAsync();
+        await (await CreateAsync("old")).CloseAsync(default);
         await OpenAndWriteAsync("dead");
+        _handles = new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout); // of a server that knows it not
         await PauseAsync(TimeSpan.FromMinutes(1));
-        Assert.Null(await (await OpenAndWriteAsync("again")).CloseAsync());
+        Assert.Null(await (await OpenAndWriteAsync("again")).CloseAsync(default));
 
         await new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout).SweepAsync(Gate);
         Assert.Equal("again", Stored());
@@ -199,11 +221,11 @@ public sealed class OpenHandleTests : IDisposable
     public async Task A_commit_whose_fsync_fails_is_sent_again_and_survives_a_power_cut(string synced)
     {
         var file = await CreateAsync("old");
-        Assert.Null(await file.SyncAsync());
+        Assert.Null(await file.SyncAsync(default));
         await WriteAsync(file, 1, "ne");
         Node.Disk.FailsSyncOf = synced;
 
-        Assert.Null(await file.SyncAsync());
+        Assert.Null(await file.SyncAsync(default));
         Assert.Null(Node.Disk.FailsSyncOf);
         Node.Disk.CutPower();
         Assert.Equal("one", Stored());
@@ -213,13 +235,13 @@ public sealed class OpenHandleTests : IDisposable
     public async Task While_every_fsync_fails_a_commit_is_refused_for_good_and_the_file_stays()
     {
         var file = await CreateAsync("old");
-        Assert.Null(await file.SyncAsync());
+        Assert.Null(await file.SyncAsync(default));
         await WriteAsync(file, 1, "ne");
         _servers.Reopened += (_, _) => Node.Disk.FailsSyncOf = "";
 
-        var refusal = await file.SyncAsync();
+        var refusal = await file.SyncAsync(default);
         Assert.Contains("the simulated disk says", refusal!.Text);
-        Assert.Equal(refusal, await file.CloseAsync());
+        Assert.Equal(refusal, await file.CloseAsync(default));
         Node.Disk.CutPower();
         Assert.Equal("old", Stored());
     }
@@ -227,7 +249,7 @@ public sealed class OpenHandleTests : IDisposable
     [Fact]
     public async Task An_expired_capability_opens_nothing_and_no_door_asks_with_it()
     {
-        await (await CreateAsync("a")).CloseAsync();
+        await (await CreateAsync("a")).CloseAsync(default);
         await PauseAsync(TimeSpan.FromDays(1));
         Assert.Equal(Errno.KeyExpired, (await _handles.OpenAsync(_capability, false, default)).Refusal?.Why);
 

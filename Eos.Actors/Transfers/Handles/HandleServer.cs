@@ -20,7 +20,7 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
         if (SignedCapability.Peek(request.Capability) is { HasDraft: true })
         {
             var (draft, why) = await drafts.OpenAsync(request.Capability, request.HasChanged, cancel);
-            draft?.Account = draft.Admission.Counted(request.TellsCalls).Account;
+            draft?.Account = draft.Writer.Admission.Counted(request.TellsCalls).Account;
             return new(draft, why);
         }
         var (to, refusal) = _server.Admit(request.Capability, CapabilityOperation.Write, request.Place);

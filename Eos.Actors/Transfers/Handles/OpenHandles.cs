@@ -19,8 +19,7 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     /// <summary>Drafts that somebody works with.</summary>
     private readonly ConcurrentDictionary<string, bool> _taken = new();
 
-    /// <summary>Those that clients have open. One that replaces a file has its number only after a commit.</summary>
-    private readonly HashSet<WriteHandle> _writers = [];
+    private readonly HandleTable _writers = new();
 
     /// <summary>Drafts that wait with nothing to commit, and their last change.</summary>
     private readonly ConcurrentDictionary<string, Instant> _settled = new();
@@ -31,18 +30,12 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         TransferStep.Run(FindOrBeginAsync(capability, isAgain, cancel));
 
     /// <summary>Where the uncommitted bytes of the file's writers end, who all come here; 0: none.</summary>
-    public long AnsweredLength(FileId file)
-    {
-        lock (_writers)
-            return _writers.Max(writer => writer.File == file ? writer.AnsweredEnd : default(long?)) ?? 0;
-    }
+    public long AnsweredLength(FileId file) =>
+        _writers.Of(file).Select(handle => handle.Writer.AnsweredEnd).DefaultIfEmpty().Max();
 
     /// <summary>Of the handles whose files are longer than what is committed.</summary>
-    public List<HandleLease> LeasesOfLonger()
-    {
-        lock (_writers)
-            return [.. _writers.Where(writer => writer.IsLonger).Select(writer => writer.Lease)];
-    }
+    public IEnumerable<HandleLease> LeasesOfLonger() =>
+        _writers.All.Select(handle => handle.Writer).Where(writer => writer.IsLonger).Select(writer => writer.Lease);
 
     /// <summary>Commits what clients that are gone were answered, and removes what has waited long enough.</summary>
     public async Task SweepAsync(IFilesystemGate gate)
@@ -84,8 +77,8 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         {
             _settled.TryRemove(name, out _);
             if (Draft.Load(gate.Drafts, name) is { } before)
-                return Enter(gate, before, name);
-            handle = Enter(gate, Begin(gate, text, capability, isAgain), name);
+                return Enter(gate, before, () => Release(name));
+            handle = Enter(gate, Begin(gate, text, capability, isAgain), () => Release(name));
         }
         catch
         {
@@ -95,7 +88,8 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
 
         try
         {
-            await handle.BeginAsync(cancel);
+            await handle.Writer.BeginAsync(cancel);
+            _writers.Move(handle);
             return handle;
         }
         catch
@@ -105,18 +99,19 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         }
     }
 
-    private WriteHandle Enter(IFilesystemGate gate, Draft draft, string name)
+    private WriteHandle Enter(IFilesystemGate gate, Draft draft, Action ended)
     {
-        var handle = new WriteHandle(parts, gate, draft, Ended);
-        lock (_writers)
-            _writers.Add(handle);
+        WriteHandle handle = null!;
+        handle = new WriteHandle(new DraftWriter(parts, gate, draft, End), _writers, parts.Settings.ClientTimeout);
+        _writers.Add(handle);
         return handle;
 
-        void Ended(WriteHandle ended)
+        void End()
         {
-            lock (_writers)
-                _writers.Remove(ended);
-            Release(name);
+            _writers.Remove(handle);
+            handle.Account?.Stored = handle.Writer.Stored;
+            handle.Account?.Dispose();
+            ended();
         }
     }
 
@@ -142,12 +137,12 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
             using var draft = Draft.Load(shelf, name);
             if (draft is null)
                 return;
-            var handle = new WriteHandle(parts, gate, draft, _ => { });
-            if (age > (handle.IsAllOrNothing && handle.IsChanged ? resumeTimeout : DraftLife))
-                await handle.AbandonAsync();
-            else if (handle.IsKeptUnasked)
-                await LeaveAsync(handle, changed + SweepInterval);
-            else if (!handle.IsAllOrNothing || !handle.IsChanged)
+            var writer = new DraftWriter(parts, gate, draft, () => { });
+            if (age > (writer.IsAllOrNothing && writer.IsChanged ? resumeTimeout : DraftLife))
+                await writer.AbandonAsync();
+            else if (writer.IsKeptUnasked)
+                await LeaveAsync(Enter(gate, draft, () => { }), changed + SweepInterval);
+            else if (!writer.IsAllOrNothing || !writer.IsChanged)
                 _settled[name] = changed;
         }
         catch (DiskFault fault) when (!fault.IsDamage && age <= DraftLife)

@@ -1,113 +1,29 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
-using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Transfers;
 
 /// <summary>
-/// A file that a client has open to write anywhere, for as long as it likes. Changes go into a <see cref="Draft"/>
-/// before they are answered, and from there into the file at a sync, at the close, or when the client is gone. A
-/// failure is final. Not thread-safe.
+/// A file that a client has open to write anywhere. Of two writers that change the same byte, the one that was answered
+/// later wins: before a change is taken, the others commit what they have of its range. So steps come from several
+/// clients, and take turns.
 /// </summary>
-internal sealed class WriteHandle : FileHandle
+internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeSpan clientTimeout) : FileHandle
 {
-    /// <summary>More ranges than these are committed without being asked: they take memory.</summary>
-    private const int ManyExtents = 1 << 16;
-    private const int MostExtents = 1 << 20;
+    private Task _lastTurn = Task.CompletedTask;
 
-    /// <summary>The same for bytes, which take room on the disk once more.</summary>
-    private const long ManyBytes = 1L << 30;
+    /// <summary>Others read its state, and leave its steps to this handle.</summary>
+    public DraftWriter Writer => writer;
 
-    private readonly HandleParts _parts;
-    private readonly IFilesystemGate _gate;
-    private readonly Draft _draft;
-    private readonly DraftReader _reader;
-    private readonly Action<WriteHandle> _ended;
+    public override FileId File => writer.File;
 
-    /// <summary>As it was opened, with the quota that was heard last.</summary>
-    private Capability _capability;
-    private TransferRefusal? _failure;
-    private bool _isOver;
-    private bool _wasLonger;
-    private bool _hasCommitted;
+    public override long Length => writer.Length;
 
-    /// <summary>Blocks that the changes touch, some perhaps counted several times, and the last of them.</summary>
-    private long _blocks;
-    private long _lastBlock;
+    public override Instant Modified => writer.Modified;
 
-    /// <param name="ended">Is called when it has let go of the draft.</param>
-    public WriteHandle(HandleParts parts, IFilesystemGate gate, Draft draft, Action<WriteHandle> ended)
-    {
-        _parts = parts;
-        _gate = gate;
-        _draft = draft;
-        _ended = ended;
-        _reader = new DraftReader(parts, gate, draft);
-        _capability = SignedCapability.Peek(draft.Capability)!;
-        Lease = new HandleLease(parts, () => (_capability, File));
-    }
-
-    public override FileId File => _draft.Basis.File;
-
-    public override long Length => _draft.Length;
-
-    /// <summary>Through it the file's directory knows where `stat` hears the answered length.</summary>
-    public HandleLease Lease { get; }
-
-    /// <summary>Others are to see a greater length than the committed one; any thread may ask.</summary>
-    public bool IsLonger => _draft.Basis.IsStored && AnsweredEnd > _draft.Basis.Length;
-
-    /// <summary>The capability of the open, and the filesystem that has the draft.</summary>
-    public Admission Admission => new(new ChainGrant(_capability, _draft.Capability, 0), _gate);
-
-    /// <summary>By which the client finds the file again at a gateway, once it is stored.</summary>
-    public string HeldAs => Sign(_capability with { File = File });
-
-    /// <summary>Where the changes end that are not committed; any thread may ask.</summary>
-    public long AnsweredEnd => IsChanged && !IsAllOrNothing ? Length : 0;
-
-    public override Instant Modified => _capability.Modified ?? _draft.Modified;
-
-    /// <summary>The changes since the last commit count only if the client commits them.</summary>
-    public bool IsAllOrNothing => _capability.Handle!.IsAllOrNothing || HasCheckpoint;
-
-    public bool HasCheckpoint => _draft.Basis.HasCheckpoint;
-
-    public bool IsChanged => _draft.Bytes > 0;
-
-    /// <summary>It has changes that count when its client is gone. After a refusal, a file is not replaced.</summary>
-    public bool IsKeptUnasked =>
-        IsChanged && !IsAllOrNothing && MayCommitEarly && (_failure is null || _draft.Basis.IsStored);
-
-    /// <summary>Before its first commit, a file that must meet a size or a checksum is not complete.</summary>
-    private bool MayCommitEarly =>
-        _draft.Basis.IsStored || (!IsAllOrNothing && (ulong)Length >= _capability.Content.MinSize);
-
-    /// <summary>A new name shows an empty file at once. Who loses a race for it asks anew.</summary>
-    public async Task BeginAsync(CancellationToken cancel)
-    {
-        if (_draft.Basis.IsStored)
-            return;
-        if (!_capability.Handle!.IsNew || !MayCommitEarly)
-        {
-            _gate.End(await _gate.BeginAsync(_capability, cancel)); // the directory need not wait for this open
-            return;
-        }
-        try
-        {
-            var empty = _capability with { Handle = null, Client = null };
-            await new DraftCommit(_parts, _draft, _capability).StoreAsync(new ChainGrant(empty, Sign(empty), 0));
-            _hasCommitted = true;
-        }
-        catch (EosException)
-        {
-            await CommitAsync();
-        }
-    }
-
-    public override async Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
-        _failure ??= await TransferStep.Run(AdmitAsync(at, length, cancel));
+    public override Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
+        InTurnAsync(() => writer.ExpectAsync(at, length, cancel));
 
     public override async Task<TransferRefusal?> WriteAsync(
         long at,
@@ -116,7 +32,7 @@ internal sealed class WriteHandle : FileHandle
     )
     {
         var began = Stopwatch.GetTimestamp();
-        var refusal = await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => Write(bytes, at, now));
+        var refusal = await ChangeAsync(at, at + bytes.Length, () => writer.WriteAsync(at, bytes, cancel));
         if (refusal is null && Account is { } account)
             await account.MovedAsync(isWrite: true, at, bytes.Length, began, cancel);
         return refusal;
@@ -124,7 +40,7 @@ internal sealed class WriteHandle : FileHandle
 
     public override async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
-        using var changes = new PatientReader(source, _parts.Settings.ClientTimeout, cancel);
+        using var changes = new PatientReader(source, clientTimeout, cancel);
         var applied = UpdateFrames.ApplyAsync(
             changes,
             async (at, bytes, _) =>
@@ -138,8 +54,7 @@ internal sealed class WriteHandle : FileHandle
             async (length, _) => Check(await SetLengthAsync(length, cancel)),
             cancel
         );
-        var refusal = await TransferStep.Run(applied);
-        return _failure ??= refusal;
+        return await TransferStep.Run(applied) is { } failure ? await FailAsync(failure) : null;
 
         static void Check(TransferRefusal? refusal)
         {
@@ -148,206 +63,67 @@ internal sealed class WriteHandle : FileHandle
         }
     }
 
-    public override async Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
-        await ExpectAsync(length, 0, cancel) ?? await ChangeAsync(now => _draft.SetLength(length, now));
+    public override Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
+        ChangeAsync(length, long.MaxValue, () => writer.SetLengthAsync(length, cancel));
 
     public override async Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
-        if ((_capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal)
-            return new(0, refusal);
         var began = Stopwatch.GetTimestamp();
-        var read = await TransferStep.Run(_reader.ReadAsync(into, at, cancel));
+        var read = await InTurnAsync(() => writer.ReadAsync(into, at, cancel));
         if (Account is { } account)
             await account.MovedAsync(isWrite: false, at, read.Value, began, cancel);
         return read;
     }
 
     /// <summary>Once begun, a commit goes on also when its client is gone.</summary>
-    public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => SyncAsync();
+    public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => InTurnAsync(writer.SyncAsync);
 
-    /// <summary>Null: the changes are in the file, on stable storage.</summary>
-    public async Task<TransferRefusal?> SyncAsync() =>
-        _failure ?? (IsChanged && MayCommitEarly && !HasCheckpoint ? await StepAsync(CommitAsync) : null);
+    /// <inheritdoc cref="SyncAsync"/>
+    public override Task<TransferRefusal?> CloseAsync(CancellationToken cancel) => InTurnAsync(writer.CloseAsync);
 
-    /// <summary>Commits; the changes from here on count together, at the checkpoint's end.</summary>
-    public async Task<TransferRefusal?> BeginCheckpointAsync()
-    {
-        if (HasCheckpoint)
-            return new TransferRefusal(Errno.Invalid, "the file has a checkpoint already");
-        if (IsChanged && !MayCommitEarly)
-            return new TransferRefusal(Errno.NotSupported, "a file that counts only as a whole has no checkpoints");
-        return await SyncAsync() ?? await ChangeAsync(_ => _draft.Rebase(_draft.Basis with { HasCheckpoint = true }));
-    }
+    /// <inheritdoc cref="DraftWriter.BeginCheckpointAsync"/>
+    public Task<TransferRefusal?> BeginCheckpointAsync() => InTurnAsync(writer.BeginCheckpointAsync);
 
-    /// <param name="counts">False: the file is as it was at the checkpoint's begin.</param>
-    public async Task<TransferRefusal?> EndCheckpointAsync(bool counts)
-    {
-        if (_failure is not null || !HasCheckpoint)
-            return _failure ?? new TransferRefusal(Errno.NoEntry, "the file has no checkpoint");
-        if (counts && IsChanged && MayCommitEarly)
-            return await StepAsync(CommitAsync);
-        return await ChangeAsync(_ =>
+    /// <inheritdoc cref="DraftWriter.EndCheckpointAsync"/>
+    public Task<TransferRefusal?> EndCheckpointAsync(bool counts) =>
+        InTurnAsync(() => writer.EndCheckpointAsync(counts));
+
+    /// <inheritdoc cref="DraftWriter.LeaveAsync"/>
+    public Task<TransferRefusal?> LeaveAsync(Instant since) => InTurnAsync(() => writer.LeaveAsync(since));
+
+    public override Task AbandonAsync() =>
+        InTurnAsync(async () =>
         {
-            if (!counts)
-                _draft.Restart(_draft.Basis);
-            _draft.Rebase(_draft.Basis with { HasCheckpoint = false });
-        });
-    }
-
-    /// <inheritdoc cref="SyncAsync(CancellationToken)"/>
-    public override Task<TransferRefusal?> CloseAsync(CancellationToken cancel) => CloseAsync();
-
-    /// <summary>Null: all that was answered is in the file. After a refused write, what came before it is.</summary>
-    public async Task<TransferRefusal?> CloseAsync()
-    {
-        if (_isOver)
-            return _failure;
-        if (HasCheckpoint)
-            await EndCheckpointAsync(counts: false);
-        if (_failure is null ? IsChanged || !_draft.Basis.IsStored : IsKeptUnasked)
-            await StepAsync(CommitAsync);
-        await EndAsync(keepsDraft: false);
-        var untold = await TellClosedAsync();
-        return _failure ??= untold;
-    }
-
-    public override Task AbandonAsync() => EndAsync(keepsDraft: false);
-
-    /// <summary>
-    /// The client is gone. Its draft stays, for it may come back; so do changes that can't be committed now.
-    /// </summary>
-    /// <returns>Why they are not committed; null: they are, or were not to be.</returns>
-    public async Task<TransferRefusal?> LeaveAsync(Instant since)
-    {
-        if (_isOver)
-            return null;
-        var refusal = IsKeptUnasked ? await TransferStep.Run(CommitAsync(since)) : null;
-        var mayPass = refusal?.Why is not (Errno.Stale or Errno.NotPermitted or Errno.AccessDenied or Errno.Exists);
-        await EndAsync(keepsDraft: refusal is null ? _failure is null : mayPass);
-        await TellClosedAsync();
-        return refusal;
-    }
-
-    private async Task<TransferRefusal?> TellClosedAsync() =>
-        _hasCommitted ? await _parts.TellClosedAsync(_capability, File) : null;
-
-    private async Task AdmitAsync(long at, long bytes, CancellationToken cancel)
-    {
-        var end = (ulong)at + (ulong)bytes;
-        if (end > _capability.Allowed && _draft.Basis.IsStored)
-        {
-            var now = await _parts.Reopen(new Reopening(_draft.Capability, File, null, null), cancel);
-            _capability = _capability with { Allowed = Reopening.GrantOf(now).Capability.Allowed };
-        }
-        SizeLimits.Check(_capability, end);
-        var zeros = (long)Math.Min(end, long.MaxValue) - _draft.Basis.Length - _draft.Bytes - bytes;
-        if (!_draft.Basis.IsStored || HoleLimit.Applies(_capability.Content.Layout.Checksum))
-            HoleLimit.Check(zeros);
-        if (_draft.Extents.Count >= MostExtents)
-            throw new EosException(Errno.OutOfMemory, $"{MostExtents} ranges were written without a sync");
-
-        if (TryReserve(at, bytes))
-            return;
-        if (IsChanged && _draft.Basis.IsStored && !IsAllOrNothing)
-        {
-            await CommitAsync();
-            if (TryReserve(at, bytes))
-                return;
-        }
-        throw new EosException(Errno.NoSpace, $"filesystem {_gate.Id} has no room for {bytes} more bytes");
-    }
-
-    /// <summary>
-    /// Room for the bytes in the draft, and for its commit. That of a stored file puts whole blocks beside the file and
-    /// then folds them in; that of a whole file can do with the room of its draft.
-    /// </summary>
-    private bool TryReserve(long at, long bytes)
-    {
-        const int size = BlockTable.UsualBlockSize;
-        var blocks = Math.Min((IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes), Math.Max(Length, at + bytes) / size);
-        var forCommit = size * (_draft.Basis.IsStored ? (2 * blocks / _capability.Content.Layout.Needed) + 3 : 1);
-        var heads = DraftLog.HeadSize * (1 + (bytes / DraftLog.LargestBody));
-        return bytes == 0 || _draft.Space.TryReserve(bytes + heads + forCommit);
-    }
-
-    /// <summary>Blocks of the range but the one in which the write before it has ended.</summary>
-    private long NewBlocksIn(long at, long bytes)
-    {
-        var (first, last) = (at / BlockTable.UsualBlockSize, (at + bytes - 1) / BlockTable.UsualBlockSize);
-        return last - first + (IsChanged && first == _lastBlock ? 0 : 1);
-    }
-
-    private void Write(ReadOnlyMemory<byte> bytes, long at, Instant now)
-    {
-        _blocks = (IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes.Length);
-        _lastBlock = (at + bytes.Length - 1) / BlockTable.UsualBlockSize;
-        _draft.Write(bytes, at, now);
-    }
-
-    private Task<TransferRefusal?> ChangeAsync(Action<Instant> change) =>
-        StepAsync(async () =>
-        {
-            change(_parts.Server.Clock.Now);
-            var isLarge = _draft.Extents.Count >= ManyExtents || _draft.Bytes >= Math.Max(ManyBytes, LargeForStripes);
-            if (isLarge && _draft.Basis.IsStored && !IsAllOrNothing)
-                await CommitAsync();
-            if (IsLonger && (!_wasLonger || Lease.Age > 2 * OpenHandles.SweepInterval))
-            {
-                _wasLonger = true;
-                await Lease.RenewAsync();
-            }
+            await writer.AbandonAsync();
+            return true;
         });
 
-    /// <summary>A commit of stripes may read all of the file: its drafts grow with it.</summary>
-    private long LargeForStripes => _capability.Content.Layout.IsCoded ? _draft.Basis.Length : 0;
-
-    /// <summary>After a failure nobody knows what the draft has: it goes.</summary>
-    private async Task<TransferRefusal?> StepAsync(Func<Task> step)
+    private async Task<TransferRefusal?> ChangeAsync(long start, long end, Func<Task<TransferRefusal?>> change)
     {
-        if (!_isOver && await TransferStep.Run(RunAsync(step)) is { } refusal)
-        {
-            _failure ??= refusal;
-            await EndAsync(keepsDraft: false);
-        }
-        return _failure;
-
-        static async Task RunAsync(Func<Task> step) => await step();
+        foreach (var other in writers.Beside(this))
+            if (await other.InTurnAsync(() => other.Writer.YieldAsync(start, end)) is { } refusal)
+                return await FailAsync(refusal with { Text = $"another writer's changes come first: {refusal.Text}" });
+        return await InTurnAsync(change);
     }
 
-    private string Sign(Capability capability) => SignedCapability.Sign(capability, _parts.Server.Keys().Current);
+    private Task<TransferRefusal> FailAsync(TransferRefusal refusal) =>
+        InTurnAsync(() => Task.FromResult(writer.Fail(refusal)));
 
-    private Task CommitAsync() => CommitAsync(goneSince: null);
-
-    private async Task CommitAsync(Instant? goneSince)
+    private async Task<T> InTurnAsync<T>(Func<Task<T>> step)
     {
-        await _reader.DisposeAsync();
-        await new DraftCommit(_parts, _draft, _capability).RunAsync(goneSince);
-        _hasCommitted = true;
-    }
-
-    private async Task EndAsync(bool keepsDraft)
-    {
-        if (_isOver)
-            return;
-        _isOver = true;
+        var turn = new TaskCompletionSource();
+        await Interlocked.Exchange(ref _lastTurn, turn.Task);
         try
         {
-            await _reader.DisposeAsync();
-            if (keepsDraft && !IsKeptUnasked)
-                _draft.Rebase(_draft.Basis); // its wait begins now
-            else if (!keepsDraft)
-                _draft.Remove();
-        }
-        catch (DiskFault fault)
-        {
-            _parts.Server.Notice($"the draft of {_capability.Path}: {fault.Message}");
+            var before = File;
+            var result = await step();
+            if (File != before)
+                writers.Move(this);
+            return result;
         }
         finally
         {
-            _draft.Dispose();
-            Account?.Stored = _draft.Basis.IsStored ? (File, (ulong)_draft.Basis.Length) : null;
-            Account?.Dispose();
-            _ended(this);
+            turn.SetResult();
         }
     }
 }

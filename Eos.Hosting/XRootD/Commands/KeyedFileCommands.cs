@@ -70,13 +70,10 @@ internal static class KeyedFileCommands
             case "convert":
                 throw ClientOnly.Refuse("file convert");
             case "workflow":
-            case "workflow":
                 return words
                     .Path(FileOf(keys))
                     .Text(keys["mgm.workflow"], "the workflow")
                     .Text(keys["mgm.event"], "the event");
-            case "convert":
-                return words;
             default:
                 throw KeyedCommands.Unknown("file", verb);
         }

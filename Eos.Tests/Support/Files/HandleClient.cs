@@ -88,10 +88,12 @@ internal sealed class HandleClient : SimClient
 
     private async Task ChangeAsync(FileChange change)
     {
+        if (!_handle!.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
+            Learn(); // another writer may have had it committed
         var refusal = await (
             change.Bytes is { } bytes
-                ? _handle!.WriteAsync(change.At, bytes, default)
-                : _handle!.SetLengthAsync(change.At, default)
+                ? _handle.WriteAsync(change.At, bytes, default)
+                : _handle.SetLengthAsync(change.At, default)
         );
         Judge($"{change}", refusal);
         if (refusal is null)
@@ -119,7 +121,7 @@ internal sealed class HandleClient : SimClient
 
     private async Task CommitAsync(bool closes)
     {
-        var refusal = await (closes ? _handle!.CloseAsync() : _handle!.SyncAsync());
+        var refusal = await (closes ? _handle!.CloseAsync(default) : _handle!.SyncAsync(default));
         Judge(closes ? "closes" : "syncs", refusal);
         if (refusal is not null)
         {
@@ -143,7 +145,7 @@ internal sealed class HandleClient : SimClient
             return; // it has heard nothing
         _isExcused = IsOver = true;
         Assert.Equal(refusal, await _handle!.WriteAsync(0, new byte[1], default));
-        Assert.Equal(refusal, await _handle.CloseAsync());
+        Assert.Equal(refusal, await _handle.CloseAsync(default));
     }
 
     private Task FlipDraftAsync()
@@ -174,7 +176,7 @@ internal sealed class HandleClient : SimClient
         if (_handle is null)
             return;
         Assert.True(_boot == Node.Disk.Boot, $"{this} goes on with a draft that a power cut may have torn");
-        if (_handle.IsChanged)
+        if (_handle.Writer.IsChanged)
             return;
         Assert.True(_writer.Stored == _writer.Changes.Count, $"{this} goes on without bytes that it was answered");
         Learn();

@@ -24,8 +24,6 @@ public sealed class EosCommandTests
 
     [Theory]
     [InlineData("rclone copy a b", "'rclone' of EOS is not there yet: 'cp -r' copies")]
-    [InlineData("--comment why io stat", "'io' of EOS is not there yet: ")]
-    [InlineData("fsck report -a", "'fsck' of EOS is not there yet: 'ns check' compares")]
     [InlineData("--comment why monit enable", "'monit' of EOS is not there yet: ")]
     [InlineData("help archive", "'archive' of EOS is not there yet (errc=95)")]
     public async Task What_is_not_there_yet_says_so_and_what_does_something_like_it(string line, string text)
