@@ -47,6 +47,9 @@ public sealed partial class FolderDisk(string root) : IDisk
         set => Volatile.Write(ref _headroom, value);
     }
 
+    /// <summary>Is told of each replica, and where it lies, just before it is deleted.</summary>
+    internal Action<FileId, string>? Deleting { get; set; }
+
     /// <summary>Where the bytes of a file lie.</summary>
     public string PathOf(FileId file) => Path.Combine(FolderOf(file), file.ToString());
 
@@ -159,7 +162,10 @@ public sealed partial class FolderDisk(string root) : IDisk
                 foreach (var file in ofFolder)
                 {
                     if (Volume.Exists(PathOf(file)))
+                    {
                         kept++;
+                        Deleting?.Invoke(file, PathOf(file));
+                    }
                     if (!Volume.Exists(RecordPath(file)))
                         never.Add(file.ToString());
                     lock (LockOf(file))

@@ -35,7 +35,12 @@ internal sealed class TrafficMeter(IClock clock)
         Enqueue(_ended, (account, clock.Now));
     }
 
-    public void Deleted(Deletion deletion) => Enqueue(_deleted, deletion);
+    /// <param name="path">Where its bytes still lie.</param>
+    public void Deleting(FileId file, FsId fs, string path)
+    {
+        if (new FileInfo(path) is { Exists: true } bytes)
+            Enqueue(_deleted, new(file, fs, (ulong)bytes.Length, Instant.From(bytes.LastWriteTimeUtc), clock.Now));
+    }
 
     public IEnumerable<(TransferAccount Account, Instant At)> TakeEnded() => Drain(_ended);
 

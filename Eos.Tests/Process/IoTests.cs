@@ -49,6 +49,8 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         Assert.Contains("uid=99 measurement=bytes_read", await CliAsync("io", "stat", "-a", "-n", "-m"));
         Assert.Contains("nread=1 rb=1000000 path=/eos/dev/counted/", await CliAsync("io", "ns", "-b", "-100", "-m"));
         Assert.Contains("tfcount=", await CliAsync("io", "stat", "--ss", "-m"));
+        await CliAsync("rm", path);
+        await Eventually.Is(() => TotalAsync("bytes_deleted"), bytes => bytes >= 1_000_000, "the replica is deleted");
         await one.Node.StopAsync();
         await one.Node.StartAsync();
         Assert.Equal(before + 1_000_000, await TotalAsync("bytes_written"));

@@ -1,0 +1,31 @@
+using Akka.Actor;
+using Eos.Fst;
+using Eos.Services;
+using Eos.Traffic;
+
+namespace Eos;
+
+/// <summary>The part of Eos that runs in one actor system, and where to reach it.</summary>
+/// <param name="Directories">Takes messages for any directory.</param>
+/// <param name="Views">Where filesystems of this node send their reports.</param>
+/// <param name="Gateway">Null without the role mgm.</param>
+public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRef? Gateway)
+{
+    /// <summary>Tells the configuration of the instance.</summary>
+    public IActorRef Instance { get; init; } = ActorRefs.Nobody;
+
+    /// <summary>Whether this node has the master role; asked on any thread.</summary>
+    public Func<bool> IsMaster { get; init; } = () => false;
+
+    /// <summary>Nodes whose clocks are not this one's.</summary>
+    public WrongClocks Clocks { get; init; } = new();
+
+    /// <summary>What `eos health` has said some seconds ago, in one line: `OK`, `UNKNOWN`, or the problems.</summary>
+    public Func<string> Health { get; init; } = () => "UNKNOWN";
+
+    /// <summary>Counts the transfers of this node's filesystems; null: nobody does.</summary>
+    internal TrafficMeter? Traffic { get; init; }
+}
+
+/// <summary>One filesystem that runs in this process: its actor, and what a data door sees of it.</summary>
+public sealed record EosFilesystem(IActorRef Actor, IFilesystemGate Gate);
