@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using ZstdSharp;
@@ -30,6 +31,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
         await _http.PutAsync(Http, $"{folder}/{Uri.EscapeDataString(name)}", Bytes);
         await _http.PutAsync(Http, $"{folder}/second?eos.workflow=other", Bytes);
         await one.EntryAsync("q", $"{folder}/{name}");
+        await ServiceIsAsync("state=paused queued=2");
         Assert.Empty(WorkflowNode.LinesOf(log));
 
         await one.CliAsync("space", "config", "default", "space.wfe=on");
@@ -37,6 +39,14 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
         Assert.Contains("sys.wfe.retc=\"0\"", await one.EntryAsync("d", $"{folder}/{name}"));
         Assert.Contains("No such file", await one.EntryAsync("f", $"{folder}/second"));
         Assert.Equal([$"[{name}][of 1000]"], WorkflowNode.LinesOf(log));
+        await ServiceIsAsync("state=idle queued=0 .*closew of /eos/dev/noted/second has failed");
+
+        Task ServiceIsAsync(string pattern) =>
+            Eventually.Is(
+                () => one.CliAsync("service", "ls", "-m"),
+                all => Regex.IsMatch(all, $"service=workflow {pattern}"),
+                pattern
+            );
     }
 
     [Fact]

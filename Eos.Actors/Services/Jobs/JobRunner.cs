@@ -71,6 +71,11 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         });
         Receive<InstanceProtocol.IReply>(_ => { });
         Receive<Tick>(_ => Refresh());
+        Receive<ServiceStatus>(ofOther => // of a service that has its queue elsewhere
+        {
+            if (_absences is not null && _parts.Node.Holds())
+                StoreStatus(ofOther);
+        });
         Receive<RunnerProtocol.ChangeJobs>(ChangeJobs);
         Receive<IFinal>(answer =>
         {
@@ -142,6 +147,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     protected override void PreStart()
     {
         _parts.Node.Views.Tell(new ViewProtocol.Subscribe());
+        Context.System.EventStream.Subscribe(Self, typeof(ServiceStatus));
         _parts.Node.Instance.Tell(new InstanceProtocol.Subscribe());
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), _parts.Settings.Tick);
         _store

@@ -17,8 +17,8 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
 
     /// <summary>The rename into the queue of running entries is the claim: only one master gets it.</summary>
     /// <param name="stop">Interrupts the action; its outcome is still written down.</param>
-    /// <returns>Why it has failed; null: it has not.</returns>
-    public async Task<string?> RunAsync(QueueEntry waiting, CancellationToken stop, CancellationToken cancel)
+    /// <returns>Null: another has taken it.</returns>
+    public async Task<JobEnd?> RunAsync(QueueEntry waiting, CancellationToken stop, CancellationToken cancel)
     {
         QueueEntry entry;
         try
@@ -33,14 +33,14 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
     }
 
     /// <summary>Of an entry that an earlier master has left running.</summary>
-    public Task<string?> RecoverAsync(QueueEntry entry, CancellationToken cancel) =>
+    public Task<JobEnd?> RecoverAsync(QueueEntry entry, CancellationToken cancel) =>
         FinishAsync(
             entry,
             _ => Task.FromResult(WorkflowOutcome.Failed(Errno.Interrupted, "its master was lost")),
             cancel
         );
 
-    private async Task<string?> FinishAsync(
+    private async Task<JobEnd?> FinishAsync(
         QueueEntry entry,
         Func<WorkflowJob, Task<WorkflowOutcome>> run,
         CancellationToken cancel
@@ -81,9 +81,8 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         await client.SetAttributesAsync(path, result, cancel: cancel);
         var due = isRetried ? (parts.Clock.Now + delay).Seconds : entry.At;
         await queue.MoveAsync(entry, entry with { Queue = next, At = due }, cancel);
-        return next == WorkflowNames.Failed
-            ? $"{entry.Event} of {what.Path}: {outcome.ForClient(entry.Event)!.Text}"
-            : null;
+        var failure = outcome.ForClient($"{entry.Event} of {PlainText.Name(what.Path)}");
+        return new JobEnd(entry, next == WorkflowNames.Gone ? null : failure, isRetried);
     }
 
     private async Task<WorkflowJob> JobOfAsync(
@@ -183,3 +182,6 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         }
     }
 }
+
+/// <param name="Failure">Null: it is done, or its file is gone.</param>
+internal sealed record JobEnd(QueueEntry Entry, Refusal? Failure, bool IsRetried);

@@ -3,6 +3,7 @@ using Akka.Event;
 using Eos.Client;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Operations;
 using Eos.Views;
 using Eos.Workflows;
 
@@ -16,6 +17,9 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
 {
     public const string Name = "workflow-engine";
 
+    /// <summary>As `service ls` calls it.</summary>
+    private const string Service = "workflow";
+
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(1);
 
@@ -23,6 +27,8 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     private readonly EosClient _client;
     private readonly WorkflowQueue _queue;
     private readonly QueuedJobs _jobs;
+    private readonly ServiceLedger _ledger = new(new ServiceStatus(Service, "off"));
+    private readonly IActorRef _self = Context.Self;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _end = new();
     private volatile WorkflowSwitches _switches = new(Gateway.GatewayProtocol.NoOptions);
@@ -31,6 +37,8 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     private CancellationTokenSource? _pass;
     private Instant _passed;
     private Instant _pruned;
+    private ulong _waiting;
+    private int _running;
 
     public WorkflowEngine(WorkflowParts parts)
     {
@@ -44,7 +52,13 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
             if (!_switches.Records)
                 _pass?.Cancel();
         });
-        Receive<Look>(_ => Begin());
+        Receive<Look>(_ =>
+        {
+            Begin();
+            Context.System.EventStream.Publish(Status);
+        });
+        Receive<Counted>(counted => _waiting = counted.Waiting);
+        Receive<JobEnd>(Note);
         Receive<Passed>(passed =>
         {
             _pass?.Dispose();
@@ -58,6 +72,24 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(WorkflowParts parts) => Akka.Actor.Props.Create(() => new WorkflowEngine(parts));
+
+    private ServiceStatus Status
+    {
+        get
+        {
+            var running = (ulong)Volatile.Read(ref _running);
+            return _ledger.Read(running > 0, _parts.Clock.Now) with
+            {
+                State =
+                    !_switches.Records ? "off"
+                    : !_switches.Runs ? "paused"
+                    : running > 0 ? "running"
+                    : "idle",
+                Queued = _switches.Records ? _waiting : 0,
+                Running = running,
+            };
+        }
+    }
 
     private bool MayRun => _switches.Runs && _parts.MayAct();
 
@@ -76,7 +108,12 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     private void Begin()
     {
         var now = _parts.Clock.Now;
-        if (_pass is not null || !MayRun || (now - _passed).Duration() < _switches.Interval - (Step / 2))
+        if (
+            _pass is not null
+            || !_switches.Records
+            || !_parts.MayAct()
+            || (now - _passed).Duration() < _switches.Interval - (Step / 2)
+        )
             return;
         var prunes = (now - _pruned).Duration() >= PruneInterval;
         _pruned = prunes ? now : _pruned;
@@ -88,12 +125,13 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     private async Task<Passed> PassAsync(Instant now, bool prunes, CancellationToken stop)
     {
         var cancel = _end.Token;
+        _self.Tell(new Counted(await _queue.CountAsync(cancel).ConfigureAwait(false)));
         await foreach (
             var left in _queue
                 .ListAsync(WorkflowNames.Running, new Instant(long.MaxValue), cancel)
                 .ConfigureAwait(false)
         )
-            Note(await _jobs.RecoverAsync(left, cancel).ConfigureAwait(false));
+            _self.Tell(await _jobs.RecoverAsync(left, cancel).ConfigureAwait(false));
         var hadWork = false;
         await Parallel
             .ForEachAsync(
@@ -105,7 +143,16 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
                 async (entry, _) =>
                 {
                     hadWork = true;
-                    Note(await _jobs.RunAsync(entry, stop, cancel));
+                    Interlocked.Increment(ref _running);
+                    try
+                    {
+                        if (await _jobs.RunAsync(entry, stop, cancel) is { } end)
+                            _self.Tell(end);
+                    }
+                    finally
+                    {
+                        Interlocked.Decrement(ref _running);
+                    }
                 }
             )
             .ConfigureAwait(false);
@@ -114,11 +161,21 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
         return new Passed(hadWork, null);
     }
 
-    private void Note(string? failure)
+    private void Note(JobEnd end)
     {
-        if (failure is not null)
-            _log.Warning("{0}", failure);
+        _ledger.NoteSeen();
+        _waiting -= Math.Min(_waiting, end.IsRetried ? 0ul : 1);
+        if (end.Failure is not { } failure)
+        {
+            _ledger.NoteDone(end.Entry.File, 0);
+            return;
+        }
+        _ledger.NoteFailure(end.Entry.File, end.Entry.Workflow, failure, isFinal: !end.IsRetried, _parts.Clock.Now);
+        if (!end.IsRetried)
+            _log.Warning("{0}", failure.Text);
     }
+
+    private sealed record Counted(ulong Waiting);
 
     private sealed record Look;
 

@@ -56,6 +56,20 @@ internal sealed class WorkflowQueue(EosClient client, string instance)
         }
     }
 
+    /// <summary>About how many entries wait: the totals of directories are some seconds old.</summary>
+    public async Task<ulong> CountAsync(CancellationToken cancel)
+    {
+        var count = 0ul;
+        await foreach (var day in ListAsync(_root, cancel))
+        await foreach (var queue in ListAsync($"{_root}/{day.Name}", cancel))
+            if (queue.Name is WorkflowNames.Queued or WorkflowNames.Retried)
+                count += (await client.InfoAsync($"{_root}/{day.Name}/{queue.Name}", cancel) as DirectoryInformation)
+                    ?.Tree
+                    .Files
+                    ?? 0;
+        return count;
+    }
+
     /// <summary>One rename. An entry that has its new name already is the same event, and is replaced.</summary>
     /// <exception cref="EosException">ENOENT: another has moved it. EEXIST: the same event runs.</exception>
     public async Task<QueueEntry> MoveAsync(QueueEntry entry, QueueEntry to, CancellationToken cancel)
