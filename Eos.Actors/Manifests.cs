@@ -27,6 +27,7 @@ public static class Manifests
         .. EntryWire.Manifests,
         .. GhostWire.Manifests,
         ChangeTape.Manifest,
+        TakeVersion.Manifest,
         .. QuotaStore.Manifests,
         .. MoveWire.Manifests,
         .. DetachedWire.Manifests,

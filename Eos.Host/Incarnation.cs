@@ -131,7 +131,7 @@ internal sealed class Incarnation(
                 );
             }
             if (eos.Gateway is not null)
-                await NodeFilesystems.ServingAsync(system, eos, _filesystems.Keys, _ended.Token);
+                await NodeFilesystems.ServingAsync(system, eos, _filesystems, _ended.Token);
             _mayCommit = true;
             if (_filesystems.Count > 0)
                 await _doors!.WaitForRecoveryAsync(_ended.Token);

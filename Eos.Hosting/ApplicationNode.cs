@@ -130,7 +130,7 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
         var eos = EosNode.Start(system, Roles, () => key, name: _name);
         _forFiles = DataServerLink.Connect(system, eos, new Settings(_config, "eos.http").Duration("gateway-timeout"));
         _filesystems = NodeFilesystems.Start(system, eos, settings, _name, folder, port, rootPort: 0);
-        await NodeFilesystems.ServingAsync(system, eos, _filesystems.Keys, _ended.Token);
+        await NodeFilesystems.ServingAsync(system, eos, _filesystems, _ended.Token);
         _state = "up";
         var client = ClientSettings.From(new Settings(_config, "eos.client"));
         setup.Gateway.SetResult(GatewayLink.To(system, eos.Gateway!, client));

@@ -34,9 +34,8 @@ internal static class NodeFilesystems
         EosFilesystem StartOne(uint id)
         {
             var path = folder.Filesystem(id);
-            StableStorage.CreateFolder(path);
             var disk = new FolderDisk(path);
-            var uuid = disk.ReadLabel().Uuid ?? Guid.NewGuid().ToString("d");
+            var uuid = FindUuid(disk) ?? Guid.NewGuid().ToString("d");
             var group = $"{settings.Space}.{settings.Group}";
             var identity = new FstProtocol.FsIdentity(
                 new FsId(id),
@@ -55,6 +54,20 @@ internal static class NodeFilesystems
         }
     }
 
+    /// <summary>A disk that fails does not keep its node from starting: its filesystem says what is wrong.</summary>
+    private static string? FindUuid(FolderDisk disk)
+    {
+        try
+        {
+            StableStorage.CreateFolder(disk.Root);
+            return disk.ReadLabel().Uuid;
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            return null;
+        }
+    }
+
     /// <summary>
     /// Returns when the namespace answers through this node, its filesystems are known, and its view has heard of as
     /// many of each other member, or waited long enough for them.
@@ -62,7 +75,7 @@ internal static class NodeFilesystems
     public static async Task ServingAsync(
         ActorSystem system,
         EosHandles eos,
-        IReadOnlyCollection<FsId> filesystems,
+        IReadOnlyDictionary<FsId, EosFilesystem> filesystems,
         CancellationToken cancel
     )
     {
@@ -78,13 +91,25 @@ internal static class NodeFilesystems
         while (filesystems.Count > 0)
         {
             var rows = (await root.FilesystemsAsync(cancel)).Rows;
-            var own = rows.Where(r => filesystems.Contains(r.Report.Identity.Id)).ToList();
             var others = cluster.State.Members.Count(IsOtherStore);
             var isHeard = rows.Length >= (others + 1) * filesystems.Count;
             var isLate = SystemClock.Instance.Now - begun > 2 * reports;
-            if ((isHeard || isLate) && own.Count == filesystems.Count && own.All(HasBooted))
+            var waited = filesystems.Keys.Except(rows.Where(HasBooted).Select(row => row.Id));
+            if ((isHeard || isLate) && (await Task.WhenAll(waited.Select(IsOutAsync))).All(isOut => isOut))
                 return;
             await timer.WaitForNextTickAsync(cancel);
+        }
+
+        async Task<bool> IsOutAsync(FsId id)
+        {
+            try
+            {
+                return await filesystems[id].Actor.Ask<bool>(new FilesystemProtocol.AskIsOut(), reports, cancel);
+            }
+            catch (AskTimeoutException)
+            {
+                return false;
+            }
         }
 
         bool IsOtherStore(Member member) =>
@@ -93,6 +118,7 @@ internal static class NodeFilesystems
             && member.UniqueAddress != cluster.SelfUniqueAddress;
 
         static bool HasBooted(FsView row) =>
-            row.Active == Activity.Online || row.Report.Health.Boot is FstProtocol.BootStatus.BootFailure;
+            row.Active == Activity.Online
+            || row.Report.Health.Boot is FstProtocol.BootStatus.BootFailure or FstProtocol.BootStatus.OperationError;
     }
 }

@@ -23,6 +23,7 @@ public sealed class FsBootOperation(
             .. filesystems.Select(fs => new FstProtocol.OrderBoot(fs.Id)
             {
                 Sweeps = request.Options.ContainsKey("syncdisk"),
+                Relabels = request.Options.ContainsKey("replaced"),
             }),
         ]);
         return Task.FromResult<IFinal>(AdminOperation.Part(request, [], [.. filesystems.Select(Line)]));

@@ -155,6 +155,8 @@ internal static class FsVerbs
             return Unknown(f);
         if (f.Has("syncmgm") && f.Has("syncdisk"))
             return Refuse(Errno.Invalid, "fs boot takes --syncmgm or --syncdisk");
+        if (f.Has("replaced") && (f.Word(0) == "*" || f.Has("syncmgm")))
+            return Refuse(Errno.Invalid, "fs boot --replaced takes one filesystem, and no --syncmgm");
         if (f.Has("syncmgm"))
             return all is [{ Report.Identity: var fs }]
                 ? Run(facts => new FsResyncOperation(f.Request, fs, f.Who, facts))

@@ -25,6 +25,7 @@ internal static class NsVerbs
                 ? Refuse(Errno.NotPermitted, "only root can reset the counters")
                 : Count(new GatewaySignals.ReadCounts(f.Has("all"), f.Has("apps"), f.Has("reset")))
         ),
+        new("ns", "salvage", AdminRight.Root, f => Run(facts => new SalvageOperation(f, facts))),
         new("ns", "cache set", AdminRight.Root, SetCache),
         new("ns", "cache drop", AdminRight.Root, _ =>
             Broadcast(

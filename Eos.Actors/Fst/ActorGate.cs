@@ -71,7 +71,11 @@ public sealed class ActorGate(
     {
         try
         {
-            await actor.Ask<RepairEnded>(new Repair(new FoundBad(replica, fault)), patience, cancel);
+            await actor.Ask<RepairEnded>(
+                new Repair(new FoundBad(replica, fault) { IsAwaited = true }),
+                patience,
+                cancel
+            );
         }
         catch (AskTimeoutException)
         {

@@ -10,32 +10,43 @@ internal static class DamageRules
     /// <summary>Replicas of each kind in one report. The others follow when the master has looked at these.</summary>
     private const int MostReported = 100;
 
-    public static FilesystemStep OnFoundBad(FilesystemState s, FoundBad x)
+    /// <summary>Longer than the repair of a stripe is tried.</summary>
+    private static readonly TimeSpan StripeRest = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ReplicaRest = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// A repair asks the other places, which so find their copies bad. After a failure it rests unless somebody waits:
+    /// else the places of a lost or removed file would set each other off for ever.
+    /// </summary>
+    public static FilesystemStep OnFoundBad(FilesystemState s, FoundBad x, Instant now)
     {
         var file = x.Replica.Capability.File;
-        if (s.Bad.Contains(file))
-            return FilesystemStep.To(s, new FilesystemEffect.ToRestorer(x));
-
-        var faults =
-            x.Fault == ReplicaFault.Missing
-                ? s.Faults with
-                {
-                    Missing = s.Faults.Missing + 1,
-                }
-                : s.Faults with
-                {
-                    Broken = s.Faults.Broken + 1,
-                };
-        return FilesystemStep.To(
-            s with
-            {
-                Bad = s.Bad.Add(file),
-                Faults = faults,
-            },
-            new FilesystemEffect.ToRestorer(x),
-            new FilesystemEffect.Report()
-        );
+        if (!s.Bad.Contains(file))
+            return FilesystemStep.To(
+                WithBad(s, file, x.Fault),
+                new FilesystemEffect.ToRestorer(x),
+                new FilesystemEffect.Report()
+            );
+        var rest = x.Replica.Capability.Content.Layout.IsCoded ? StripeRest : ReplicaRest;
+        return !x.IsAwaited && s.Resting.TryGetValue(file, out var failed) && now - failed < rest
+            ? FilesystemStep.To(s)
+            : FilesystemStep.To(s, new FilesystemEffect.ToRestorer(x));
     }
+
+    public static FilesystemState EndRests(FilesystemState s, Instant now)
+    {
+        var over = s.Resting.Where(rest => now - rest.Value >= StripeRest).Select(rest => rest.Key);
+        return s.Resting.IsEmpty ? s : s with { Resting = s.Resting.RemoveRange(over) };
+    }
+
+    /// <summary>A scanner knows no other places, so the repair is the master's.</summary>
+    public static FilesystemStep OnScanFound(FilesystemState s, ScanFound x) =>
+        FilesystemStep.To(
+            (s.Bad.Contains(x.File) ? s : WithBad(s, x.File, x.Fault)) with
+            {
+                Unrepaired = s.Unrepaired.SetItem(x.File, x.Fault),
+            }
+        );
 
     public static FilesystemStep OnMadeGood(FilesystemState s, FileId file)
     {
@@ -48,23 +59,39 @@ internal static class DamageRules
             {
                 Bad = s.Bad.Remove(file),
                 Unrepaired = s.Unrepaired.Remove(file),
+                Resting = s.Resting.Remove(file),
                 Faults = faults,
             },
             new FilesystemEffect.Report()
         );
     }
 
-    public static FilesystemStep OnLeftBad(FilesystemState s, LeftBad x) =>
-        FilesystemStep.To(s with { Unrepaired = s.Unrepaired.SetItem(x.File, x.Fault) });
+    public static FilesystemStep OnLeftBad(FilesystemState s, LeftBad x, Instant now) =>
+        FilesystemStep.To(
+            s with
+            {
+                Unrepaired = s.Unrepaired.SetItem(x.File, x.Fault),
+                Resting = s.Bad.Contains(x.File) ? s.Resting.SetItem(x.File, now) : s.Resting,
+            }
+        );
 
-    public static FilesystemStep OnExamined(FilesystemState s, FileId file) =>
-        FilesystemStep.To(s with { Unrepaired = s.Unrepaired.Remove(file) });
+    /// <summary>Where many wait, the next ones are reported as soon as the master has room for them.</summary>
+    public static FilesystemStep OnExamined(FilesystemState s, FileId file)
+    {
+        var next = s with { Unrepaired = s.Unrepaired.Remove(file) };
+        return next.Unrepaired.Count is > 0 and var left && left < s.Unrepaired.Count && left % (MostReported / 2) == 0
+            ? FilesystemStep.To(next, new FilesystemEffect.Report())
+            : FilesystemStep.To(next);
+    }
 
     /// <summary>A filesystem that does not serve says so: what it can't find may be there all the same.</summary>
     public static FilesystemStep OnOrder(FilesystemState s, ReplicaOrder order)
     {
         if (s.Booted)
-            return FilesystemStep.To(s, new FilesystemEffect.ToRestorer(order));
+            return FilesystemStep.To(
+                s,
+                order.Kind == OrderKind.List ? new FilesystemEffect.List(order) : new FilesystemEffect.ToRestorer(order)
+            );
 
         var refusal = OrderResult.Of(order, Errno.TryAgain, $"filesystem {order.Fs} does not serve: {s.Health.Text}");
         return FilesystemStep.To(s, new FilesystemEffect.Reply(refusal));
@@ -72,4 +99,11 @@ internal static class DamageRules
 
     public static ImmutableArray<FileId> Reported(FilesystemState s, ReplicaFault fault) =>
         [.. s.Unrepaired.Where(bad => bad.Value == fault).Select(bad => bad.Key).Take(MostReported)];
+
+    private static FilesystemState WithBad(FilesystemState s, FileId file, ReplicaFault fault)
+    {
+        var (missing, broken) = fault == ReplicaFault.Missing ? (1u, 0u) : (0u, 1u);
+        var faults = s.Faults with { Missing = s.Faults.Missing + missing, Broken = s.Faults.Broken + broken };
+        return s with { Bad = s.Bad.Add(file), Faults = faults };
+    }
 }

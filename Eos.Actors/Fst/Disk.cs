@@ -23,6 +23,9 @@ public interface IDisk
     ///     is not mounted.</param>
     void Attach(FsId id, string uuid, bool labelled);
 
+    /// <summary>ENODEV if the mount has lost the label that it was attached with.</summary>
+    internal void CheckLabel() { }
+
     /// <summary>Bytes and inodes as the operating system counts them.</summary>
     DiskSpace Space();
 
@@ -79,6 +82,15 @@ public interface IDisk
 
     /// <summary>Opens the file's bytes if they were updated more often; null: they were not.</summary>
     IStoredBytes? OpenNewer(FileId file, uint generation);
+
+    /// <summary>Opens the file's bytes without a record, also if they were put aside; null: there are none.</summary>
+    internal (IVolumeFile Bytes, Instant Written)? OpenBare(FileId file) => null;
+
+    /// <summary>The head of the record of the file's kept bytes; null: one of both is missing.</summary>
+    internal ReplicaRecord? FindRecord(FileId file) => null;
+
+    /// <summary>The same of all files with higher numbers, in order. Lazy.</summary>
+    internal IEnumerable<ReplicaRecord> ListRecords(FileId after) => [];
 
     /// <summary>Gives kept bytes another record, durably; ENOENT if the file is not kept as that open.</summary>
     void Rewrite(ReplicaRecord record);
@@ -184,7 +196,10 @@ public interface IStoredBytes : IDisposable
 /// <param name="Free">For us, without what the system reserves for root.</param>
 /// <param name="Busy">How long the device has had something to do, since the machine started; zero where the system
 ///     does not say.</param>
-public readonly record struct DiskSpace(ulong Capacity, ulong Free, ulong Inodes, ulong InodesFree, TimeSpan Busy);
+public readonly record struct DiskSpace(ulong Capacity, ulong Free, ulong Inodes, ulong InodesFree, TimeSpan Busy)
+{
+    internal bool IsReadOnly { get; init; }
+}
 
 /// <summary>What lies in one folder of a mount.</summary>
 /// <param name="Kept">Whole replicas.</param>

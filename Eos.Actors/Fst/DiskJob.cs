@@ -28,6 +28,10 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
                 () => new Deleted(x.Directory, x.Files, disk.Delete(x.Files), null),
                 no => new Deleted(x.Directory, x.Files, 0, no)
             ),
+            FilesystemEffect.List { Order: var x } => new(
+                () => OrderResult.Of(x) with { Listed = [.. disk.ListRecords(x.File).Take((int)x.Limit)] },
+                no => OrderResult.Of(x, no.Why, no.Text)
+            ),
             _ => throw new InvalidOperationException($"no hand for {effect.GetType().Name}"),
         };
 
@@ -39,6 +43,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
 
     private static Measured Measure(IDisk disk, FilesystemFacts facts)
     {
+        disk.CheckLabel();
         disk.DropInterrupted(facts.Now + -facts.Settings.InterruptedLife);
         return new Measured(disk.Space(), null);
     }

@@ -42,6 +42,9 @@ public sealed record FilesystemParts(
     /// Makes the actor that makes replicas anew, from the filesystem's own; null: bad replicas are only counted.
     /// </summary>
     public Func<IActorRef, Props>? Restorer { get; init; }
+
+    /// <summary>The child that reads all replicas in time; null: there is no index to go by.</summary>
+    internal Props? Scanner { get; init; }
 }
 
 /// <summary>
@@ -160,6 +163,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         _parts.Instance.Tell(new InstanceProtocol.Subscribe());
         if (_parts.Restorer is { } restorer)
             _restorer = Context.ActorOf(restorer(Self), "restorer");
+        if (_parts.Scanner is { } scanner)
+            Context.ActorOf(scanner, "scanner");
         base.PreStart();
     }
 
@@ -196,7 +201,16 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 : UsualScanRate
         );
 
-    private FilesystemFacts Facts => new(_parts.Clock.Now, _session, _parts.Identity, _parts.Status, _settings);
+    /// <summary>It stays who it was labelled as, whatever was mounted when its node started.</summary>
+    private FstProtocol.FsIdentity Identity =>
+        _state.Memory.Uuid is { Length: > 0 } uuid && uuid != _parts.Identity.Uuid
+            ? _parts.Identity with
+            {
+                Uuid = uuid,
+            }
+            : _parts.Identity;
+
+    private FilesystemFacts Facts => new(_parts.Clock.Now, _session, Identity, _parts.Status, _settings);
 
     private void Handle(object input)
     {
@@ -303,7 +317,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 break;
             default:
                 var job = DiskJob.For(effect, disk, Facts, _parts.System);
-                _lane.Run(job.Run, job.Failed).PipeTo(Self);
+                _lane.Run(job.Run, job.Failed).PipeTo(effect is FilesystemEffect.List ? Sender : Self);
                 break;
         }
     }

@@ -52,7 +52,11 @@ public static class FilesystemProtocol
     public sealed record Settle(FileId File, OpenId Open, Settlement Settlement);
 
     /// <summary>A replica of this filesystem was wanted, and is not there or not what the directory recorded.</summary>
-    public sealed record FoundBad(ChainGrant Replica, ReplicaFault Fault);
+    public sealed record FoundBad(ChainGrant Replica, ReplicaFault Fault)
+    {
+        /// <summary>A writer or an administrator waits for the repair.</summary>
+        internal bool IsAwaited { get; init; }
+    }
 
     /// <summary>The same of a door that waits. Answered <see cref="RepairEnded"/>, whatever came of it.</summary>
     internal sealed record Repair(FoundBad Found);
@@ -79,6 +83,24 @@ public static class FilesystemProtocol
     public sealed record Leave;
 
     public sealed record Left;
+
+    /// <summary>Answered with whether the instance does not count this filesystem.</summary>
+    internal sealed record AskIsOut;
+
+    // signals: from the scanner, a child
+
+    /// <summary>Answered <see cref="ScanTerms"/>.</summary>
+    internal sealed record AskScanTerms;
+
+    /// <param name="Doubts">See <see cref="FilesystemState.Doubts"/>.</param>
+    /// <param name="Reported">Bad replicas that the master has not looked at yet.</param>
+    internal sealed record ScanTerms(bool Serves, int Doubts, int Reported)
+    {
+        public static ScanTerms Of(FilesystemState s) =>
+            new(s is { Booted: true, HasSwept: true, IsLeaving: false }, s.Doubts, s.Unrepaired.Count);
+    }
+
+    internal sealed record ScanFound(FileId File, ReplicaFault Fault);
 
     // signals: from the configuration
 

@@ -56,6 +56,9 @@ public abstract record FilesystemEffect
     /// <summary>Start to look for what earlier runs left.</summary>
     public sealed record Sweep : FilesystemEffect;
 
+    /// <summary>Answer an order of <see cref="OrderKind.List"/>.</summary>
+    internal sealed record List(ReplicaOrder Order) : FilesystemEffect;
+
     /// <summary>Start to give blocks their checksums where they have none.</summary>
     public sealed record SumBlocks : FilesystemEffect;
 }
@@ -96,10 +99,10 @@ public static class FilesystemRules
             End x => TransferRules.End(s, x.Transfer, facts),
             Hold x => HoldRules.Hold(s, x, facts),
             Settle x => HoldRules.Settle(s, x),
-            FoundBad x => DamageRules.OnFoundBad(s, x),
+            FoundBad x => DamageRules.OnFoundBad(s, x, facts.Now),
             Correct x => FilesystemStep.To(s, new FilesystemEffect.ToDirectory(x.Correction)),
             MadeGood x => DamageRules.OnMadeGood(s, x.File),
-            LeftBad x => DamageRules.OnLeftBad(s, x),
+            LeftBad x => DamageRules.OnLeftBad(s, x, facts.Now),
             Examined x => DamageRules.OnExamined(s, x.File),
             ReplicaOrder x => DamageRules.OnOrder(s, x),
             FstProtocol.RestoreReplica or FstProtocol.VerifyReplica or FstProtocol.ConvertFile => FilesystemStep.To(
@@ -113,10 +116,10 @@ public static class FilesystemRules
             FstProtocol.CommitRefused x => TransferRules.OnRefused(s, x, facts),
             FstProtocol.CommitUnknown => FilesystemStep.To(s),
             Kept x => FoldRules.OnKept(s, x, facts),
-            Discarded x => x.Refusal is { } refusal ? Trouble(s, refusal) : FilesystemStep.To(s),
+            Discarded x => x.Refusal is { } refusal ? MountRules.Trouble(s, refusal) : FilesystemStep.To(s),
             FstProtocol.DropReplicas x => DropRules.Order(s, x, facts),
             FstProtocol.OrderSweep x => OnSweepOrdered(s, x),
-            FstProtocol.OrderBoot x => OnBootOrdered(s, x),
+            FstProtocol.OrderBoot x => MountRules.OnBootOrdered(s, x),
             Configure x => OnConfigured(s, x),
             Leave => FilesystemStep.To(s with { IsLeaving = true }, new FilesystemEffect.Report()),
             Deleted x => DropRules.OnDeleted(s, x, facts),
@@ -125,12 +128,15 @@ public static class FilesystemRules
             Unwanted x => DropRules.OnUnwanted(s, x, facts),
             Swept x => OnSwept(s, x.Counts),
             BlocksSummed x => FilesystemStep.To(s with { Unsummed = s.Unsummed - Math.Min(s.Unsummed, x.Replicas) }),
-            Attached x => OnAttached(s, x, facts),
-            Measured x => OnMeasured(s, x),
+            Attached x => MountRules.OnAttached(s, x, facts),
+            Measured x => MountRules.OnMeasured(s, x),
             ReportTick => FilesystemStep.To(
                 s,
                 s.Booted ? new FilesystemEffect.Measure() : new FilesystemEffect.Attach(s.Memory.Uuid.Length > 0)
             ),
+            AskScanTerms => FilesystemStep.To(s, new FilesystemEffect.Reply(ScanTerms.Of(s))),
+            ScanFound x => DamageRules.OnScanFound(s, x),
+            AskIsOut => FilesystemStep.To(s, new FilesystemEffect.Reply(MountRules.IsOut(s, facts))),
             RetryTick => Retry(s, facts),
             _ => throw new InvalidOperationException($"no rule for {input.GetType().Name}"),
         };
@@ -177,57 +183,6 @@ public static class FilesystemRules
             Broken = DamageRules.Reported(s, ReplicaFault.Broken),
         };
 
-    /// <summary>
-    /// A disk that fails takes no new transfers until it can be attached again. EAGAIN is a shortage of the process.
-    /// </summary>
-    internal static FilesystemStep Trouble(
-        FilesystemState s,
-        Refusal refusal,
-        params ImmutableArray<FilesystemEffect> effects
-    )
-    {
-        var failed = new FstProtocol.FsHealth(FstProtocol.BootStatus.OperationError, refusal.Why, refusal.Text);
-        return FilesystemStep.To(
-            refusal.Why == Errno.TryAgain ? s : s with { Health = failed },
-            [.. effects, new FilesystemEffect.Report()]
-        );
-    }
-
-    private static FilesystemStep OnAttached(FilesystemState s, Attached x, FilesystemFacts facts)
-    {
-        if (x.Refusal is { } refusal)
-        {
-            var status =
-                s.Health.Boot == FstProtocol.BootStatus.OperationError
-                    ? FstProtocol.BootStatus.OperationError
-                    : FstProtocol.BootStatus.BootFailure;
-            return FilesystemStep.To(
-                s with
-                {
-                    Health = new FstProtocol.FsHealth(status, refusal.Why, refusal.Text),
-                },
-                new FilesystemEffect.Report()
-            );
-        }
-
-        if (s.Booted)
-            return FilesystemStep.To(s);
-        var next = s with
-        {
-            Health = new FstProtocol.FsHealth(FstProtocol.BootStatus.Booted, Errno.None, ""),
-            Space = x.Space,
-        };
-        ImmutableArray<FilesystemEffect> effects = [new FilesystemEffect.Report()];
-        (next, var deletions) = DropRules.Resume(next, facts);
-        return s.Memory.Uuid.Length == 0
-            ? FilesystemStep.Store(
-                next,
-                new Labelled(facts.Identity.Id, facts.Identity.Uuid),
-                [.. effects, .. deletions]
-            )
-            : FilesystemStep.To(next, [.. effects, .. deletions]);
-    }
-
     /// <summary>Only the newest master is obeyed; the sweep runs once in a run of the actor.</summary>
     private static FilesystemStep OnSweepOrdered(FilesystemState s, FstProtocol.OrderSweep x)
     {
@@ -242,30 +197,6 @@ public static class FilesystemRules
                 new FilesystemEffect.Report()
             )
             : FilesystemStep.To(next, new FilesystemEffect.Sweep(), new FilesystemEffect.Report());
-    }
-
-    /// <summary>
-    /// The mount and its label are looked at anew; what runs goes on. Another sweep begins only when the last one has
-    /// ended.
-    /// </summary>
-    private static FilesystemStep OnBootOrdered(FilesystemState s, FstProtocol.OrderBoot x)
-    {
-        var next = s with { Health = new FstProtocol.FsHealth(FstProtocol.BootStatus.Booting, Errno.None, "booting") };
-        ImmutableArray<FilesystemEffect> effects =
-        [
-            new FilesystemEffect.Report(),
-            new FilesystemEffect.Attach(s.Memory.Uuid.Length > 0),
-        ];
-        return x.Sweeps && s.HasSwept
-            ? FilesystemStep.To(
-                next with
-                {
-                    HasSwept = false,
-                    Counted = s.Replicas,
-                },
-                [.. effects, new FilesystemEffect.Sweep()]
-            )
-            : FilesystemStep.To(next, effects);
     }
 
     /// <summary>What lay there when the sweep began, and what has come and gone since.</summary>
@@ -299,14 +230,9 @@ public static class FilesystemRules
             new FilesystemEffect.Reply(new Idle([.. x.Opens.Where(held => !TransferRules.Uses(s, held))]))
         );
 
-    private static FilesystemStep OnMeasured(FilesystemState s, Measured x) =>
-        x.Refusal is { } refusal
-            ? Trouble(s, refusal)
-            : FilesystemStep.To(s with { Space = x.Space, System = x.System }, new FilesystemEffect.Report());
-
     private static FilesystemStep Retry(FilesystemState s, FilesystemFacts facts)
     {
-        (s, var commits) = TransferRules.Repeat(s, facts);
+        (s, var commits) = TransferRules.Repeat(DamageRules.EndRests(s, facts.Now), facts);
         (s, var questions) = HoldRules.Repeat(s, facts);
         (s, var notices) = DropRules.Repeat(s, facts);
         (s, var deletions) = s.Booted ? DropRules.Resume(s, facts) : (s, []);

@@ -120,6 +120,15 @@ public sealed record FilesystemState(
     internal ImmutableDictionary<TransferId, FailedFold> FailedFolds { get; init; } =
         ImmutableDictionary<TransferId, FailedFold>.Empty;
 
+    /// <summary>Bad replicas whose repair has failed a short while ago, and when.</summary>
+    internal ImmutableDictionary<FileId, Instant> Resting { get; init; } = ImmutableDictionary<FileId, Instant>.Empty;
+
+    /// <summary>Its disk was not mounted, or another one was, since it was attached last.</summary>
+    internal bool WasAway { get; init; }
+
+    /// <summary>How often in this run its disk may have come back older than it was.</summary>
+    internal int Doubts { get; init; }
+
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;
 
     public FilesystemState Apply(IEvent e) => this with { Memory = Memory.Apply(e) };

@@ -71,6 +71,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         {
             if (IsUnsettled(file, open))
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
+            CheckLabel();
             var folder = FolderOf(file);
             if (!_folders.ContainsKey(folder) || !Volume.Exists(folder))
             {
@@ -103,7 +104,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         if (!Volume.Exists(record))
         {
             if (ReadRecord(RecordPath(file))?.Open != open)
-                throw new DiskFault(Errno.NoEntry, $"no bytes of open {open} of file {file}");
+                throw Missing($"no bytes of open {open} of file {file}");
             return;
         }
         var replaces = Volume.Exists(PathOf(file));
@@ -150,6 +151,7 @@ public sealed partial class FolderDisk(string root) : IDisk
     public int Delete(IReadOnlyCollection<FileId> files) =>
         Guarded(() =>
         {
+            CheckLabel();
             foreach (var (file, open) in _updates.Keys.Where(update => files.Contains(update.File)))
                 Discard(file, open);
             var kept = 0;
@@ -224,7 +226,7 @@ public sealed partial class FolderDisk(string root) : IDisk
                     return between;
             }
 
-            throw new DiskFault(Errno.NoEntry, $"file {file} is not on this filesystem");
+            throw Missing($"file {file} is not on this filesystem");
         });
 
     /// <inheritdoc />
@@ -312,8 +314,18 @@ public sealed partial class FolderDisk(string root) : IDisk
     }
 
     /// <summary>The folder is synced with it, and so the name of the bytes is too.</summary>
-    internal void WriteRecord(ReplicaRecord record) =>
+    internal void WriteRecord(ReplicaRecord record)
+    {
         Volume.WriteFile(RecordPath(record.File, record.Open), ReplicaRecordWire.Write(record));
+        CheckLabel();
+    }
+
+    /// <summary>What a disk that is away seems to lack may be there all the same: that is EAGAIN.</summary>
+    private DiskFault Missing(string text)
+    {
+        CheckLabel(Errno.TryAgain);
+        return new DiskFault(Errno.NoEntry, text);
+    }
 
     internal static T Guarded<T>(Func<T> work)
     {

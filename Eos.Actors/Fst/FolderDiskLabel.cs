@@ -16,6 +16,9 @@ public sealed partial class FolderDisk
         "lost+found",
     ];
 
+    /// <summary>Null: it was not attached yet.</summary>
+    private volatile string? _uuid;
+
     /// <inheritdoc />
     public void Attach(FsId id, string uuid, bool labelled) =>
         Guarded(() =>
@@ -32,6 +35,7 @@ public sealed partial class FolderDisk
             {
                 if (!labelled)
                     Volume.SyncFolder(Root); // an earlier life may have ended before it did so
+                _uuid = uuid;
                 return 0;
             }
 
@@ -42,7 +46,9 @@ public sealed partial class FolderDisk
             if (labelled && foundId is null && foundUuid is null)
                 throw new DiskFault(
                     Errno.NoDevice,
-                    $"{Root} has no label, but filesystem {id} was labelled before; it seems to be not mounted any more"
+                    $"{Root} has no label, but filesystem {id} was labelled before; "
+                        + "it seems to be not mounted any more. "
+                        + $"If the disk was replaced by an empty one: 'eos fs boot {id} --replaced'"
                 );
             if (Volume.List(Root).Any(entry => !NotContent.Contains(entry.Name)))
                 throw new DiskFault(
@@ -51,8 +57,18 @@ public sealed partial class FolderDisk
                         + "needed, or write the label by hand"
                 );
             WriteLabel(uuid, wantedId);
+            _folders.Clear();
+            _uuid = uuid;
             return 0;
         });
+
+    void IDisk.CheckLabel() => CheckLabel();
+
+    private void CheckLabel(Errno why = Errno.NoDevice)
+    {
+        if (_uuid is { } uuid && Guarded(() => ReadLabel(UuidLabel)) != uuid)
+            throw new DiskFault(why, $"{Root} has lost its label: its disk is not mounted, or another one is");
+    }
 
     /// <summary>
     /// Both files or none: a label that may be lost is written anew when the mount is attached again.

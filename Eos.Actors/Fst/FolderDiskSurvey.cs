@@ -21,8 +21,48 @@ public sealed partial class FolderDisk
             yield return Guarded(() => Survey(folder));
     }
 
+    (IVolumeFile Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
+        Guarded<(IVolumeFile, Instant)?>(() =>
+            new[] { PathOf(file), Path.Combine(Root, Orphans, file.ToString()) }.FirstOrDefault(Volume.Exists)
+                is { } path
+                ? (OpenToRead(path), Volume.ChangedAt(path))
+                : null
+        );
+
+    ReplicaRecord? IDisk.FindRecord(FileId file) => FindRecord(file);
+
+    IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after)
+    {
+        CheckLabel();
+        return from number in Numbers(Root)
+            where number >= after.Value / FilesPerFolder
+            from file in Numbers(FolderOf(new FileId(number * FilesPerFolder)))
+            where file > after.Value
+            let record = FindRecord(new FileId(file))
+            where record is not null
+            select record with
+            {
+                Blocks = null,
+            };
+    }
+
+    private ReplicaRecord? FindRecord(FileId file) =>
+        Guarded(() => Volume.Exists(PathOf(file)) ? ReadRecord(RecordPath(file)) : null);
+
+    /// <summary>The names in a folder that are numbers, in order.</summary>
+    private List<ulong> Numbers(string folder) =>
+        Guarded(() =>
+            Volume
+                .List(folder)
+                .Where(entry => IsHex(entry.Name) && entry.Name.Length <= 16)
+                .Select(entry => ulong.Parse(entry.Name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))
+                .Order()
+                .ToList()
+        );
+
     private FoundFolder Survey(string folder)
     {
+        CheckLabel();
         var kept = new List<ReplicaRecord>();
         var complete = new List<ReplicaRecord>();
         var partial = new List<FstProtocol.Held>();
@@ -58,7 +98,7 @@ public sealed partial class FolderDisk
                 )
                     partial.Add(begun);
             }
-            else if (!bytes || (!names.Contains(name + RecordSuffix) && !HasOpenRecord(names, name)))
+            else if (!bytes || !HasRecord(names, path))
             {
                 strange.Add(path);
             }
@@ -67,6 +107,11 @@ public sealed partial class FolderDisk
         partial.RemoveAll(upload => Volume.Exists(NotePath(upload.File, upload.Open))); // their clients may come back
         return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
     }
+
+    /// <summary>A listing may miss a record that is renamed meanwhile, under both its names.</summary>
+    private bool HasRecord(HashSet<string> names, string path) =>
+        Path.GetFileName(path) is var name
+        && (names.Contains(name + RecordSuffix) || HasOpenRecord(names, name) || Volume.Exists(path + RecordSuffix));
 
     private static bool HasOpenRecord(HashSet<string> names, string file) =>
         names.Any(name =>

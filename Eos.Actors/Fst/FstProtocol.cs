@@ -158,6 +158,9 @@ public static partial class FstProtocol
     {
         /// <summary>And at everything that lies there, as after a start.</summary>
         public bool Sweeps { get; init; }
+
+        /// <summary>The disk was replaced: an empty mount gets the filesystem's label.</summary>
+        internal bool Relabels { get; init; }
     }
 
     /// <summary>

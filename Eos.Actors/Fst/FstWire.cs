@@ -236,8 +236,9 @@ public static class FstWire
                 {
                     w.UInt(1, m.Fs.Value);
                     w.Flag(2, m.Sweeps);
+                    w.Flag(3, m.Relabels);
                 },
-                r => new OrderBoot(FsOf(r, 1)) { Sweeps = r.Flag(2) }
+                r => new OrderBoot(FsOf(r, 1)) { Sweeps = r.Flag(2), Relabels = r.Flag(3) }
             ),
             Manifest.Create(ReportShapes.Report.Name, ReportShapes.Report.Write, ReportShapes.Report.Read),
         ];

@@ -20,6 +20,9 @@ internal enum OrderKind
 
     /// <summary>Stores the file in another layout, as the head of the new places.</summary>
     Convert = 5,
+
+    /// <summary>Tells the records of the files with higher numbers than the order's. It has no capability.</summary>
+    List = 6,
 }
 
 /// <summary>What is wrong with a replica or stripe. Append only.</summary>
@@ -75,6 +78,9 @@ internal sealed record ReplicaOrder(FsId Fs, OpId Id, OrderKind Kind, FileId Fil
 
     /// <summary>Of a conversion: a capability to write the file.</summary>
     public string Target { get; init; } = "";
+
+    /// <summary>Of a list: how many records at most.</summary>
+    public uint Limit { get; init; }
 }
 
 /// <summary>When a directory lets background work change the places of a file.</summary>
@@ -93,6 +99,9 @@ internal sealed record OrderResult(FsId Fs, OpId Id, FileId File, Errno Why, str
 
     /// <summary>Which stripe lies there; null: a replica, or nothing.</summary>
     public int? Stripe { get; init; }
+
+    /// <summary>Of a list: without the checksums of their blocks.</summary>
+    public ImmutableArray<ReplicaRecord> Listed { get; init; } = [];
 
     public bool IsDone => Why == Errno.None && !IsPending;
 

@@ -33,6 +33,7 @@ internal static class OrderWire
                     w.UInt(9, m.Ordinal);
                     w.Part(10, Condition, m.Condition);
                     w.Text(11, m.Target);
+                    w.UInt(14, m.Limit);
                 },
                 r => new ReplicaOrder(
                     new FsId(r.UInt32(1)),
@@ -48,6 +49,7 @@ internal static class OrderWire
                     Ordinal = r.UInt32(9),
                     Condition = r.OptionalPart(10, Condition),
                     Target = r.Text(11),
+                    Limit = r.UInt32(14),
                 }
             ),
             Manifest.Create<OrderResult>(
@@ -62,6 +64,7 @@ internal static class OrderWire
                     w.Flag(6, m.IsPending);
                     w.UInt(7, (ulong)m.Fault);
                     w.Optional(8, (ulong?)m.Stripe);
+                    w.Parts(12, ReplicaRecordWire.Shape, m.Listed);
                 },
                 r => new OrderResult(
                     new FsId(r.UInt32(1)),
@@ -74,6 +77,7 @@ internal static class OrderWire
                     IsPending = r.Flag(6),
                     Fault = (CopyFault)r.UInt(7),
                     Stripe = (int?)r.Optional(8),
+                    Listed = r.Parts(12, ReplicaRecordWire.Shape),
                 }
             ),
         ];

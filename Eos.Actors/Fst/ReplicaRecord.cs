@@ -35,6 +35,9 @@ public sealed record ReplicaRecord(
     /// The file was there before, and this is the same in another layout. Until it is kept, older bytes may lie here.
     /// </summary>
     public bool IsConversion { get; init; }
+
+    /// <summary>Of a stripe whose server knew them: those of the whole file, in case it loses its name.</summary>
+    internal (ulong Size, Checksum Checksum)? OfFile { get; init; }
 }
 
 /// <summary>Names a stripe. Only this counts, never the order of the file's places.</summary>

@@ -37,7 +37,7 @@ internal static class ReplicaRecordWire
             w.UInts(5, v.Holes.Runs);
         },
         r =>
-            r.UInt(1) == Format
+            r.UInt(1) <= Format
                 ? new BlockTable((int)r.UInt(2), [], [])
                 {
                     Unread = new UnreadSums((int)r.UInt(3), (int)r.UInt(4)),
@@ -55,7 +55,7 @@ internal static class ReplicaRecordWire
         r => r.Bytes(22)
     );
 
-    private static readonly Shape<ReplicaRecord> Shape = new(
+    public static readonly Shape<ReplicaRecord> Shape = new(
         "replica-record",
         (v, w) =>
         {
@@ -74,6 +74,8 @@ internal static class ReplicaRecordWire
             w.Flag(13, v.IsConversion);
             w.Part(20, ReplicaUpdate.Shape, v.Update);
             w.Part(21, Described, IsFormat2(v) ? v.Blocks : null);
+            w.Optional(23, v.OfFile?.Size);
+            w.Part(24, KernelShapes.Sum, v.OfFile?.Checksum);
         },
         r => new ReplicaRecord(
             new FileId(r.UInt(1)),
@@ -91,6 +93,7 @@ internal static class ReplicaRecordWire
             Stripe = r.Optional(11) is { } index ? new StripeMark((int)index, (int)r.UInt(12)) : null,
             IsConversion = r.Flag(13),
             Update = r.OptionalPart(20, ReplicaUpdate.Shape),
+            OfFile = r.OptionalPart(24, KernelShapes.Sum) is { } sum ? (r.Optional(23) ?? 0, sum) : null,
         }
     );
 

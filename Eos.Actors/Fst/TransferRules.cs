@@ -184,7 +184,7 @@ public static class TransferRules
             Returns = transfer is null ? s.Returns : ReturnRules.OnKept(s.Returns, transfer.Capability),
         };
         return x.Refusal is { } refusal && !gone
-            ? FilesystemRules.Trouble(next, refusal, answer)
+            ? MountRules.Trouble(next, refusal, answer)
             : FilesystemStep.To(next, answer);
     }
 
@@ -241,6 +241,8 @@ public static class TransferRules
             && s.Transfers.Values.Any(other => other.Restores && other.Capability.File == c.File)
         )
             return new Refusal(Errno.Busy, $"filesystem {fs} is making a copy of file {c.File}");
+        if (s.Health.Error == Errno.ReadOnly)
+            return new Refusal(Errno.ReadOnly, $"filesystem {fs}: {s.Health.Text}");
         return facts.StatusOf(s) < FstProtocol.ConfigStatus.WriteOnce
             ? new Refusal(Errno.ReadOnly, $"filesystem {fs} is {facts.StatusOf(s)}")
             : null;

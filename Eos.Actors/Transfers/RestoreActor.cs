@@ -19,6 +19,9 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private readonly OrderBook _orders = new();
     private readonly HashSet<(FileId, RestoreTask)> _known = [];
     private readonly List<(FileId File, IActorRef Door)> _askers = [];
+
+    /// <summary>A finding that comes during a repair may be about what that has stored.</summary>
+    private readonly Dictionary<FileId, FilesystemProtocol.FoundBad> _foundMeanwhile = [];
     private readonly RestoreSettings _settings;
     private readonly IPeers _peers;
     private readonly Restorer _restorer;
@@ -37,7 +40,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         _restorer = new Restorer(gate, peers);
         _converter = new FileConverter(gate, peers, transfers);
 
-        Receive<FilesystemProtocol.FoundBad>(x => Take(new RestoreJob(RestoreTask.Heal, x.Replica, null)));
+        Receive<FilesystemProtocol.FoundBad>(TakeFinding);
         Receive<FilesystemProtocol.Repair>(x => AnswerWhenHealed(x.Found.Replica.Capability.File));
         Receive<FstProtocol.RestoreReplica>(x =>
             Take(
@@ -95,6 +98,15 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         if (task != RestoreTask.Convert)
             return job;
         return SignedCapability.Peek(target) is { } to ? job with { Target = new ChainGrant(to, target, 0) } : null;
+    }
+
+    private void TakeFinding(FilesystemProtocol.FoundBad found)
+    {
+        var file = found.Replica.Capability.File;
+        if (!_known.Contains((file, RestoreTask.Heal)))
+            Take(new RestoreJob(RestoreTask.Heal, found.Replica, null));
+        else if (found.IsAwaited || !_foundMeanwhile.ContainsKey(file))
+            _foundMeanwhile[file] = found;
     }
 
     private void TakeOrder(ReplicaOrder order)
@@ -319,7 +331,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         switch (x.Outcome)
         {
             case RestoreOutcome.Seen when x.Verdict.Kind is { } fault:
-                Context.Parent.Tell(new FilesystemProtocol.FoundBad(job.Grant, fault));
+                Context.Parent.Tell(new FilesystemProtocol.FoundBad(job.Grant, fault) { IsAwaited = true });
                 break;
             case RestoreOutcome.Corrected when x.Correction is { } correction:
                 Context.Parent.Tell(new FilesystemProtocol.Correct(correction));
@@ -336,7 +348,12 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             return;
         if (x is { Outcome: RestoreOutcome.Failed, Verdict.Kind: { } left })
             Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, left));
+        // A stripe without a record is made as the one that seems to be missing: the master sees whether it was.
+        if (job.IsStripe && x is { Outcome: RestoreOutcome.Made, Verdict.Stripe: null })
+            Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, ReplicaFault.Broken));
         AnswerAskers(job.File);
+        if (_foundMeanwhile.Remove(job.File, out var again) && (again.IsAwaited || x.Outcome == RestoreOutcome.Made))
+            TakeFinding(again);
     }
 
     private void LogFailure(Ended x) =>

@@ -77,7 +77,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         try
         {
             using var stored = gate.Disk.Open(capability.File, capability.Open);
-            stripe = stored.Record.Stripe?.Index;
+            stripe = stored.Head.Stripe?.Index;
             var fault = FaultOfRecord(stored, capability.Content);
             if (fault == CopyFault.None && whole)
                 fault = await FaultOfBytesAsync(stored, rate, cancel);
@@ -103,6 +103,8 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     {
         var capability = job.Grant.Capability;
         var wish = job.Corrects;
+        if (gate.Disk.FindRecord(job.File) is null && await ExamineAsync(capability, whole: false) is { } fault)
+            await MakeAsync(job, fault);
         ReplicaRecord record;
         using (var stored = gate.Disk.Open(job.File, capability.Open))
         {
@@ -134,6 +136,8 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             var capability = job.Grant.Capability;
             if (fault is not null && HasLeftover(capability))
                 gate.Disk.Discard(job.File, capability.Open);
+            else if (fault is not null && gate.Disk.IsUnsettled(job.File, capability.Open))
+                gate.Disk.Keep(job.File, capability.Open); // else nothing can be stored under this open
             return job.IsStripe ? MakeStripeAsync(job) : FetchAsync(job);
         });
 
@@ -192,7 +196,8 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         {
             try
             {
-                return await FetchAsync(job, source);
+                using var bytes = await peers.ReadAsync(source, 0, job.Cancel);
+                return await FetchAsync(job, bytes, source.Place.Fs);
             }
             catch (PeerFault failure)
             {
@@ -200,14 +205,32 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             }
         }
 
-        throw last;
+        return await RecordBareAsync(job) ?? throw last;
     }
 
-    private async Task<ReplicaRecord> FetchAsync(RestoreJob job, ChainGrant source)
+    /// <summary>Where only the record is lost, the namespace's checksum vouches for the bytes, or null.</summary>
+    private async Task<ReplicaRecord?> RecordBareAsync(RestoreJob job)
     {
-        var c = source.Capability;
+        if (
+            job.Grant.Capability.Content.Checksum.Hex.Length == 0
+            || gate.Disk.OpenBare(job.File) is not var (file, written)
+        )
+            return null;
+        using var bytes = new BareBytes(file, written);
+        try
+        {
+            return gate.Disk.FindRecord(job.File) is null ? await FetchAsync(job, bytes, gate.Id) : null;
+        }
+        catch (PeerFault)
+        {
+            return null;
+        }
+    }
+
+    private async Task<ReplicaRecord> FetchAsync(RestoreJob job, IPeerBytes bytes, FsId source)
+    {
+        var c = job.Grant.Capability;
         var content = c.Content;
-        using var bytes = await peers.ReadAsync(source, 0, job.Cancel);
         return await Copier.StoreAsync(
             gate,
             job,
@@ -220,9 +243,9 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         {
             if (size != content.Size || sum != content.Checksum)
                 throw new PeerFault(
-                    source.Place.Fs,
+                    source,
                     Errno.InputOutput,
-                    $"filesystem {source.Place.Fs} gave {size} bytes with {sum.Hex}, the file has {content.Size} "
+                    $"filesystem {source} gave {size} bytes with {sum.Hex}, the file has {content.Size} "
                         + $"with {content.Checksum.Hex}"
                 );
 

@@ -165,7 +165,7 @@ internal sealed class StripeChanges : IFileChanges
             await places.WriteAsync(cells, group.At, cancel);
         }
         var whole = (isCut ? null : sum.Finish(Length)) ?? await SumAllAsync(cancel);
-        await places.FinishAsync(geometry.StripeLength, cancel);
+        await places.FinishAsync(geometry.StripeLength, ((ulong)Length, whole), cancel);
         return _next with { Size = (ulong)Length, Checksum = whole, Stripe = null };
     }
 

@@ -93,6 +93,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
             {
                 Generation = capability.Generation,
                 Stripe = new StripeMark(index, StripeGeometry.Format),
+                OfFile = (content.Size ?? 0, content.Checksum),
             };
         }
     }

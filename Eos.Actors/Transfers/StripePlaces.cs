@@ -91,11 +91,11 @@ internal sealed class StripePlaces : IAsyncDisposable
     }
 
     /// <summary>Returns when all stripes have that length and are on stable storage, beside the older bytes.</summary>
-    public async Task FinishAsync(long length, CancellationToken cancel)
+    public async Task FinishAsync(long length, (ulong Size, Checksum Checksum) file, CancellationToken cancel)
     {
         await CutAsync(length, cancel);
         var answers = _others.Values.Select(other => other.Link.FinishAsync()).ToArray();
-        var record = _next with { Size = (ulong)length, Checksum = _own.Sum() };
+        var record = _next with { Size = (ulong)length, Checksum = _own.Sum(), OfFile = file };
         _own.Complete(record);
         try
         {

@@ -53,6 +53,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
             Generation = capability.Generation,
             Blocks = null,
             Update = null,
+            OfFile = null,
         };
     }
 

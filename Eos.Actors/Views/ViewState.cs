@@ -146,6 +146,8 @@ public sealed record ViewState(
         if (keys[FsConfiguration.GeotagKey] is { Length: > 0 } geotag)
             identity = identity with { Geotag = geotag };
         var report = heard.Report with { Identity = identity, Status = keys.Status ?? heard.Report.Status };
+        if (report is { Health.Error: Errno.ReadOnly, Status: > FstProtocol.ConfigStatus.ReadOnly })
+            report = report with { Status = FstProtocol.ConfigStatus.ReadOnly };
         if (keys.Headroom is { } headroom)
             report = report with { Usage = report.Usage with { Headroom = headroom } };
         var status = configuration.GroupStatus(identity.Group);

@@ -21,18 +21,23 @@ internal static class FsDeedCommands
             Description =
                 "Also check that all files of the namespace exist; missing ones are created from other replicas.",
         };
+        var replaced = new Option<bool>("--replaced")
+        {
+            Description = "The disk was replaced by an empty one: label it, and make its files again.",
+        };
         var command = new Command("boot", "Check the mount of a filesystem again; * for all.")
         {
             which,
             disk,
             namespaces,
+            replaced,
         };
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var word = parsed.GetValue(which)!;
                 var isResync = parsed.GetValue(namespaces);
-                var options = new[] { disk, namespaces }
+                var options = new[] { disk, namespaces, replaced }
                     .Where(parsed.GetValue)
                     .Select(o => KeyValuePair.Create(o.Name.TrimStart('-'), ""))
                     .ToList();

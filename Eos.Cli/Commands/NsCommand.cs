@@ -12,6 +12,7 @@ internal static class NsCommand
             NsStatCommand.Build(session),
             NsMasterCommand.Build(session),
             NsCheckCommand.Build(session),
+            NsSalvageCommand.Build(session),
             NsCacheCommand.Build(session),
             NsBenchmark.Build(session),
             Reports.Verb(

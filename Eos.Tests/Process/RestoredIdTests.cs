@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class RestoredIdTests
 {
     [Fact]
-    public async Task No_id_is_used_again_after_two_restores_of_one_checkpoint()
+    public async Task No_id_is_used_again_after_two_restores_of_one_checkpoint_and_later_files_are_salvaged()
     {
         using var script = StartScript.OfThisBuild();
         script["EOS_QUIET"] = "1";
@@ -30,6 +30,8 @@ public sealed class RestoredIdTests
                 echo $inode
               done
             done
+            until ./eos ns salvage >&2; do sleep 1; done
+            ./eos cat "/eos/dev/lost+found/$(./eos ls /eos/dev/lost+found)" | cmp - eos
             """
         );
 

@@ -75,6 +75,15 @@ internal static class HealthRules
             );
         }
 
+        var readOnly = places.View.Filesystems.Where(fs => fs.Value.Report.Health.Error == Errno.ReadOnly);
+        if (readOnly.Select(fs => fs.Key).Except(absent).ToList() is { Count: > 0 } mounted)
+            yield return new(
+                HealthLevel.Warning,
+                "nodes",
+                $"{Named("filesystem", mounted)} mounted read-only",
+                "See the kernel's log, and mount the disk again or drain it."
+            );
+
         if (away[false].Any())
             yield return new(
                 HealthLevel.Warning,

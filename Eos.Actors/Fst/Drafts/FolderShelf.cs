@@ -22,6 +22,7 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
     public IDraftFile Create(string name) =>
         Guarded(() =>
         {
+            disk.CheckLabel();
             if (!_volume.Exists(_folder))
                 _volume.CreateFolder(_folder);
             return Open(name, FileMode.Create);

@@ -78,8 +78,11 @@ internal sealed class LocalVolume : IVolume
     {
         if (OperatingSystem.IsLinux())
         {
-            var (unit, blocks, available, inodes, inodesFree, _) = Posix.StatFilesystem(root);
-            return new DiskSpace(unit * blocks, unit * available, inodes, inodesFree, BlockDevice.Busy(root));
+            var (unit, blocks, available, inodes, inodesFree, _, isReadOnly) = Posix.StatFilesystem(root);
+            return new DiskSpace(unit * blocks, unit * available, inodes, inodesFree, BlockDevice.Busy(root))
+            {
+                IsReadOnly = isReadOnly,
+            };
         }
 
         var drive = new DriveInfo(root);

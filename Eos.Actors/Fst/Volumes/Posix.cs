@@ -53,13 +53,14 @@ internal static partial class Posix
         ulong Available,
         ulong Inodes,
         ulong InodesFree,
-        ulong Id
+        ulong Id,
+        bool IsReadOnly
     ) StatFilesystem(string path)
     {
         var words = stackalloc ulong[32]; // struct statvfs: eleven words and a little more on 64-bit Linux
         if (statvfs(path, words) != 0)
             throw Fault(path);
-        return (words[1], words[2], words[4], words[5], words[6], words[8]);
+        return (words[1], words[2], words[4], words[5], words[6], words[8], (words[9] & 1) != 0);
     }
 
     /// <summary>Unlike <see cref="File.Exists"/>, it does not take a failure of the disk for a no.</summary>

@@ -63,6 +63,7 @@ internal static class ClientOnly
             [
                 "node txgw",
                 "ns check",
+                "ns salvage",
                 "recycle project",
                 "health",
                 "health all",

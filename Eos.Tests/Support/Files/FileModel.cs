@@ -73,9 +73,7 @@ internal sealed class FileModel
         writer.Stored = Math.Max(writer.Stored, to);
         writer.Next = commit.Next;
         Commits++;
-        _world.Note(
-            $"{name} is file {commit.File}, open {commit.Open} of {writer}, on {string.Join(',', commit.Locations)}"
-        );
+        _world.Note($"{name} is file {commit.File}, by {writer}, on {string.Join(',', commit.Locations)}");
     }
 
     private void CheckCopies(string name, FileRecord found, ModelFile file)

@@ -17,7 +17,7 @@ internal sealed class FileNemesis
     {
         _world = world;
         _model = model;
-        Action[] all = [FailCalls, FailSyncs, Fill, BreakLinks, Stall, () => Kill(false), () => Kill(true)];
+        Action[] all = [FailCalls, FailSyncs, Fill, Unmount, BreakLinks, Stall, () => Kill(false), () => Kill(true)];
         _faults = [.. all.Where(_ => Chances.Of(0.4))];
         _often = Chances.Pick([0.03, 0.1, 0.3]);
         Damages = Chances.Of(0.5);
@@ -117,7 +117,10 @@ internal sealed class FileNemesis
     {
         var copies = _world.Eos.FilesOn(node.Id).Select(node.Inspector.PathOf);
         var wanted = copies.SelectMany(path => (string[])[path, $"{path}.rec", $"{path}.pages"]);
-        return node.Disk.Names.Keys.Where(path => SimDisk.IsIn(path, SimDisk.Replicas)).Except(wanted);
+        return node
+            .Disk.Names.Keys.Where(path => SimDisk.IsIn(path, SimDisk.Replicas))
+            .Except(wanted)
+            .Concat(node.Disk.MountPoint.Names.Keys.Skip(1));
     }
 
     private void EndFaults()
@@ -125,6 +128,7 @@ internal sealed class FileNemesis
         _world.Losing = _world.Loop.Stalling = 0;
         foreach (var node in _world.Nodes)
         {
+            node.Disk.IsUnmounted = false;
             node.Disk.Failing = 0;
             node.Disk.FailsSyncOf = null;
             node.Disk.Leave(null);
@@ -150,6 +154,13 @@ internal sealed class FileNemesis
     private void Fill() =>
         SomeNodes("disks are full")
             .ForEach(node => node.Disk.Leave(Chances.Pick([0, SimInode.PageSize, Chances.Below(1 << 20)])));
+
+    private void Unmount()
+    {
+        var node = Chances.Pick(_world.Nodes);
+        _world.Note($"the disk of node {node.Id} is unmounted");
+        node.Disk.IsUnmounted = true;
+    }
 
     private void BreakLinks()
     {

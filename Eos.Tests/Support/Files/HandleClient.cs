@@ -106,7 +106,8 @@ internal sealed class HandleClient : SimClient
     {
         var refusal = await _handle!.SetLengthAsync(long.MaxValue - Film.Chances.Below(1000), default);
         Note("grows absurdly", refusal);
-        Assert.True(refusal?.Why == Errno.FileTooLarge, $"{this} is not told that no file is so large");
+        var isTold = refusal?.Why == Errno.FileTooLarge || (refusal is not null && HasReason(refusal));
+        Assert.True(isTold, $"{this} is not told that no file is so large");
         await FailAsync(refusal!);
     }
 
@@ -129,7 +130,7 @@ internal sealed class HandleClient : SimClient
             return;
         }
         IsOver = closes;
-        if (!closes && _writer.File is null && (IsAllOrNothing || _writer.Changes.Count == 0))
+        if (!closes && Capability.Updates is null && (IsAllOrNothing || _writer.Changes.Count == 0))
             return;
         Assert.True(
             _writer.File is not null && _writer.Stored == _writer.Changes.Count,
@@ -152,7 +153,7 @@ internal sealed class HandleClient : SimClient
     {
         if (Film.Damages && Node.Disk.Flip($"{SimDisk.Root}/.eosdrafts/{Draft.NameOf(Capability.Open)}"))
         {
-            _isExcused = true;
+            _isExcused = Film.HasDamagedDraft = true;
             Note("has a byte of its draft flipped", null);
         }
         return Task.CompletedTask;
@@ -190,10 +191,16 @@ internal sealed class HandleClient : SimClient
         _writer.Known = _writer.Stored;
     }
 
+    /// <summary>Who writes over the bytes of another handle commits those first, and so meets their damage.</summary>
+    private bool HasReason(TransferRefusal refusal) =>
+        !Film.IsCalm
+        || !HasItsFile
+        || _isExcused
+        || (Film.HasDamagedDraft && refusal.Text.EndsWith("damaged on disk", StringComparison.Ordinal));
+
     private void Judge(string deed, TransferRefusal? refusal)
     {
         Note(deed, refusal);
-        var hasReason = !Film.IsCalm || !HasItsFile || _isExcused;
-        Assert.True(refusal is null || hasReason, $"{this} is refused though nothing fails");
+        Assert.True(refusal is null || HasReason(refusal), $"{this} is refused though nothing fails");
     }
 }

@@ -48,6 +48,8 @@ internal sealed class OpenFilesFilm
 
     public int Troubles => _nemesis.Troubles;
 
+    public bool HasDamagedDraft { get; set; }
+
     public bool Damages => _nemesis.Damages;
 
     /// <exception cref="Violation">It names the seed and the step, and tells the story.</exception>

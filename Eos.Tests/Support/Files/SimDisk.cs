@@ -35,6 +35,11 @@ internal sealed class SimDisk(Chances chances, IClock clock)
     /// <summary>The next sync of a file with this in its path fails.</summary>
     public string? FailsSyncOf { get; set; }
 
+    /// <summary>Paths lead to <see cref="MountPoint"/>; files that are open stay.</summary>
+    public bool IsUnmounted { get; set; }
+
+    public SimDisk MountPoint => field ??= new SimDisk(chances, clock);
+
     /// <summary>Grows with each change, so that a check need not look again without one.</summary>
     public long Changes { get; set; }
 

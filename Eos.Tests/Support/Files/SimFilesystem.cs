@@ -79,7 +79,7 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     Task IFilesystemGate.RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan patience, CancellationToken _)
     {
-        FoundBad(replica, fault);
+        Handle(new FoundBad(replica, fault) { IsAwaited = true });
         return _restorer.WhenHealedAsync(replica.Capability.File, patience);
     }
 

@@ -55,6 +55,8 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         catch (Exception failure) when (failure is EosException or DiskFault)
         {
             world.Note($"fs {fs.Id}: {job.Task} of file {job.File} fails: {failure.Message}");
+            if (job.Task == RestoreTask.Heal)
+                fs.Handle(new FilesystemProtocol.LeftBad(job.File, ReplicaFault.Broken));
         }
         _running.Remove((job.File, job.Task), out var ended);
         ended!.SetResult();

@@ -57,7 +57,11 @@ internal sealed class SimServers
 
     public Guid NewSession() => new(++_sessions, 0, 0, new byte[8]);
 
-    public void Note(string line) => Story.Add($"{Eos.Now.Nanoseconds / 1_000_000 % 100_000_000, 8} {line}");
+    public void Note(string line)
+    {
+        Story.Add($"{Eos.Now.Nanoseconds / 1_000_000 % 100_000_000, 8} {line}");
+        Assert.True(Story.Count < 5000, "something goes on without end");
+    }
 
     /// <summary>Asks the gateway, whose orders go to the filesystems.</summary>
     public IFinal Ask(Func<Head, IRequest> request, uint uid = 0)

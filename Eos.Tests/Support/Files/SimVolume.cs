@@ -5,19 +5,21 @@ namespace Eos.Tests.Support.Files;
 
 /// <summary>A simulated disk as one run of a process has it. When the process is dead, every call fails.</summary>
 /// <param name="dies">Is called when the fuse burns; null: this is an inspector, whose calls never fail.</param>
-internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
+internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
 {
     public bool IsDead { get; set; }
 
     /// <summary>The process dies at the call of this number from now; 0: at none.</summary>
     public int Fuse { get; set; }
 
-    public Guid Boot => disk.Boot;
+    public Guid Boot => own.Boot;
+
+    private SimDisk Disk => dies is not null && own.IsUnmounted ? own.MountPoint : own;
 
     public IVolumeFile Open(string path, FileMode mode, FileAccess access, bool isExclusive, FileOptions options)
     {
         MayFail();
-        var inode = disk.Names.GetValueOrDefault(path);
+        var inode = Disk.Names.GetValueOrDefault(path);
         if (inode is not null && mode == FileMode.CreateNew)
             throw Failure(Errno.Exists);
         if (inode is { LockedBy.IsDead: false })
@@ -25,24 +27,24 @@ internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
         if (inode is null && mode == FileMode.Open)
             throw new FileNotFoundException(path);
         if (inode is null)
-            Add(path, inode = new SimInode { Changed = disk.Now });
+            Add(path, inode = new SimInode { Changed = Disk.Now });
         if (mode == FileMode.Create)
             inode.SetLength(0);
         inode.LockedBy = isExclusive ? this : null;
-        return new OpenFile(this, disk, inode, path);
+        return new OpenFile(this, Disk, inode, path);
     }
 
     public bool Exists(string path)
     {
         MayFail();
-        return disk.Names.ContainsKey(path);
+        return Disk.Names.ContainsKey(path);
     }
 
     public IEnumerable<(string Name, bool IsFolder)> List(string folder)
     {
         if (!Exists(folder))
             throw new DirectoryNotFoundException(folder);
-        var inside = disk.Names.Where(name => SimDisk.IsIn(name.Key, folder));
+        var inside = Disk.Names.Where(name => SimDisk.IsIn(name.Key, folder));
         return [.. inside.Select(name => (Path.GetFileName(name.Key), name.Value is null))];
     }
 
@@ -50,8 +52,8 @@ internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
     {
         if (!Exists(path))
             return null;
-        var bytes = new byte[disk.Names[path]!.Length];
-        disk.Names[path]!.Read(bytes, 0);
+        var bytes = new byte[Disk.Names[path]!.Length];
+        Disk.Names[path]!.Read(bytes, 0);
         return bytes;
     }
 
@@ -77,13 +79,13 @@ internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
     {
         if (!Exists(from))
             throw new FileNotFoundException(from);
-        disk.Move(from, to);
+        Disk.Move(from, to);
     }
 
     public void Remove(string path)
     {
         if (Exists(path))
-            disk.Remove(path);
+            Disk.Remove(path);
     }
 
     public void CreateFolder(string path)
@@ -96,23 +98,23 @@ internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
     public void SyncFolder(string path)
     {
         MayFail();
-        disk.SyncFolder(path);
+        Disk.SyncFolder(path);
     }
 
     public void Forget(string path)
     {
         if (!IsDead)
-            disk.Names.GetValueOrDefault(path)?.Forget();
-        disk.Changes++;
+            Disk.Names.GetValueOrDefault(path)?.Forget();
+        Disk.Changes++;
     }
 
-    public Instant ChangedAt(string path) => Exists(path) ? disk.Names[path]!.Changed : Instant.Epoch;
+    public Instant ChangedAt(string path) => Exists(path) ? Disk.Names[path]!.Changed : Instant.Epoch;
 
     public void Touch(string path)
     {
         if (!Exists(path))
             throw new FileNotFoundException(path);
-        disk.Names[path]!.Changed = disk.Now;
+        Disk.Names[path]!.Changed = Disk.Now;
     }
 
     public DiskSpace Measure(string root) => new(1ul << 40, FindRoom(root).Free, 1 << 20, 1 << 20, TimeSpan.Zero);
@@ -120,16 +122,16 @@ internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
     public (ulong Free, ulong Device) FindRoom(string root)
     {
         MayFail();
-        return ((ulong)disk.Free, (ulong)Environment.CurrentManagedThreadId); // runs on other threads share no lock
+        return ((ulong)Disk.Free, (ulong)Environment.CurrentManagedThreadId); // runs on other threads share no lock
     }
 
     private static IOException Failure(Errno why) => new($"the simulated disk says: {why.Text()}", (int)why);
 
     private void Add(string path, SimInode? inode)
     {
-        if (!disk.Names.ContainsKey(Path.GetDirectoryName(path)!))
+        if (!Disk.Names.ContainsKey(Path.GetDirectoryName(path)!))
             throw new DirectoryNotFoundException(path);
-        disk.Add(path, inode);
+        Disk.Add(path, inode);
     }
 
     /// <param name="begin">What a call that fails has done before.</param>
@@ -138,7 +140,7 @@ internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
         if (IsDead)
             throw Failure(Errno.InputOutput);
         var isLast = Fuse > 0 && --Fuse == 0;
-        if (!isLast && (dies is null || !disk.Chances.Of(disk.Failing)))
+        if (!isLast && (dies is null || !Disk.Chances.Of(Disk.Failing)))
             return;
         begin?.Invoke();
         if (isLast)
@@ -170,7 +172,11 @@ internal sealed class SimVolume(SimDisk disk, Action? dies) : IVolume
         public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
         {
             var bytes = pieces is [var only] ? only : (byte[])[.. pieces[0].Span, .. pieces[1].Span];
-            Begin(() => Put(bytes[..disk.Chances.Below(Math.Max(1, bytes.Length))], at));
+            Begin(() => // a write is torn between pages only
+            {
+                var end = (at + disk.Chances.Below(Math.Max(1, bytes.Length))) / SimInode.PageSize * SimInode.PageSize;
+                Put(bytes[..(int)Math.Max(0, end - at)], at);
+            });
             if (inode.SpaceMissing(at, bytes.Length) > disk.Free)
                 throw Failure(Errno.NoSpace);
             Put(bytes, at);

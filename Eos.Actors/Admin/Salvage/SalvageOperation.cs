@@ -1,0 +1,202 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// One page of `ns salvage`: compares the records on all disks with the index, in the order of the files' numbers.
+/// Each difference is a record. The first line is the value of `after` for the next page, or empty; the others warn.
+/// </summary>
+internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
+    : ReplicaOperation(asked.Request.Head, asked.Who, facts)
+{
+    /// <summary>Files of a page, about; their paths must fit into a message.</summary>
+    private const int PageFiles = 128;
+    private const int Room = 40_000;
+    private const uint RootOnly = 0x1c0;
+
+    private HashSet<FsId> _online = [];
+    private DirectoryId? _lostAndFound;
+
+    private EosPath Folder => EosPath.Root.Child("eos").Child(Facts.Settings.Instance).Child("lost+found");
+
+    private bool IsDry => asked.Has("dry-run");
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        _ = ulong.TryParse(asked.Option("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after);
+        var places = Facts.Places;
+        _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
+        var limit = (uint)Math.Max(2, PageFiles / Math.Max(1, _online.Count));
+        var lists = await Context.OrderAsync(
+            [
+                .. _online.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, new(after), "")
+                {
+                    Limit = limit,
+                }),
+            ],
+            Patience
+        );
+        if (lists.FirstOrDefault(list => !list.IsDone) is { } silent)
+            return Refuse(Errno.TryAgain, $"filesystem {silent.Fs} does not list its files: {silent.Text}");
+        if (
+            await Context.ReadRowsAsync(NamespaceIndex.Files, default, NamespaceIndex.Key(new FileId(after)), PageFiles)
+            is not { } rows
+        )
+            return Refuse(Errno.NotSupported, "this instance has no indexes");
+
+        var named = rows.Rows.ToDictionary(row => FileOf(row.Key), row => NamespaceIndex.SpotOf(row.Value.Span));
+        var found = lists
+            .SelectMany(list => list.Listed.Select(record => (list.Fs, Record: record)))
+            .ToLookup(copy => copy.Record.File);
+        var last = lists
+            .Where(list => list.Listed.Length == limit)
+            .Select(list => list.Listed[^1].File.Value)
+            .Concat(rows.More ? [named.Keys.Max().Value] : [])
+            .Append(ulong.MaxValue)
+            .Min();
+        var files = named.Keys.Union(found.Select(copies => copies.Key)).Where(file => file.Value <= last).Order();
+        return await CompareAsync([.. files], named, found, last);
+    }
+
+    private static FileId FileOf(ReadOnlyMemory<byte> key) =>
+        new(System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(key.Span[^sizeof(ulong)..]));
+
+    private async Task<IFinal> CompareAsync(
+        List<FileId> files,
+        Dictionary<FileId, NamespaceIndex.Spot> named,
+        ILookup<FileId, (FsId Fs, ReplicaRecord Record)> found,
+        ulong last
+    )
+    {
+        var replies = await AskAllAsync(
+            from directory in files.Where(named.ContainsKey).GroupBy(file => named[file].Directory)
+            from some in directory.Chunk(LookupFiles.Most)
+            select new LookupFiles(directory.Key, Facts.NewOp(), [.. some])
+        );
+        var entries = replies.OfType<FilesFound>().SelectMany(reply => reply.Files).ToLookup(entry => entry.File.Id);
+        var records = new List<AdminRecord>();
+        var room = Room;
+        foreach (var file in files)
+        {
+            var record = default(AdminRecord);
+            if (!named.TryGetValue(file, out var spot))
+                record = await NameAsync(file, found[file]);
+            else if (entries[file].FirstOrDefault() is { } entry && !SalvageRules.HasBytes(entry.File, found[file]))
+                record = await FindBytesAsync(spot.Directory, entry, found[file]);
+            if (record is null)
+                continue;
+            records.Add(record);
+            if ((room -= record.Pairs.Sum(pair => pair.Key.Length + pair.Value.Length)) < 0)
+                return PageOf(records, file.Value);
+        }
+        return PageOf(records, last);
+    }
+
+    private Report PageOf(List<AdminRecord> records, ulong last)
+    {
+        if (last != ulong.MaxValue)
+            return new Report(Op, [.. records], [last.ToString(CultureInfo.InvariantCulture)]);
+        var away = Facts.View().Filesystems.Keys.Except(_online).Take(100).ToList();
+        var warning = $"these filesystems do not serve, and were not compared: {string.Join(' ', away)}";
+        return new Report(Op, [.. records], away.Count == 0 ? [""] : ["", warning]);
+    }
+
+    /// <summary>Bytes without a name. The index was read after the disks, so they are of no new file.</summary>
+    private async Task<AdminRecord> NameAsync(FileId id, IEnumerable<(FsId Fs, ReplicaRecord Record)> found)
+    {
+        if (SalvageRules.FindVersion(found, Facts.Now) is not { } file)
+            return RecordOf("fragment", id, 0, found.Select(copy => copy.Fs), "");
+        var path = Folder.Child(id.ToString());
+        var record = RecordOf("nameless", id, file.Content.Size, file.Content.Locations, path.ToString());
+        if (IsDry)
+            return record;
+        if (await MakeFolderAsync() is { } refusal)
+            return record.Add("error", refusal);
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Adopt(
+            _lostAndFound!.Value,
+            call,
+            path.Name,
+            file,
+            VersionRules.All
+        ));
+        return WithOutcome(record, reply);
+    }
+
+    /// <summary>A name whose places seem to lack its bytes. Null: they have them, or one of them is away.</summary>
+    private async Task<AdminRecord?> FindBytesAsync(
+        DirectoryId directory,
+        FileEntry entry,
+        IEnumerable<(FsId Fs, ReplicaRecord Record)> found
+    )
+    {
+        var file = entry.File;
+        var places = file.Content.Locations;
+        if (places.Any(fs => !_online.Contains(fs) && Facts.View().Filesystems.ContainsKey(fs)))
+            return null;
+
+        // what was committed a moment ago is not listed yet
+        var path = await AscendAsync(directory, new([entry.Name])) ?? EosPath.Root.Child(entry.Name);
+        var asked = places.RemoveAll(fs => !_online.Contains(fs));
+        var text = Capability(path, directory, file, asked);
+        var looks = asked.IsEmpty
+            ? []
+            : await Context.OrderAsync(
+                [.. asked.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.Look, file.Id, text))],
+                Patience
+            );
+        if (looks.Count(look => !look.IsDone || look.Fault != CopyFault.Missing) >= file.Content.Layout.Needed)
+            return null;
+
+        if (
+            SalvageRules.FindVersion(found, Facts.Now) is not { } other
+            || other.Content.Generation < file.Content.Generation
+        )
+            return RecordOf("lost", file.Id, file.Content.Size, places, path.ToString());
+        if (other.Open == file.Open)
+            other = other with { Times = file.Times, Content = file.WithLocations(other.Content.Locations).Content };
+        var state = other.Open == file.Open ? "moved" : "changed";
+        var record = RecordOf(state, file.Id, other.Content.Size, other.Content.Locations, path.ToString());
+        return IsDry
+            ? record
+            : WithOutcome(
+                record,
+                await ChangeWithOwnIdAsync(call => new TakeVersion(directory, call, entry.Name, file.Open, other))
+            );
+    }
+
+    /// <summary>Null: it is there.</summary>
+    private async Task<string?> MakeFolderAsync()
+    {
+        if (_lostAndFound is not null)
+            return null;
+        var made = await WithOwnIdAsync(call =>
+            new MakeDirectoryOperation(
+                new MakeDirectory(HeadOf(call), Folder.ToString(), Parents: true, RootOnly),
+                Who,
+                Facts
+            ).RunAsync(Context)
+        );
+        var (place, end) = made is Done ? await KnowAsync(Folder) : new(made);
+        _lostAndFound = end is null ? place.Directory : null;
+        return end is null ? null : (end as Refused)?.Text ?? $"{Folder} does not answer";
+    }
+
+    private static AdminRecord WithOutcome(AdminRecord record, DirectoryProtocol.IReply? reply) =>
+        reply is DirectoryProtocol.Done ? record : record.Add("error", RefusalOf(reply, "its directory").Text);
+
+    private static AdminRecord RecordOf(string state, FileId file, ulong size, IEnumerable<FsId> places, string path) =>
+        AdminRecord
+            .Empty.Add("state", state)
+            .Add("fxid", file.ToString())
+            .Add("size", size)
+            .Add("locations", string.Join(',', places))
+            .Add("path", path);
+}

@@ -1,0 +1,118 @@
+using Akka.Actor;
+using Eos.Api;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Services;
+using Eos.Transfers;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos;
+
+/// <summary>Puts the actors of one filesystem together.</summary>
+internal static class FilesystemStart
+{
+    public static EosFilesystem Run(
+        ActorSystem system,
+        EosHandles handles,
+        FstProtocol.FsIdentity identity,
+        FstProtocol.ConfigStatus status,
+        IDisk disk,
+        IClock? clock
+    )
+    {
+        var meter = new FilesystemMeter();
+        (disk as FolderDisk)?.Deleting = (file, path) => handles.Traffic?.Deleting(file, identity.Id, path);
+        var config = system.Settings.Config;
+        var doors = new Settings(config, "eos.http");
+        var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
+        var parts = new FilesystemParts(
+            identity,
+            status,
+            disk,
+            meter,
+            handles.Directories,
+            handles.Views,
+            clock ?? SystemClock.Instance,
+            () => OpSource.Fresh().Next().Client
+        )
+        {
+            Instance = handles.Instance,
+            System = () => ProcessGauge.Measure(NodeVersion.Server, NodeVersion.Engine),
+            Find = NodeShards.KeepsRows(system)
+                ? file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, settings.Sweep.RetryInterval)
+                : null,
+            List = NodeShards.KeepsRows(system)
+                ? (first, last) =>
+                    FileIndex.FilesOn(
+                        KvGroup.Get(system).Client,
+                        identity.Id,
+                        first,
+                        last,
+                        settings.Sweep.RetryInterval
+                    )
+                : null,
+            Scanner = NodeShards.KeepsRows(system) ? ScanActor.Props(ScanPartsOf(KvGroup.Get(system).Client)) : null,
+            Restorer = self =>
+                RestoreActor.Props(
+                    Gate(self),
+                    new PeerPort(doors.Duration("peer-timeout")),
+                    RestoreSettings.From(new Settings(config, "eos.fst.restore")),
+                    Transfers.TransferSettings.From(doors)
+                ),
+        };
+        var actor = system.ActorOf(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
+        LeaveInOrder(system, identity.Id, actor, settings.LeaveTimeout);
+        return new EosFilesystem(actor, Gate(actor));
+
+        ScanParts ScanPartsOf(KvClient rows) =>
+            new(
+                identity,
+                Gate,
+                () => new PeerPort(doors.Duration("peer-timeout")),
+                new ScanNames(rows, handles.Directories, identity.Id),
+                handles.Instance,
+                clock ?? SystemClock.Instance,
+                settings.ReportInterval
+            );
+
+        ActorGate Gate(IActorRef filesystem) =>
+            new(
+                identity.Id,
+                disk,
+                meter,
+                filesystem,
+                doors.Duration("gateway-timeout"),
+                doors.Duration("commit-timeout")
+            )
+            {
+                Traffic = handles.Traffic,
+            };
+    }
+
+    /// <summary>
+    /// A node that is stopped says so first: nobody is sent to its filesystems any more, and whoever was may end before
+    /// directories go elsewhere.
+    /// </summary>
+    private static void LeaveInOrder(ActorSystem system, FsId id, IActorRef filesystem, TimeSpan patience)
+    {
+        var name = $"filesystem {id}: transfers end";
+        CoordinatedShutdown
+            .Get(system)
+            .AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, name, async () =>
+            {
+                try
+                {
+                    var leave = new FilesystemProtocol.Leave();
+                    await filesystem.Ask<FilesystemProtocol.Left>(leave, patience).ConfigureAwait(false);
+                }
+                catch (AskTimeoutException)
+                {
+                    // they break off; clients begin again elsewhere
+                }
+                return Akka.Done.Instance;
+            });
+    }
+}

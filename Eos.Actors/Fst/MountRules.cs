@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Fst.FilesystemProtocol;
+using static Eos.Fst.FstProtocol;
+
+namespace Eos.Fst;
+
+/// <summary>What a filesystem does when its disk fails, goes away, comes back or takes no more writes.</summary>
+internal static class MountRules
+{
+    private static readonly FsHealth Well = new(BootStatus.Booted, Errno.None, "");
+    private static readonly FsHealth ReadOnly = new(BootStatus.Booted, Errno.ReadOnly, "it is mounted read-only");
+
+    /// <summary>
+    /// A disk that fails takes no new transfers until it can be attached again. One that is read-only serves readers.
+    /// EAGAIN is a shortage of the process.
+    /// </summary>
+    public static FilesystemStep Trouble(
+        FilesystemState s,
+        Refusal refusal,
+        params ImmutableArray<FilesystemEffect> effects
+    )
+    {
+        var next = refusal.Why switch
+        {
+            Errno.TryAgain => s,
+            Errno.ReadOnly when s.Booted => s with { Health = ReadOnly },
+            _ => Failed(s, BootStatus.OperationError, refusal),
+        };
+        return FilesystemStep.To(next, [.. effects, new FilesystemEffect.Report()]);
+    }
+
+    /// <summary>A disk that was away may have come back older, or empty: all of it is compared.</summary>
+    public static FilesystemStep OnAttached(FilesystemState s, Attached x, FilesystemFacts facts)
+    {
+        if (x.Refusal is { } refusal)
+        {
+            var status = s.Health.Boot == BootStatus.OperationError ? s.Health.Boot : BootStatus.BootFailure;
+            return FilesystemStep.To(Failed(s, status, refusal), new FilesystemEffect.Report());
+        }
+        if (s.Booted)
+            return FilesystemStep.To(s);
+
+        var booted = s with { Health = HealthOf(x.Space), Space = x.Space, WasAway = false };
+        var step = s.WasAway ? Compare(booted) : FilesystemStep.To(booted);
+        var (next, deletions) = DropRules.Resume(step.State, facts);
+        ImmutableArray<FilesystemEffect> effects = [new FilesystemEffect.Report(), .. step.Effects, .. deletions];
+        return s.Memory.Uuid.Length == 0
+            ? FilesystemStep.Store(next, new Labelled(facts.Identity.Id, facts.Identity.Uuid), effects)
+            : FilesystemStep.To(next, effects);
+    }
+
+    /// <summary>The mount and its label are looked at anew; what runs goes on.</summary>
+    public static FilesystemStep OnBootOrdered(FilesystemState s, OrderBoot x)
+    {
+        var booting = s with
+        {
+            Health = new FsHealth(BootStatus.Booting, Errno.None, "booting"),
+            WasAway = s.WasAway || x.Relabels,
+        };
+        var step = x.Sweeps ? Compare(booting) : FilesystemStep.To(booting);
+        var attach = new FilesystemEffect.Attach(s.Memory.Uuid.Length > 0 && !x.Relabels);
+        return FilesystemStep.To(step.State, [new FilesystemEffect.Report(), attach, .. step.Effects]);
+    }
+
+    public static FilesystemStep OnMeasured(FilesystemState s, Measured x)
+    {
+        if (x.Refusal is { } refusal)
+            return Trouble(s, refusal);
+        var next = s with { Space = x.Space, System = x.System, Health = s.Booted ? HealthOf(x.Space) : s.Health };
+        return FilesystemStep.To(next, new FilesystemEffect.Report());
+    }
+
+    /// <summary>The instance does not count it: it was removed, or its number is another disk's.</summary>
+    public static bool IsOut(FilesystemState s, FilesystemFacts facts) =>
+        s.Configured.IsUnregistered
+        || (s.Configured[FsConfiguration.UuidKey] is { Length: > 0 } uuid && uuid != facts.Identity.Uuid);
+
+    private static FsHealth HealthOf(DiskSpace space) => space.IsReadOnly ? ReadOnly : Well;
+
+    private static FilesystemState Failed(FilesystemState s, BootStatus status, Refusal refusal) =>
+        s with
+        {
+            Health = new FsHealth(status, refusal.Why, refusal.Text),
+            WasAway = s.WasAway || refusal.Why is Errno.NoDevice or Errno.NoEntry,
+        };
+
+    /// <summary>Has the disk compared with the namespace. Another sweep begins only when the last has ended.</summary>
+    private static FilesystemStep Compare(FilesystemState s)
+    {
+        var doubted = s with { Doubts = s.Doubts + 1 };
+        return s.HasSwept
+            ? FilesystemStep.To(doubted with { HasSwept = false, Counted = s.Replicas }, new FilesystemEffect.Sweep())
+            : FilesystemStep.To(doubted);
+    }
+}

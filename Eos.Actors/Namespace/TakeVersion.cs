@@ -1,0 +1,53 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// A file gets the bytes that disks have of it, where those that it names are gone, as after a restore of the
+/// metadata. Nothing is deleted. Root only.
+/// </summary>
+/// <param name="Replaces">The version that the file must still have.</param>
+/// <param name="Found">Its open, content and time of modification count.</param>
+internal sealed record TakeVersion(DirectoryId Directory, Call Call, string Name, OpenId Replaces, FileRecord Found)
+    : INamedCommand
+{
+    public static Manifest Manifest { get; } =
+        DirectoryWire.Command<TakeVersion>(
+            "dir.take-version",
+            (m, w) =>
+            {
+                w.Text(3, m.Name);
+                w.Value(4, KernelShapes.Open, m.Replaces);
+                w.Part(5, RecordShapes.File, m.Found);
+            },
+            r => new TakeVersion(
+                DirectoryWire.To(r),
+                DirectoryWire.CallOf(r),
+                r.Text(3),
+                r.Part(4, KernelShapes.Open),
+                r.Part(5, RecordShapes.File)
+            )
+        );
+
+    LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
+
+    Decision ICommand.Decide(DirectoryState directory, Facts facts)
+    {
+        if (!Call.Caller.IsRoot)
+            return this.Refuse(Errno.NotPermitted, "only root says which bytes a file has");
+        if (
+            directory.Entries.Find(Name) is not FileEntry { File: var file }
+            || file.Id != Found.Id
+            || file.Open != Replaces
+        )
+            return this.Refuse(Errno.Stale, $"'{Name}' has changed meanwhile");
+        if (Found.Content.Locations.Any(fs => directory.Unlinked.GetValueOrDefault(fs)?.Contains(file.Id) == true))
+            return this.Refuse(Errno.Busy, $"a filesystem has orders to delete what was found of '{Name}'");
+        var times = file.Times with { Changed = facts.Now, Modified = Found.Times.Modified };
+        var taken = file with { Open = Found.Open, Content = Found.Content, Times = times };
+        return Decision.Accept(new FileMade(this.StampAt(facts), Name, taken), this.Done());
+    }
+}

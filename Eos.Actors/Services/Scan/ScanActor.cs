@@ -1,0 +1,126 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Event;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Transfers;
+using Eos.Views;
+using static Eos.Fst.FilesystemProtocol;
+
+namespace Eos.Services;
+
+/// <summary>Runs the <see cref="Scanner"/> of a filesystem while that serves. Child `scanner` of its actor.</summary>
+internal sealed class ScanActor : ReceiveActor, IWithTimers
+{
+    /// <summary>With so many findings that the master has not looked at, no further ones are made.</summary>
+    private const int MostReported = 10_000;
+
+    /// <summary>A node that starts has other things to do.</summary>
+    private static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(1);
+
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly ScanParts _parts;
+    private readonly Scanner _scanner;
+    private readonly IPeers _peers;
+    private readonly Instant _started;
+    private InstanceState? _instance;
+    private (InstanceState? From, ViewConfiguration Configuration) _parsed;
+
+    public ScanActor(ScanParts parts)
+    {
+        _parts = parts;
+        _started = parts.Clock.Now;
+        _peers = parts.Peers();
+        var filesystem = Context.Parent;
+        var gate = parts.Gate(filesystem);
+        _scanner = new Scanner(gate, new Restorer(gate, _peers), parts.Names, parts.Clock, (file, fault) =>
+            filesystem.Tell(new ScanFound(file, fault))
+        );
+        var log = Context.GetLogger();
+
+        Receive<InstanceProtocol.Published>(published => _instance = published.State);
+        Receive<AskScanTerms>(ask => filesystem.Tell(ask));
+        Receive<ScanTerms>(Step);
+        Receive<bool>(goesOn => goesOn, _ => filesystem.Tell(new AskScanTerms()));
+        Receive<bool>(_ => Pause());
+        Receive<Status.Failure>(failure =>
+        {
+            var level = TransferRefusal.FromFailure(failure.Cause) is null ? LogLevel.ErrorLevel : LogLevel.InfoLevel;
+            log.Log(level, null, "filesystem {0}: the scan waits: {1}", gate.Id, failure.Cause.Message);
+            Pause();
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(ScanParts parts) => Akka.Actor.Props.Create(() => new ScanActor(parts));
+
+    protected override void PreStart()
+    {
+        _parts.Instance.Tell(new InstanceProtocol.Subscribe());
+        Pause();
+    }
+
+    protected override void PostStop()
+    {
+        _stopped.Cancel();
+        _peers.Dispose();
+    }
+
+    private void Pause() => Timers.StartSingleTimer(nameof(Pause), new AskScanTerms(), _parts.Tick);
+
+    private void Step(ScanTerms terms)
+    {
+        if (_instance is null || !terms.Serves || terms.Reported >= MostReported)
+        {
+            Pause();
+            return;
+        }
+        var number = KeysOf(_instance);
+        var isEarly =
+            terms.Doubts == 0
+            && _parts.Clock.Now - _started < StartDelay
+            && Enum.GetValues<ScanKind>().All(kind => number(ScanPlan.IntervalKey(kind)) is 0 or > 60);
+        if (isEarly)
+            Pause();
+        else
+            StepAsync(number, terms.Doubts).PipeTo(Self);
+    }
+
+    private async Task<bool> StepAsync(Func<string, ulong> number, int doubts)
+    {
+        // disks are not looked at in the actor's turn
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return await _scanner.StepAsync(number, doubts, _stopped.Token);
+    }
+
+    /// <summary>The filesystem's own keys, else those of its space, else the defaults.</summary>
+    private Func<string, ulong> KeysOf(InstanceState instance)
+    {
+        var own = ConfiguredFilesystems.Find(instance, _parts.Identity.Id);
+        var group = own[FsConfiguration.GroupKey] is { Length: > 0 } configured ? configured : _parts.Identity.Group;
+        if (!ReferenceEquals(_parsed.From, instance))
+            _parsed = (instance, ViewConfiguration.Parse(instance));
+        var space = _parsed.Configuration.SpaceKeys(ViewConfiguration.SpaceOf(group));
+        return key =>
+            NumberOf(own[key]) ?? NumberOf(space.GetValueOrDefault(key)) ?? NumberOf(SpaceDefaults.All[key])!.Value;
+
+        static ulong? NumberOf(string? text) =>
+            ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+}
+
+/// <param name="Gate">Of the filesystem whose actor is given.</param>
+/// <param name="Instance">Tells the configuration.</param>
+/// <param name="Tick">The time between two looks whether a pass is due.</param>
+internal sealed record ScanParts(
+    FstProtocol.FsIdentity Identity,
+    Func<IActorRef, IFilesystemGate> Gate,
+    Func<IPeers> Peers,
+    IScanNames Names,
+    IActorRef Instance,
+    IClock Clock,
+    TimeSpan Tick
+);

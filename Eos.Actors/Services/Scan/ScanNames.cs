@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Eos.Api;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Kv.SystemProtocol;
+
+namespace Eos.Services;
+
+/// <summary>What a scanner asks of the namespace. Failures are <see cref="EosException"/>.</summary>
+internal interface IScanNames
+{
+    /// <summary>The next files that the index has on the filesystem, in order; none: there are no more.</summary>
+    Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after);
+
+    /// <summary>Those of the files that the directory has.</summary>
+    Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files);
+}
+
+internal sealed class ScanNames(KvClient rows, IActorRef directories, FsId fs) : IScanNames
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    private readonly OpSource _ops = OpSource.Fresh();
+
+    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after)
+    {
+        var from = NamespaceIndex.Key(fs, after);
+        var scan = new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), from, LookupFiles.Most);
+        return await rows.LookAsync(scan, Patience) is IndexRows page
+            ? [.. page.Rows.Select(r => (NamespaceIndex.FileOf(r.Key.Span), NamespaceIndex.DirectoryOf(r.Value.Span)))]
+            : throw new EosException(Errno.TryAgain, "the group does not answer");
+    }
+
+    public async Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)
+    {
+        try
+        {
+            return await directories.Ask(new LookupFiles(directory, _ops.Next(), files), Patience) switch
+            {
+                FilesFound found => [.. found.Files.Select(entry => entry.File)],
+                DirectoryProtocol.Unknown => throw Silent(),
+                _ => [],
+            };
+        }
+        catch (AskTimeoutException)
+        {
+            throw Silent();
+        }
+
+        EosException Silent() => new(Errno.TryAgain, $"directory {directory} does not answer");
+    }
+}

@@ -1,0 +1,23 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>Bytes on this disk that have lost their record, as a source of a repair, which compares them.</summary>
+internal sealed class BareBytes(IVolumeFile file, Instant modified) : IPeerBytes
+{
+    private long _at;
+
+    public Instant Modified => modified;
+
+    public int? Stripe => null;
+
+    public ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+    {
+        var read = FolderDisk.Guarded(() => file.Read(into.Span, _at));
+        _at += read;
+        return new(read);
+    }
+
+    public void Dispose() => file.Dispose();
+}

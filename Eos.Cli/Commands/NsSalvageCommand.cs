@@ -1,0 +1,68 @@
+using System.CommandLine;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`ns salvage`: brings names and bytes together. Exit code 1 if some could not be.</summary>
+internal static class NsSalvageCommand
+{
+    public static Command Build(Session session)
+    {
+        var dry = new Option<bool>("--dry-run") { Description = "Only list; change nothing." };
+        var command = new Command(
+            "salvage",
+            "After a restore: list names without bytes, and bring bytes without names into lost+found."
+        )
+        {
+            dry,
+        };
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            (parsed, cancel) => RunAsync(session, parsed.GetValue(dry), printing.Form(parsed, session), cancel)
+        );
+        return command;
+    }
+
+    private static async Task<int> RunAsync(Session session, bool isDry, Form form, CancellationToken cancel)
+    {
+        var kept = new List<Pairs>();
+        var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
+        var isWhole = true;
+        for (var after = "0"; after.Length > 0; )
+        {
+            List<KeyValuePair<string, string>> options = [new("after", after)];
+            if (isDry)
+                options.Add(new("dry-run", ""));
+            var page = await session.Client.AdministerAsync("ns", "salvage", [], options, cancel);
+            foreach (var file in page.Records)
+            {
+                var state = file.ValueOf("error").Length > 0 ? "failed" : file.ValueOf("state");
+                counts[state] = counts.GetValueOrDefault(state) + 1;
+                if (form == Form.Json)
+                    kept.Add(Reports.PairsOf(file, isRow: false));
+                else
+                    session.Out.WriteLine(
+                        form == Form.Human ? LineOf(file) : Reports.PairsOf(file, isRow: false).Line()
+                    );
+            }
+            foreach (var warning in page.Lines.Skip(1))
+                session.Terminal.Error.WriteLine($"warning: {warning}");
+            isWhole &= page.Lines.Length == 1;
+            after = page.Lines[0];
+        }
+
+        Printing.Rows(session, form, kept);
+        var sums = counts.Select(count => $"{count.Value} {count.Key}").DefaultIfEmpty("no differences");
+        if (form == Form.Human)
+            session.Out.WriteLine($"ns salvage: {string.Join(", ", sums)}");
+        return isWhole && !counts.ContainsKey("failed") ? 0 : 1;
+    }
+
+    private static string LineOf(AdminRecord file)
+    {
+        var error = file.ValueOf("error") is { Length: > 0 } text ? $" failed: {PlainText.OneLine(text)}" : "";
+        var facts = $"fxid={file.ValueOf("fxid")} size={file.ValueOf("size")} fs={file.ValueOf("locations")}";
+        return $"{file.ValueOf("state"), -8} {facts} {PlainText.Name(file.ValueOf("path"))}{error}";
+    }
+}

@@ -1,0 +1,105 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>Disks go away, come back older or empty, and lose records; scanners find what nobody reads.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Fact]
+    public async Task Nothing_is_stored_in_the_mount_point_of_a_disk_that_is_away()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        var fs = (await space.PutAsync("f")).Content.Locations[0];
+        var disk = Instance.DiskOf(fs);
+        Directory.Move(disk.Root, disk.Root + ".away");
+        Directory.CreateDirectory(disk.Root);
+
+        var refusal = Assert.Throws<Eos.Fst.DiskFault>(() => disk.Begin(new FileId(1), default, 0, ChecksumType.None));
+        Assert.Equal(Errno.NoDevice, refusal.Why);
+        await SaysAsync($"filesystem {fs} is broken: .* mounted", "health");
+        Directory.Delete(disk.Root); // it is empty
+        Directory.Move(disk.Root + ".away", disk.Root);
+
+        await SaysAsync("^health: OK\n$", "health");
+        await space.ReadsRightAsync();
+    }
+
+    [Theory]
+    [InlineData("replica", new[] { 0, 1 })]
+    [InlineData("rs:2+1", new[] { 0, 1, 2 })]
+    public async Task A_disk_that_is_replaced_by_an_empty_one_gets_its_files_again(string layout, int[] nodes)
+    {
+        var space = await NewSpaceAsync(layout, nodes);
+        await space.PutManyAsync(3);
+        var fs = space.Filesystems[0];
+        Directory.Move(Instance.DiskOf(fs).Root, Instance.DiskOf(fs).Root + ".dead");
+        Directory.CreateDirectory(Instance.DiskOf(fs).Root);
+        await SaysAsync($"eos fs boot {fs} --replaced", "health");
+
+        await MustAsync($"fs boot {fs} --replaced");
+        await space.WholeAsync();
+    }
+
+    [Fact]
+    public async Task A_disk_that_comes_back_older_is_brought_up_to_date()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var file = await space.PutAsync("f");
+        var fs = space.Filesystems[0];
+        var path = space.OnDisk(fs, file);
+        var old = new[] { path, path + ".rec" }.ToDictionary(name => name, File.ReadAllBytes);
+        await using (var opened = await Instance.Client.OpenAsync(space.PathOf("f"), Eos.Client.OpenIntent.Update))
+            await opened.WriteAsync("new"u8.ToArray(), 0);
+        await Eventually.True(
+            () => Directory.GetFiles(Path.GetDirectoryName(path)!).Length == 2 && IsNew(),
+            "it is folded in"
+        );
+
+        var root = Instance.DiskOf(fs).Root;
+        Directory.Move(root, root + ".away");
+        await SaysAsync($"filesystem {fs} is broken", "health");
+        foreach (var (name, bytes) in old)
+            await File.WriteAllBytesAsync(name.Replace(root, root + ".away"), bytes);
+        Directory.Move(root + ".away", root);
+
+        await Eventually.True(IsNew, "the replica has the change again");
+
+        bool IsNew() => File.ReadAllBytes(path).AsSpan().StartsWith("new"u8);
+    }
+
+    [Theory]
+    [InlineData("replica", "scaninterval", new[] { 0, 1 })]
+    [InlineData("rs:2+1", "scan_rain_interval", new[] { 0, 1, 2 })]
+    public async Task The_scanner_has_damage_repaired_that_nobody_reads(string layout, string key, int[] nodes)
+    {
+        var space = await NewSpaceAsync(layout, nodes);
+        var file = (await space.PutManyAsync(3))[1];
+        var fs = space.Filesystems[0];
+        var right = await File.ReadAllBytesAsync(space.OnDisk(fs, file));
+        space.Damage(fs, file);
+
+        await SetAsync($"fs config {fs} {key}=", "1", "604800");
+        await Eventually.True(() => right.SequenceEqual(File.ReadAllBytes(space.OnDisk(fs, file))), "it is repaired");
+        await SaysAsync("stat.fsck.d_cx_diff +:= 1", $"fs status {fs}");
+    }
+
+    [Fact]
+    public async Task The_only_replica_gets_its_lost_record_again_also_after_it_was_put_aside()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        var files = await space.PutManyAsync(2);
+        var fs = space.Filesystems[0];
+        await File.WriteAllBytesAsync(space.OnDisk(fs, files[0]) + ".rec", []);
+        await MustAsync($"file verify {space.PathOf("f0")} {fs} -commitfmd");
+        await Eventually.True(() => HasRecord(0), "the command has made the record");
+
+        File.Delete(space.OnDisk(fs, files[1]) + ".rec");
+        await MustAsync($"fs boot {fs} --syncdisk");
+        await Eventually.True(() => HasRecord(1), "the scanner has had it made");
+        await space.WholeAsync();
+
+        bool HasRecord(int file) => ((Eos.Fst.IDisk)Instance.DiskOf(fs)).FindRecord(files[file].Id) is not null;
+    }
+}
