@@ -12,6 +12,7 @@ internal static class ChaosCommand
                ./eos chaos --trees [ROUNDS [SEED]]           random commands while nodes are killed: does the namespace behave as its model?
                ./eos chaos --pause [SECONDS]                 SIGSTOP for long, then SIGCONT: how soon does the node serve again?
                ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
+               ./eos chaos --services [MINUTES [SEED]]       nodes are killed and disks lose copies: does all heal without a command?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
                ./eos chaos --failover [KILLS [PRESET]]
@@ -28,6 +29,11 @@ internal static class ChaosCommand
             return await FileChaos.RunAsync(
                 real,
                 int.TryParse(words.ElementAtOrDefault(2), out var given) ? given : Random.Shared.Next()
+            );
+        if (words is ["--services", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } tended)
+            return await ServiceChaos.RunAsync(
+                tended,
+                int.TryParse(words.ElementAtOrDefault(2), out var chosen) ? chosen : Random.Shared.Next()
             );
         if (words.Count > 0 && words[0] == "--sim")
             return Raft.SimChaos.Run([.. words.Skip(1)]);

@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using System.Globalization;
+using Eos.Client;
+using Eos.Gateway;
+
+namespace Eos.Benchmarks;
+
+/// <summary>
+/// How fast three nodes make the copies of a dead disk again, against `cp` with sync of the same bytes.
+/// </summary>
+public sealed class HealBench : IBenchmark
+{
+    private const int LargeFile = 64 << 20,
+        SmallFile = 64 << 10;
+
+    public string Name => "heal";
+
+    public string Purpose =>
+        "repair of a dead disk, against cp with sync: [large files, default 24] [small files, 10000]";
+
+    public async Task Run(string[] args)
+    {
+        var large = int.Parse(args.ElementAtOrDefault(0) ?? "24", CultureInfo.InvariantCulture);
+        var small = int.Parse(args.ElementAtOrDefault(1) ?? "10000", CultureInfo.InvariantCulture);
+        var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
+        try
+        {
+            string[] settings =
+            [
+                "eos.fst.filesystems=3",
+                "eos.http.mgm-port=0",
+                "eos.http.fst-port=0",
+                "eos.resp.port=0",
+                "eos.root.port=0",
+                "eos.root.fst-port=0",
+                "eos.services.tick=100ms",
+            ];
+            await using var nodes = await HostNodes.StartAsync(folder, 3, "qdb,mgm,fst", _ => settings);
+            await using var client = new EosClient(
+                ClusterLink.To(nodes.Places, nodes.Keytab),
+                new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench"),
+                TimeSpan.FromMinutes(2)
+            );
+            await ServerProcess.UntilAsync(
+                async () => (await client.FilesystemsAsync()).Rows.Count(fs => fs.Serves) == 9,
+                "nine filesystems"
+            );
+            await MeasureAsync(client, folder, "replica", large, LargeFile);
+            await MeasureAsync(client, folder, "raid6", large, LargeFile);
+            await MeasureAsync(client, folder, "replica", small, SmallFile);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    /// <summary>
+    /// Each file has one copy on filesystem 1, because the other two of its node take nothing meanwhile.
+    /// </summary>
+    private static async Task MeasureAsync(EosClient client, string folder, string layout, int count, int size)
+    {
+        var directory = $"/eos/dev/{layout}-{size}";
+        var isReplica = layout == "replica";
+        uint[] closed = isReplica ? [101, 201, 3, 103, 203] : [101, 201, 3];
+        await ConfigureAsync(client, closed, "ro");
+        await client.MakeDirectoryAsync(directory);
+        await client.SetAttributesAsync(directory, [new("sys.forced.layout", layout)]);
+        var bytes = new byte[size];
+        new Random(1).NextBytes(bytes);
+        await Parallel.ForAsync(
+            0,
+            count,
+            new ParallelOptions { MaxDegreeOfParallelism = size == SmallFile ? 32 : 2 },
+            async (i, cancel) => await client.PutAsync($"{directory}/f{i}", new MemoryStream(bytes), cancel: cancel)
+        );
+        await ConfigureAsync(client, closed, "rw");
+
+        var before = await DoneAsync(client);
+        var clock = Stopwatch.StartNew();
+        await ConfigureAsync(client, [1], "off");
+        await client.AdministerAsync("service", "config", ["repair", "grace=0"]);
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        var share = isReplica ? (ulong)size : (ulong)size / 4;
+        while (await DoneAsync(client) - before < share * (ulong)count && clock.Elapsed < TimeSpan.FromMinutes(10))
+            await pace.WaitForNextTickAsync();
+
+        var seconds = clock.Elapsed.TotalSeconds;
+        var made = await DoneAsync(client) - before;
+        var against =
+            size == SmallFile ? "" : $", {await CopySecondsAsync(folder, made, bytes) / seconds:0.00} x cp with sync";
+        Console.WriteLine(
+            $"{layout}, {count} files of {size >> 10} KiB: {made / share / seconds:0} files/s, {made / seconds / 1e6:0} MB/s{against}"
+        );
+        await client.AdministerAsync("service", "config", ["repair", "grace=900"]);
+        await ConfigureAsync(client, [1], "rw");
+        await Parallel.ForAsync(0, count, async (i, cancel) =>
+            await client.RemoveAsync($"{directory}/f{i}", cancel: cancel)
+        );
+    }
+
+    private static async Task ConfigureAsync(EosClient client, uint[] filesystems, string status)
+    {
+        foreach (var fs in filesystems)
+            await client.AdministerAsync("fs", "config", [$"{fs}", $"configstatus={status}"]);
+    }
+
+    /// <summary>Bytes that the repair has written.</summary>
+    private static async Task<ulong> DoneAsync(EosClient client) =>
+        ulong.Parse(
+            (await client.AdministerAsync("service", "status", ["repair"]))
+                .Records[0]
+                .Pairs.First(pair => pair.Key == "bytes")
+                .Value,
+            CultureInfo.InvariantCulture
+        );
+
+    private static async Task<double> CopySecondsAsync(string folder, ulong length, byte[] bytes)
+    {
+        var source = Path.Combine(folder, "source");
+        await using (var file = File.Create(source))
+        {
+            while ((ulong)file.Length < length)
+                await file.WriteAsync(bytes);
+        }
+
+        await ServerProcess.RunAsync("sync", source);
+        var clock = Stopwatch.StartNew();
+        await ServerProcess.RunAsync("sh", "-c", $"cp --reflink=never {source} {source}.copy && sync {source}.copy");
+        var seconds = clock.Elapsed.TotalSeconds;
+        File.Delete(source);
+        File.Delete(source + ".copy");
+        return seconds;
+    }
+}
