@@ -126,14 +126,17 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
         return null;
     }
 
-    /// <summary>Counts the bytes of a quota node, and keeps its oldest files. Nodes below it are others'.</summary>
+    /// <summary>
+    /// Counts the bytes of a quota node, and keeps its oldest files. What can't be removed does not count: nodes below
+    /// it, versions, and the recycle bin, which a removal may fill.
+    /// </summary>
     private sealed class OldestFiles(string instance) : ITreeVisitor
     {
         private const int MostKept = 10_000;
 
         private readonly PriorityQueue<(string Path, DirectoryId Directory, FileRecord File), long> _youngestFirst =
             new();
-        private (TreeNode? Directory, bool Counts, bool IsSpared) _last;
+        private (TreeNode? Directory, bool Counts) _last;
 
         public ulong Bytes { get; private set; }
 
@@ -146,16 +149,12 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
         public void File(TreeNode directory, FileEntry file)
         {
             if (_last.Directory != directory)
-                _last = (
-                    directory,
-                    directory is not { Parent: not null, Self.IsQuotaNode: true },
-                    EosPath.Parse(directory.Path).Path is not { } path || IsSpared(path, instance)
-                );
+                _last = (directory, Counts(directory));
             if (!_last.Counts)
                 return;
 
             Bytes += Usage.Measure(file.File).Physical;
-            if (_last.IsSpared || file.File.Content.Size == 0)
+            if (file.File.Content.Size == 0)
                 return;
 
             _youngestFirst.Enqueue(
@@ -165,6 +164,11 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
             if (_youngestFirst.Count > MostKept)
                 _youngestFirst.Dequeue();
         }
+
+        private bool Counts(TreeNode directory) =>
+            directory is not { Parent: not null, Self.IsQuotaNode: true }
+            && EosPath.Parse(directory.Path).Path is { } path
+            && !IsSpared(path, instance);
 
         public void Enter(TreeNode directory) { }
 

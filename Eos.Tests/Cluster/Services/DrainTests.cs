@@ -25,6 +25,20 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
+    public async Task A_disk_with_an_error_is_told_of_and_drained_after_its_grace_period()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        var fs = (await space.PutAsync("f")).Content.Locations[0];
+        Instance.VolumeOf(fs).IsBroken = true;
+        await SaysAsync($"filesystem {fs} is broken: .*the disk is broken", "health nodes");
+        await StateAsync(fs, "configstatus=rw .*local.drain=nodrain ");
+
+        await MustAsync($"fs config {fs} graceperiod=1");
+        await StateAsync(fs, "configstatus=empty .*local.drain=drained ");
+        await space.WholeAsync(fs);
+    }
+
+    [Fact]
     public async Task A_filesystem_without_files_is_drained_at_once()
     {
         var fs = (await NewSpaceAsync("plain", 0)).Filesystems[0];

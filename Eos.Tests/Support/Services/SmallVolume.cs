@@ -13,10 +13,16 @@ internal sealed class SmallVolume : IVolume
     /// <summary>Files are opened for writing only while it is set.</summary>
     public ManualResetEventSlim Writable { get; } = new(true);
 
+    /// <summary>The disk can't be measured, so its filesystem has an error.</summary>
+    public bool IsBroken { get; set; }
+
     public Guid Boot => Real.Boot;
 
     public DiskSpace Measure(string root)
     {
+        if (IsBroken)
+            throw new IOException("the disk is broken");
+
         var files = new DirectoryInfo(root).EnumerateFiles("*", SearchOption.AllDirectories);
         var used = files.Where(file => !file.Name.Contains('.', StringComparison.Ordinal)).Sum(LengthOf);
         return new DiskSpace(Capacity, Capacity - (ulong)used, 1000, 1000, TimeSpan.Zero);
