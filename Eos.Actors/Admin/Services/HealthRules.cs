@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Views;
@@ -84,6 +85,18 @@ internal static class HealthRules
                 "See the kernel's log, and mount the disk again or drain it."
             );
 
+        var dead = absent
+            .Where(fs =>
+                places.View.Filesystems.GetValueOrDefault(fs)?.Report.Status == FstProtocol.ConfigStatus.DrainDead
+            )
+            .ToList();
+        if (dead.Count > 0)
+            yield return new(
+                HealthLevel.Warning,
+                "nodes",
+                $"{Named("filesystem", dead)} dead, and not drained yet",
+                "See 'eos fs ls -d'."
+            );
         if (away[false].Any())
             yield return new(
                 HealthLevel.Warning,

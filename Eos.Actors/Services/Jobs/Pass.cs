@@ -67,6 +67,9 @@ internal sealed class Pass
 
     public Dictionary<string, long> LastCounts { get; private set; } = [];
 
+    /// <summary>Those of the last pass; before one has ended, what the first has counted so far.</summary>
+    public Dictionary<string, long> Counts => _ended is null ? Tally.Counts : LastCounts;
+
     public bool IsUnderWay => Begun is not null;
 
     public bool IsFinished =>

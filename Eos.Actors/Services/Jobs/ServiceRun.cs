@@ -42,7 +42,7 @@ internal sealed class ServiceRun(
         get
         {
             var isRunning = _running.Count > 0 || _underWay.Exists(pass => pass.Report.Seen > 0);
-            var counts = _passes.Values.Where(pass => !pass.Source.IsRemembered).SelectMany(pass => pass.LastCounts);
+            var counts = _passes.Values.Where(pass => !pass.Source.IsRemembered).SelectMany(pass => pass.Counts);
             var state = isRunning ? "running" : "idle";
             return _ledger.Read(isRunning, host.Now) with
             {

@@ -15,7 +15,11 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         var space = await NewSpaceAsync(layout, nodes);
         var before = await space.PutManyAsync(6);
         var dead = before[0].Content.Locations[0];
+        var others = space.Filesystems.FindAll(fs => fs != dead);
+        others.ForEach(fs => Instance.VolumeOf(fs).Writable.Reset());
         await MustAsync($"fs config {dead} configstatus=draindead");
+        Assert.Contains($"filesystem {dead} is dead", await MustAsync("health"));
+        others.ForEach(fs => Instance.VolumeOf(fs).Writable.Set());
 
         await space.WholeAsync(dead);
         Assert.Equal(
