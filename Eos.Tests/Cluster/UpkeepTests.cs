@@ -126,7 +126,7 @@ public sealed class UpkeepTests : ActorTest
     [InlineData("compact on 1 2 some", Errno.Invalid)]
     [InlineData("reserve-ids 1 x", Errno.Invalid)]
     [InlineData("mutex", Errno.NotSupported)]
-    [InlineData("drain list", Errno.NotSupported)]
+    [InlineData("drain sideways", Errno.Invalid)]
     [InlineData("tracker list", Errno.NotSupported)]
     [InlineData("behaviour list", Errno.NotSupported)]
     public async Task Nonsense_and_what_has_no_meaning_is_refused(string line, Errno why) =>

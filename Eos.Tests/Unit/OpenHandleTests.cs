@@ -86,6 +86,21 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_damaged_draft_fails_its_own_writer_and_not_the_next()
+    {
+        var first = await CreateAsync(new string('a', 1000));
+        var draft = Draft.NameOf(SignedCapability.Peek(_capability)!.Open);
+        using (var file = Gate.Drafts.Open(draft)!)
+            file.Free(1000, 100);
+        var second = await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle });
+
+        await WriteAsync(second, 0, "b");
+
+        Assert.Null(await second.CloseAsync(default));
+        Assert.Equal((Errno.InputOutput, "b"), ((await first.CloseAsync(default))?.Why, Stored()));
+    }
+
+    [Fact]
     public async Task An_open_that_writes_nothing_changes_nothing()
     {
         await (await CreateAsync("a")).CloseAsync(default);

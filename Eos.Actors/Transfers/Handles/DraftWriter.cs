@@ -117,15 +117,23 @@ internal sealed class DraftWriter
     public TransferRefusal Fail(TransferRefusal refusal) => _failure ??= refusal;
 
     /// <summary>
-    /// Commits what was answered, if another writer is about to change some of it. A failure is that writer's.
+    /// Commits what was answered, if another writer is about to change some of it. A failure is that writer's, unless
+    /// this draft is damaged.
     /// </summary>
     /// <param name="end">Behind the last byte; of a new length, the greatest number.</param>
     public async Task<TransferRefusal?> YieldAsync(long start, long end)
     {
         if (_isOver || !_draft.Basis.IsStored || !IsKeptUnasked)
             return null;
-        var isMet = _draft.FindFrom(start)?.Start < end || _draft.Cut < end;
-        return isMet ? await TransferStep.Run(CommitAsync()) : null;
+        if (!(_draft.FindFrom(start)?.Start < end || _draft.Cut < end))
+            return null;
+        var commit = CommitAsync();
+        var refusal = await TransferStep.Run(commit);
+        if (commit.Exception?.InnerException is not DiskFault { IsDamage: true })
+            return refusal;
+        _failure ??= refusal;
+        await EndAsync(keepsDraft: false);
+        return null;
     }
 
     public async Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
