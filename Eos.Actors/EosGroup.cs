@@ -16,4 +16,7 @@ public sealed record EosGroup(IActorRef Member, ImmutableArray<string> Members)
 
     /// <summary>Shards of directories, as the cluster has agreed; null: as this node's settings say.</summary>
     public int? Shards { get; init; }
+
+    /// <summary>This node's part in the roster; null: it takes no part.</summary>
+    internal Roster.NodeRoster? Roster { get; init; }
 }

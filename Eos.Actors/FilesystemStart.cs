@@ -5,6 +5,7 @@ using Eos.Fst;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Remoting;
 using Eos.Services;
 using Eos.Transfers;
 using Settings = Eos.Kernel.Settings;
@@ -27,6 +28,7 @@ internal static class FilesystemStart
         (disk as FolderDisk)?.Deleting = (file, path) => handles.Traffic?.Deleting(file, identity.Id, path);
         var config = system.Settings.Config;
         var doors = new Settings(config, "eos.http");
+        identity = identity with { IsEncrypted = doors.Flag("encrypt-contents") };
         var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
         var parts = new FilesystemParts(
             identity,
@@ -58,7 +60,7 @@ internal static class FilesystemStart
             Restorer = self =>
                 RestoreActor.Props(
                     Gate(self),
-                    new PeerPort(doors.Duration("peer-timeout")),
+                    Peers(),
                     RestoreSettings.From(new Settings(config, "eos.fst.restore")),
                     Transfers.TransferSettings.From(doors)
                 ),
@@ -67,11 +69,13 @@ internal static class FilesystemStart
         LeaveInOrder(system, identity.Id, actor, settings.LeaveTimeout);
         return new EosFilesystem(actor, Gate(actor));
 
+        PeerPort Peers() => new(doors.Duration("peer-timeout")) { Ring = KeyRing.Find(system) };
+
         ScanParts ScanPartsOf(KvClient rows) =>
             new(
                 identity,
                 Gate,
-                () => new PeerPort(doors.Duration("peer-timeout")),
+                Peers,
                 new ScanNames(rows, handles.Directories, identity.Id),
                 handles.Instance,
                 clock ?? SystemClock.Instance,

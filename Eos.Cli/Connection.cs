@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Eos.Api;
 using Eos.Client;
@@ -38,9 +40,32 @@ internal static class Connection
 
     private static GatewayLink LinkOf(GlobalOptions options, Action<string> notices)
     {
+        if (options.Sockets.Count == 0 && options.Urls.Count > 0)
+            return HttpLink.To(options.Urls, CertificatesOf(options), notices);
         if (options.Sockets.Count == 0)
             return ClusterLink.To(options.Endpoints, options.KeyFile, notices);
         var hasOther = options.MayLeaveSockets && options.KeyFile is not null;
         return SocketLink.To(options.Sockets, hasOther ? (options.Endpoints, options.KeyFile!) : null, notices);
+    }
+
+    /// <summary>The user's certificate with its key, then the others in its file.</summary>
+    private static X509Certificate2Collection CertificatesOf(GlobalOptions options)
+    {
+        if (options.CertificateFiles is not var (file, key))
+            return [];
+        try
+        {
+            var all = new X509Certificate2Collection();
+            all.ImportFromPemFile(file);
+            return [X509Certificate2.CreateFromPemFile(file, key), .. all.Skip(1)];
+        }
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            throw new EosException(
+                Errno.Invalid,
+                $"X509_USER_CERT and X509_USER_KEY must name a certificate and its key in PEM, without a password: {e.Message}"
+            );
+        }
     }
 }

@@ -8,6 +8,7 @@ using Eos.Cli;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Gateway;
+using Eos.Host.Callers;
 using Eos.Host.Http;
 using Eos.Host.Local;
 using Eos.Host.Resp;
@@ -17,6 +18,8 @@ using Eos.Journal;
 using Eos.Kernel;
 using Eos.Master;
 using Eos.Raft;
+using Eos.Remoting;
+using Eos.Roster;
 using Eos.Services;
 using Settings = Eos.Kernel.Settings;
 
@@ -65,7 +68,7 @@ internal sealed class Incarnation(
     private volatile EosClient? _client;
     private volatile EosClient? _forFiles;
     private volatile bool _mayCommit;
-    private volatile CapabilityKeys? _keys;
+    private volatile NodeRoster? _roster;
     private volatile RaftNodeProtocol.MemberStatus? _member;
     private volatile EosHandles? _eos;
     private string _step = "starting";
@@ -92,7 +95,8 @@ internal sealed class Incarnation(
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
             group = group with { Shards = await FormAsync() };
-            await KeysAsync();
+            _roster = await NodeMembership.JoinAsync(system, options.Name, settings, folder, Ports.Fst, _ended.Token);
+            group = group with { Roster = _roster };
             var eos = EosNode.Start(system, _roles, () => Keys.Current, null, group, options.Name);
             if (eos.Gateway is { } gateway)
             {
@@ -108,14 +112,10 @@ internal sealed class Incarnation(
                     },
                     Http.GatewayTimeout
                 );
-                _socket = SocketDoor.Open(
-                    system,
-                    gateway,
-                    SocketSettings.From(new Settings(system.Settings.Config, "eos.socket")),
-                    folder.Socket,
-                    () => SignedTicket.KeyOf(Keys.Current),
-                    SystemClock.Instance
-                );
+                var socket = SocketSettings.From(new Settings(system.Settings.Config, "eos.socket"));
+                var tickets = TicketKeys.Of(_roster.Signing);
+                _doors!.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
+                _socket = SocketDoor.Open(system, _doors.Clients, socket, folder.Socket);
             }
             if (_roles.Contains(EosNode.Fst))
             {
@@ -138,7 +138,6 @@ internal sealed class Incarnation(
             _ended.Token.ThrowIfCancellationRequested();
             _isServing = true;
             Become(Standing);
-            _ = KeepKeysAsync();
         }
         catch (Exception e)
             when (_ended.IsCancellationRequested || CoordinatedShutdown.Get(system).ShutdownReason is not null)
@@ -191,12 +190,12 @@ internal sealed class Incarnation(
         parts.AddRange(_eos?.Clocks.Now ?? []);
         if (_eos is { } eos)
             parts.Add(new("instance", eos.Health()));
-        return new Health(options.Name, options.Roles, State, parts);
+        return new Health(options.Name, options.Roles, State == "up" && _roster!.IsDrained ? "drained" : State, parts);
     }
 
     private HttpSettings Http => HttpSettings.From(new Settings(system.Settings.Config, "eos.http"));
 
-    private CapabilityKeys Keys => _keys ?? throw Starting();
+    private CapabilityKeys Keys => _roster?.Signing.Keys ?? throw Starting();
 
     /// <summary>Until the filesystems are there, a capability for them would look like one for another node.</summary>
     private CapabilityKeys DataKeys => _filesystems.Count > 0 ? Keys : throw Starting();
@@ -214,6 +213,7 @@ internal sealed class Incarnation(
             {
                 Filesystems = () => _mayCommit ? _filesystems.Values.Select(filesystem => filesystem.Gate) : [],
                 Gateway = () => _forFiles ?? throw Starting(),
+                Ring = KeyRing.Find(system),
             }
             : null;
         var root = RootSettings.From(new Settings(system.Settings.Config, "eos.root")) with
@@ -297,23 +297,6 @@ internal sealed class Incarnation(
         var agreed = await formed.Task.WaitAsync(_ended.Token);
         Reach("starting");
         return agreed;
-    }
-
-    private async Task KeysAsync()
-    {
-        while (_keys is null)
-        {
-            _ended.Token.ThrowIfCancellationRequested();
-            _keys = await new CapabilityKeyBook(_group.Client).LoadAsync(Patience);
-        }
-    }
-
-    private async Task KeepKeysAsync()
-    {
-        using var timer = new PeriodicTimer(settings.KeysInterval);
-        while (!_ended.IsCancellationRequested && await timer.WaitForNextTickAsync())
-            if (await new CapabilityKeyBook(_group.Client).LoadAsync(Patience) is { } keys)
-                _keys = keys;
     }
 
     /// <summary>Looks at session and member, also while the node comes up: without space it may never be up.</summary>

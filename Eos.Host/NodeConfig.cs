@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Eos.Client;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Remoting;
@@ -27,11 +26,11 @@ public static class NodeConfig
         var given = Given(options);
         var settings = HostSettings.From(new Settings(given.SafeWithFallback(Settings.Reference), "eos.node"));
         var bind = new Settings(given.SafeWithFallback(Settings.Reference), "eos.http").Text("bind");
-        var all = given
+        var own = given
             .SafeWithFallback(given.HasPath(HostKey) || !HostSettings.IsLoopback(bind) ? Reachable : Config.Empty)
             .SafeWithFallback(Derived(options, settings, folder))
-            .SafeWithFallback(given.HasPath(HostKey) ? Open : Config.Empty)
-            .SafeWithFallback(Keytab.OpenOrCreate(folder.Keytab))
+            .SafeWithFallback(given.HasPath(HostKey) ? Open : Config.Empty);
+        var all = own.SafeWithFallback(NodeKeytab.OpenOrCreate(folder, own))
             .SafeWithFallback(EosNode.GroupConfiguration);
         return Levels(all).WithFallback(all);
     }
@@ -76,7 +75,8 @@ public static class NodeConfig
     {
         var given = Given(options);
         var members = options.Members.Concat(new Settings(given, "eos.qdb").Texts("members")).Distinct();
-        var earlier = await EarlierVersion.FindAsync(given, members);
+        var keys = given.SafeWithFallback(NodeKeytab.ReadIfUsable(options.Data));
+        var earlier = await EarlierVersion.FindAsync(keys, members);
         if (earlier.Length == 0)
             return;
         throw new EosException(

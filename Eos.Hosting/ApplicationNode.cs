@@ -12,6 +12,7 @@ using Eos.Fst;
 using Eos.Host;
 using Eos.Host.Http;
 using Eos.Kernel;
+using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Hosting;
@@ -80,6 +81,7 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
         {
             Filesystems = () => _filesystems.Values.Select(filesystem => filesystem.Gate),
             Gateway = () => _forFiles ?? throw new EosException(Errno.TryAgain, "the node is starting"),
+            Ring = KeyRing.Find(system),
         };
         var doors = await HttpDoors.StartAsync(
             settings,

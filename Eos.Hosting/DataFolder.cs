@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Configuration;
 using Eos.Kernel;
+using Eos.Roster;
 
 namespace Eos.Host;
 
@@ -18,6 +19,9 @@ public sealed class DataFolder : IDisposable
     }
 
     public string Path { get; }
+
+    /// <summary>Other users of the machine can't enter it.</summary>
+    internal bool IsPrivate { get; private init; }
 
     public string Keytab => System.IO.Path.Combine(Path, "keytab");
 
@@ -37,7 +41,8 @@ public sealed class DataFolder : IDisposable
 
     private string StatusFile => StatusOf(Path);
 
-    /// <summary>Takes the folder, made if it is not there.</summary>
+    /// <summary>Takes the folder, made if it is not there, and closes it to other users.</summary>
+    /// <exception cref="EosException">ENOTSUP: it has a format that this version does not know.</exception>
     /// <exception cref="ConfigurationException">Another process has it, or it can't be written.</exception>
     public static DataFolder Take(string path)
     {
@@ -45,9 +50,11 @@ public sealed class DataFolder : IDisposable
         try
         {
             StableStorage.CreateFolder(path);
+            new FormatFile(path).Check();
+            var isPrivate = PrivateFolder.TryClose(path);
             var held = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             StableStorage.FlushFolder(path); // keys and port may be of a life that ended before it had done so
-            return new DataFolder(path, held);
+            return new DataFolder(path, held) { IsPrivate = isPrivate };
         }
         catch (UnauthorizedAccessException e)
         {

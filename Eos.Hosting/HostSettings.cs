@@ -15,7 +15,7 @@ namespace Eos.Host;
 /// <param name="Geotag">Where the node stands.</param>
 /// <param name="RestartPause">Wait before an actor system that ended by itself is started anew.</param>
 /// <param name="PortPatience">How long to wait at start for the port by which others know this node.</param>
-/// <param name="KeysInterval">Between two looks at the capability keys.</param>
+/// <param name="KeysInterval">Between two looks at the keys and the format of the instance.</param>
 public sealed record HostSettings(
     string Host,
     int Filesystem,

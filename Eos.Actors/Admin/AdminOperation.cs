@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Identity;
 using Eos.Instance;
+using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -86,6 +87,11 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                         return new Unknown(Op, "the configuration can't be read now");
                     end = read.Decide(rows.Values);
                     break;
+                case AdminVerdict.Consult consult:
+                    if (await ConsultAsync(consult) is not { } decided)
+                        return new Unknown(Op, "the group does not answer");
+                    end = decided;
+                    break;
                 case AdminVerdict.Alter alter:
                     return await ChangeInstanceAsync(alter.Revise) ?? new Report(Op, [], alter.Lines);
                 case AdminVerdict.Tell tell:
@@ -96,5 +102,31 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                     throw new InvalidOperationException($"no way to carry out {end.GetType().Name}");
             }
         }
+    }
+
+    /// <summary>Null: the outcome is not known.</summary>
+    private async Task<AdminVerdict?> ConsultAsync(AdminVerdict.Consult consult)
+    {
+        if (Facts.Roster() is null)
+            return AdminVerdict.Refuse(Errno.NotSupported, "an embedded instance keeps no list of its nodes");
+        while (await Context.ReadRosterAsync() is { } roster)
+        {
+            var decided = consult.Decide(roster);
+            if (decided is not AdminVerdict.Amend amend)
+                return decided;
+
+            var stale = Revision.Refuse(Errno.Stale, "the roster has changed");
+            var change = new InstanceProtocol.Change(Op, now => now.Version == roster.Version ? amend.Revision : stale);
+            switch (await Context.AskInstanceAsync(change))
+            {
+                case InstanceProtocol.Changed:
+                    return amend.Then;
+                case InstanceProtocol.NotChanged { Refusal: { Why: not Errno.Stale } refusal }:
+                    return new AdminVerdict.No(refusal);
+                case InstanceProtocol.NotKnown:
+                    return null;
+            }
+        }
+        return null;
     }
 }

@@ -3,6 +3,7 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
+using Eos.Roster;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -110,6 +111,12 @@ public abstract record AdminVerdict
     public sealed record ReadCounts(GatewaySignals.ReadCounts Request) : AdminVerdict;
 
     public sealed record Start(Func<OperationFacts, Operation> Operation) : AdminVerdict;
+
+    /// <summary>Read the roster of the nodes first.</summary>
+    internal sealed record Consult(Func<RosterState, AdminVerdict> Decide) : AdminVerdict;
+
+    /// <summary>Make the change that a <see cref="Consult"/> has decided, unless the roster has changed.</summary>
+    internal sealed record Amend(Revision Revision, AdminVerdict Then) : AdminVerdict;
 }
 
 /// <summary>One row of the table: what may be asked, by whom, and the pure rule that decides it.</summary>

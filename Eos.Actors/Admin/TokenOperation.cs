@@ -43,12 +43,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
 
     private IFinal Show(string text)
     {
-        var (token, refusal) = SignedToken.Open(
-            text,
-            Facts.TokenKey(),
-            TokenRules.GenerationOf(Facts.View().Configuration),
-            Facts.Now
-        );
+        var (token, refusal) = Facts.OpenToken(text);
         return token is null ? Refuse(refusal!) : new Report(Op, [], [.. TokenText.Lines(token)]);
     }
 

@@ -117,6 +117,9 @@ public static partial class FstProtocol
         /// <summary>The data port of `root://`; 0: there is none.</summary>
         public int RootPort { get; init; }
 
+        /// <summary>The data port moves contents by TLS only.</summary>
+        internal bool IsEncrypted { get; init; }
+
         /// <summary>The name of its node: where the data port is reached.</summary>
         public string Node => $"{Host}:{Port.ToString(CultureInfo.InvariantCulture)}";
     }
@@ -159,6 +162,9 @@ public static partial class FstProtocol
     public sealed record FsLoad(double Disk, double ReadRate, double WriteRate, uint OpenForRead, uint OpenForWrite)
     {
         public static readonly FsLoad Idle = new(0, 0, 0, 0, 0);
+
+        /// <summary>When the oldest of the open streams began; null: there is none.</summary>
+        internal Instant? OldestTransfer { get; init; }
     }
 
     /// <summary>

@@ -173,9 +173,19 @@ public static partial class GatewayProtocol
         /// </summary>
         public string Warning { get; init; } = "";
 
+        /// <summary>The keys of which the data port shows one by TLS. None: it is reached in the clear.</summary>
+        internal KeyPins ServerKeys { get; init; } = new("");
+
         /// <summary>The URL to PUT to or GET from.</summary>
-        public Uri Url =>
-            HttpUrl.Build(Host, Port, Path, $"{FstProtocol.CapabilityQuery}={Uri.EscapeDataString(Capability)}");
+        public Uri Url
+        {
+            get
+            {
+                var query = $"{FstProtocol.CapabilityQuery}={Uri.EscapeDataString(Capability)}";
+                var url = HttpUrl.Build(Host, Port, Path, query);
+                return ServerKeys.IsEmpty ? url : HttpUrl.Secure(url);
+            }
+        }
     }
 
     /// <summary>

@@ -38,6 +38,7 @@ public static partial class GatewayWire
                     w.UInt(8, m.Size);
                     w.Filesystems(9, m.Locations);
                     w.Text(10, m.Warning);
+                    w.Text(11, m.ServerKeys.Text);
                 },
                 r => new Redirect(
                     OpOf(r),
@@ -52,6 +53,7 @@ public static partial class GatewayWire
                 {
                     Locations = r.Filesystems(9),
                     Warning = r.Text(10),
+                    ServerKeys = new KeyPins(r.Text(11)),
                 }
             ),
             Reply<Listing>(

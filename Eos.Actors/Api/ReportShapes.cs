@@ -20,6 +20,7 @@ public static class ReportShapes
             w.Text(7, v.Group);
             w.Text(8, v.Geotag);
             w.UInt(9, (ulong)v.RootPort);
+            w.Flag(10, v.IsEncrypted);
         },
         r => new FsIdentity(
             new FsId(r.UInt32(1)),
@@ -33,6 +34,7 @@ public static class ReportShapes
         )
         {
             RootPort = (int)r.UInt(9),
+            IsEncrypted = r.Flag(10),
         }
     );
 
@@ -79,8 +81,12 @@ public static class ReportShapes
             w.Real(3, v.WriteRate);
             w.UInt(4, v.OpenForRead);
             w.UInt(5, v.OpenForWrite);
+            w.Optional(6, (ulong?)v.OldestTransfer?.Nanoseconds);
         },
         r => new FsLoad(r.Real(1), r.Real(2), r.Real(3), r.UInt32(4), r.UInt32(5))
+        {
+            OldestTransfer = r.Optional(6) is { } begun ? new Instant((long)begun) : null,
+        }
     );
 
     public static readonly Shape<FsSystem> System = new(

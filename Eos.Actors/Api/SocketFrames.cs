@@ -18,6 +18,15 @@ public static class SocketFrames
     /// <summary>What stands before the manifest.</summary>
     public const int HeaderSize = 5;
 
+    /// <summary>Where the HTTP ports of a node speak the same in a WebSocket.</summary>
+    internal const string HttpPath = "/client";
+
+    /// <summary>Its header: what requests name as their <see cref="GatewayProtocol.Claim.Door"/>.</summary>
+    internal const string ProtocolHeader = "X-Eos-Protocol";
+
+    /// <summary>Its header: why the caller's proof counts for nothing, escaped as in a URL.</summary>
+    internal const string RefusalHeader = "X-Eos-Refusal";
+
     public static byte[] Encode(object message) =>
         ClientMessages.Table.Find(message.GetType()) is { } row
             ? Write(Encoding.ASCII.GetBytes(row.Name), row.Encode(message))
@@ -27,7 +36,10 @@ public static class SocketFrames
 
     /// <summary>The next message, or the text of a ticket; null: the other end has closed.</summary>
     /// <exception cref="InvalidDataException">The bytes are no frame, or of no message of ours.</exception>
-    public static async Task<object?> ReadAsync(Stream stream, CancellationToken cancel)
+    public static Task<object?> ReadAsync(Stream stream, CancellationToken cancel) => ReadAsync(stream, Most, cancel);
+
+    /// <summary>The same of a sender whose frames may have so many bytes.</summary>
+    internal static async Task<object?> ReadAsync(Stream stream, int most, CancellationToken cancel)
     {
         var header = new byte[HeaderSize];
         if (
@@ -36,6 +48,8 @@ public static class SocketFrames
         )
             return null;
         var (length, manifest) = ReadHeader(header);
+        if (length > most)
+            throw new InvalidDataException($"a frame of {length} bytes");
         var rest = new byte[length];
         if (
             await stream.ReadAtLeastAsync(rest, length, throwOnEndOfStream: false, cancel).ConfigureAwait(false)

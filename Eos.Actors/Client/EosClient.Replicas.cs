@@ -142,7 +142,9 @@ public sealed partial class EosClient
         var position = places.ToList().FindIndex(place => place.Fs == fs);
         if (position < 0)
             return NotSeen(fs, "the filesystem is offline");
-        var there = redirect with { Host = places[position].Host, Port = places[position].Port, Locations = [fs] };
+        var place = places[position];
+        var keys = place.IsEncrypted ? redirect.ServerKeys : default;
+        var there = redirect with { Host = place.Host, Port = place.Port, Locations = [fs], ServerKeys = keys };
         try
         {
             var (size, _) = await _transfer.Value.LookAsync(there, position, cancel);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Remoting;
 using Eos.Transfers;
 
 namespace Eos.Client;
@@ -13,9 +14,12 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>Query key of a read: only the blocks of its range need to be good.</summary>
     internal const string PartQuery = "part";
 
-    private readonly HttpClient _http = DirectHttp.Client(patience);
+    private readonly HttpClient _http = DirectHttp.ForContents(patience);
 
     public TimeSpan Patience => patience;
+
+    /// <summary>The keys that data ports with TLS show; null: this node has none.</summary>
+    internal KeyRing? Ring { get; init; }
 
     public async Task<PeerReplica> StoreAsync(
         ChainGrant to,
@@ -25,9 +29,10 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         CancellationToken cancel
     )
     {
-        using var request = new HttpRequestMessage(
+        using var request = RequestFor(
             HttpMethod.Put,
-            UrlOf(to, $"&{FstProtocol.ModifiedQuery}={modified.Nanoseconds.ToString(CultureInfo.InvariantCulture)}")
+            to,
+            $"&{FstProtocol.ModifiedQuery}={modified.Nanoseconds.ToString(CultureInfo.InvariantCulture)}"
         );
         request.Content = new Body(size, write);
         if (to.Capability.Updates is not null)
@@ -45,16 +50,17 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
 
     public async Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(
+        using var request = RequestFor(
             HttpMethod.Post,
-            UrlOf(to, $"&{FstProtocol.SettleQuery}={(settlement == Settlement.Keep ? "keep" : "drop")}")
+            to,
+            $"&{FstProtocol.SettleQuery}={(settlement == Settlement.Keep ? "keep" : "drop")}"
         );
         using var response = await SendAsync(to, request, cancel);
     }
 
     public async Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, UrlOf(from, ""));
+        using var request = RequestFor(HttpMethod.Get, from, "");
         if (offset > 0)
             request.Headers.Range = new RangeHeaderValue(offset, null);
         return await BytesOfAsync(from, await SendInTimeAsync(from, request, cancel), cancel);
@@ -62,14 +68,14 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
 
     async Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, UrlOf(from, $"&{PartQuery}=1"));
+        using var request = RequestFor(HttpMethod.Get, from, $"&{PartQuery}=1");
         request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
         return await BytesOfAsync(from, await SendInTimeAsync(from, request, cancel), cancel);
     }
 
     public async Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Head, UrlOf(at, ""));
+        using var request = RequestFor(HttpMethod.Head, at, "");
         using var response = await SendInTimeAsync(at, request, cancel);
         return Number(response, FstProtocol.StripeHeader)
             ?? throw new PeerFault(at.Place.Fs, Errno.InputOutput, $"filesystem {at.Place.Fs} has no stripe");
@@ -160,11 +166,12 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             ? number
             : null;
 
-    private static Uri UrlOf(ChainGrant to, string more)
+    private HttpRequestMessage RequestFor(HttpMethod method, ChainGrant to, string more)
     {
         var capability = $"{FstProtocol.CapabilityQuery}={Uri.EscapeDataString(to.Text)}";
         var position = $"{FstProtocol.ChainQuery}={to.Position.ToString(CultureInfo.InvariantCulture)}";
-        return HttpUrl.Build(to.Place.Host, to.Place.Port, to.Capability.Path, $"{capability}&{position}{more}");
+        var url = HttpUrl.Build(to.Place.Host, to.Place.Port, to.Capability.Path, $"{capability}&{position}{more}");
+        return PinnedTls.Request(method, url, to.Place.IsEncrypted && Ring is not null ? Ring.Keys.Pins : default);
     }
 
     private sealed class Body(ulong? size, Func<Stream, CancellationToken, Task> write) : HttpContent

@@ -16,7 +16,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
 {
     private const int BufferSize = 1 << 20;
 
-    private readonly HttpClient _http = DirectHttp.Client(settings.Patience);
+    private readonly HttpClient _http = DirectHttp.ForContents(settings.Patience);
 
     public async Task<Stored> PutAsync(
         GatewayProtocol.Redirect redirect,
@@ -28,7 +28,8 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var content = new PumpContent(source, size, progress, settings.Patience, limit);
-        using var request = new HttpRequestMessage(HttpMethod.Put, redirect.Url) { Content = content };
+        using var request = PinnedTls.Request(HttpMethod.Put, redirect.Url, redirect.ServerKeys);
+        request.Content = content;
         request.Headers.ExpectContinue = true; // a refusal comes before the bytes leave
         using var response = await SendAsync(redirect, request, () => content.SourceFailure, limit.Token, cancel);
         return new Stored(redirect.File, (ulong)content.Sent, DigestOf(response));
@@ -41,7 +42,8 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var content = new PumpContent(changes, null, null, settings.Patience, limit);
         content.Headers.ContentType = new MediaTypeHeaderValue(Transfers.UpdateFrames.MediaType);
-        using var request = new HttpRequestMessage(HttpMethod.Patch, redirect.Url) { Content = content };
+        using var request = PinnedTls.Request(HttpMethod.Patch, redirect.Url, redirect.ServerKeys);
+        request.Content = content;
         request.Headers.ExpectContinue = true;
         using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
         return response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
@@ -54,7 +56,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         CancellationToken cancel
     )
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, redirect.Url);
+        using var request = PinnedTls.Request(HttpMethod.Get, redirect.Url, redirect.ServerKeys);
         if (range is { } part)
             request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
         return await AskAsync(redirect, request, cancel);
@@ -68,9 +70,10 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         CancellationToken cancel
     )
     {
-        using var request = new HttpRequestMessage(
+        using var request = PinnedTls.Request(
             HttpMethod.Head,
-            HttpUrl.With(redirect.Url, $"{FstProtocol.ChainQuery}={place.ToString(CultureInfo.InvariantCulture)}")
+            HttpUrl.With(redirect.Url, $"{FstProtocol.ChainQuery}={place.ToString(CultureInfo.InvariantCulture)}"),
+            redirect.ServerKeys
         );
         using var response = await AskAsync(redirect, request, cancel);
         return ((ulong)(response.Content.Headers.ContentLength ?? 0), DigestOf(response));

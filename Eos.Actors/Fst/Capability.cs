@@ -131,6 +131,9 @@ public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)
 {
     /// <summary>The same for clients of `root://`; 0: there is none.</summary>
     public int RootPort { get; init; }
+
+    /// <summary>The data port moves contents by TLS only.</summary>
+    internal bool IsEncrypted { get; init; }
 }
 
 /// <summary>A capability as it travels, and the place in its chain that is meant; -1: none of them.</summary>

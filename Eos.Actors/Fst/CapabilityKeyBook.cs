@@ -11,7 +11,7 @@ namespace Eos.Fst;
 /// </summary>
 public sealed class CapabilityKeyBook(KvClient client)
 {
-    private const string Key = "capability.keys";
+    internal const string Key = "capability.keys";
 
     /// <summary>The keys; made if there are none. Null when the group does not answer in time.</summary>
     /// <exception cref="EosException">EBADMSG: what stands there is no keys of ours.</exception>

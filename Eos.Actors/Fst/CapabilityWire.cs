@@ -57,8 +57,13 @@ internal static class CapabilityWire
             w.Text(2, p.Host);
             w.UInt(3, (ulong)p.Port);
             w.UInt(4, (ulong)p.RootPort);
+            w.Flag(5, p.IsEncrypted);
         },
-        r => new ReplicaPlace(new FsId(r.UInt32(1)), r.Text(2), (int)r.UInt(3)) { RootPort = (int)r.UInt(4) }
+        r => new ReplicaPlace(new FsId(r.UInt32(1)), r.Text(2), (int)r.UInt(3))
+        {
+            RootPort = (int)r.UInt(4),
+            IsEncrypted = r.Flag(5),
+        }
     );
 
     private static readonly Shape<HandleTerms> Handle = new(

@@ -172,6 +172,7 @@ public static class FilesystemRules
             {
                 OpenForRead = (uint)s.Transfers.Values.Count(transfer => !transfer.Writes),
                 OpenForWrite = (uint)s.Transfers.Values.Count(transfer => transfer.Writes),
+                OldestTransfer = s.Transfers.Values.Min(transfer => (Instant?)transfer.Begun),
             },
             incarnation,
             sequence,

@@ -41,6 +41,8 @@ public sealed record Transfer(Capability Capability, IForDirectory? Commit, Awai
 
     /// <summary>Why the directory refused the commit; null: it did not, or is not believed yet.</summary>
     public Refusal? Refused { get; init; }
+
+    internal Instant Begun { get; init; }
 }
 
 /// <summary>How long bytes have waited, and the question about them that is open.</summary>

@@ -20,7 +20,7 @@ public static class TransferRules
             s with
             {
                 Begun = id.Value,
-                Transfers = s.Transfers.Add(id, new Transfer(c, null)),
+                Transfers = s.Transfers.Add(id, new Transfer(c, null) { Begun = facts.Now }),
             },
             new FilesystemEffect.Reply(new Begun(id))
         );

@@ -1,3 +1,4 @@
+using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 
@@ -15,6 +16,21 @@ public static class ClaimRules
         UserBook users,
         ReadOnlySpan<byte> key,
         Instant now
+    ) => Proved(c, users, c.Ticket.Length == 0 ? null : SignedTicket.Open(c.Ticket, key, now));
+
+    /// <summary>The same while keys are changed: tickets of both count.</summary>
+    internal static (Credentials Credentials, Refusal? Refusal) Proved(
+        GatewayProtocol.Claim c,
+        UserBook users,
+        CapabilityKeys keys,
+        Instant now
+    ) => Proved(c, users, c.Ticket.Length == 0 ? null : SignedTicket.Open(c.Ticket, keys, now));
+
+    /// <param name="check">Null: there is no ticket.</param>
+    private static (Credentials Credentials, Refusal? Refusal) Proved(
+        GatewayProtocol.Claim c,
+        UserBook users,
+        TicketCheck? check
     )
     {
         var claimed = new Credentials(
@@ -32,9 +48,8 @@ public static class ClaimRules
             Key = c.Key,
             Token = BareToken(c.Token),
         };
-        if (c.Ticket.Length == 0)
+        if (check is not var (ticket, refusal))
             return (claimed, null);
-        var (ticket, refusal) = SignedTicket.Open(c.Ticket, key, now);
         return ticket is null
             ? (claimed with { Proof = Proof.None }, refusal)
             : (

@@ -53,7 +53,7 @@ public sealed partial class GatewayActor
     /// <summary>True: the request waits until the system has said who its caller is.</summary>
     private bool WaitsForUser(IRequest request, IActorRef client)
     {
-        var uid = request.Head.Claim.Uid;
+        var uid = UidOf(request.Head.Claim);
         if (_knownCallers.ContainsKey(uid))
         {
             if (_staleCallers.Remove(uid))
@@ -68,6 +68,12 @@ public sealed partial class GatewayActor
         waiting[request.Head.Op] = (request, client);
         return true;
     }
+
+    /// <summary>The command line claims to be root, also where its ticket says who it is.</summary>
+    private uint UidOf(Claim claim) =>
+        claim is { Uid: 0, Ticket.Length: > 0 }
+            ? SignedTicket.Open(claim.Ticket, _parts.AllKeys, _parts.Clock.Now).Ticket?.Uid ?? 0
+            : claim.Uid;
 
     private void LookUp(uint uid) =>
         SystemUsers

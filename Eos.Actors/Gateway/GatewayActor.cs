@@ -166,6 +166,9 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Instance = () => Volatile.Read(ref _instance) ?? InstanceState.Empty,
             Users = () => Volatile.Read(ref _users) ?? UserBook.Empty,
             TokenKey = () => TokenRules.KeyOf(parts.Keys()),
+            OtherTokenKey = () => parts.AllKeys.Previous is { } other ? TokenRules.KeyOf(other) : null,
+            Roster = () => parts.Roster?.Last,
+            ServerKeys = () => parts.Ring?.Keys.Pins ?? default,
             Endpoints = () => Volatile.Read(ref _endpoints),
             Locations = parts.Locations,
             IsAudited = parts.Audit is not null,
@@ -184,7 +187,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     {
         var begun = _parts.Clock.Now;
         var (who, refusal) = request is HandleProtocol.IForHolder again
-            ? HandleHolder.Identify(again, _parts.Keys())
+            ? HandleHolder.Identify(again, _parts.AllKeys)
             : Identify(request.Head.Claim);
         if (refusal is not null)
         {
@@ -301,17 +304,10 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
 
     private Mapped Identify(Claim c, UserBook users)
     {
-        var (credentials, refusal) = ClaimRules.Proved(c, users, SignedTicket.KeyOf(_parts.Keys()), _parts.Clock.Now);
+        var (credentials, refusal) = ClaimRules.Proved(c, users, _parts.AllKeys, _parts.Clock.Now);
         return refusal is not null
             ? new Mapped(VirtualIdentity.Nobody(c.Host, c.App), refusal)
-            : Mapping.Map(credentials, _vid, users, text =>
-                SignedToken.Open(
-                    text,
-                    TokenRules.KeyOf(_parts.Keys()),
-                    TokenRules.GenerationOf(_view.Configuration),
-                    _parts.Clock.Now
-                )
-            );
+            : Mapping.Map(credentials, _vid, users, _facts.OpenToken);
     }
 
     private void Finished(GatewaySignals.Finished done)

@@ -5,6 +5,8 @@ using Eos.Journal;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Remoting;
+using Eos.Roster;
 
 namespace Eos.Gateway;
 
@@ -43,6 +45,15 @@ public sealed record GatewayParts(
 
     /// <summary>Runs synchronous actions; null: they fail.</summary>
     internal Workflows.WorkflowRunner? Workflows { get; init; }
+
+    /// <summary>This node's part in the roster; null: the instance keeps none, and its keys never change.</summary>
+    internal NodeRoster? Roster { get; init; }
+
+    /// <summary>The cluster keys, which data ports with TLS show; null: the node has none.</summary>
+    internal KeyRing? Ring { get; init; }
+
+    /// <summary>The key that signs, and the one that counts beside it while keys are changed.</summary>
+    internal CapabilityKeys AllKeys => Roster?.Signing.Keys ?? new CapabilityKeys(Keys(), null);
 
     /// <summary>Takes the records of the audit log; null: there is none.</summary>
     internal IActorRef? Audit { get; init; }

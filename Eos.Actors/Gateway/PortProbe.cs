@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Remoting;
 
 namespace Eos.Gateway;
 
@@ -19,9 +20,12 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
     private static readonly TimeSpan LengthPatience = TimeSpan.FromSeconds(3);
 
     private readonly HttpClient _http = new(DirectHttp.Handler(patience)) { Timeout = patience };
-    private readonly HttpClient _lengths = new(DirectHttp.Handler(patience)) { Timeout = LengthPatience };
+    private readonly HttpClient _lengths = DirectHttp.ForContents(patience, LengthPatience);
     private readonly ConcurrentDictionary<(string Host, int Port), Probe> _latest = new();
     private readonly Lock _gate = new();
+
+    /// <summary>The keys that data ports with TLS show; null: this node has none.</summary>
+    internal KeyRing? Ring { get; init; }
 
     /// <summary>Those of the places whose port refuses connections, or breaks them.</summary>
     public async Task<ImmutableArray<FsId>> RefusingAsync(ImmutableArray<ReplicaPlace> places)
@@ -38,7 +42,8 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         try
         {
             var url = HttpUrl.Build(place.Host, place.Port, "/", query);
-            using var request = new HttpRequestMessage(HttpMethod.Head, url);
+            var keys = place.IsEncrypted && Ring is not null ? Ring.Keys.Pins : default;
+            using var request = PinnedTls.Request(HttpMethod.Head, url, keys);
             using var answer = await _lengths.SendAsync(request).ConfigureAwait(false);
             return
                 answer.Headers.TryGetValues(FstProtocol.SizeHeader, out var sizes)

@@ -149,6 +149,13 @@ internal sealed partial class RequestWorker : IOperationContext
         return (await ReceiveAsync<GatewaySignals.LengthAsked>(asked => asked.Question == run)).Length;
     }
 
+    async Task<Roster.RosterState?> IOperationContext.ReadRosterAsync()
+    {
+        var run = _run;
+        _ = _parts.Roster!.ReadAsync().PipeTo(Self, success: roster => new GatewaySignals.RosterRead(run, roster));
+        return (await ReceiveAsync<GatewaySignals.RosterRead>(read => read.Question == run)).Roster;
+    }
+
     public void Order(ImmutableArray<FstProtocol.IOrder> orders)
     {
         foreach (var order in orders)

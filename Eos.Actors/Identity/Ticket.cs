@@ -89,5 +89,14 @@ public static class SignedTicket
         }
     }
 
+    /// <summary>The same while keys are changed: tickets of both count.</summary>
+    internal static TicketCheck Open(string text, CapabilityKeys keys, Instant now)
+    {
+        var check = Open(text, KeyOf(keys.Current), now);
+        return check.Refusal?.Why == Errno.NotPermitted && keys.Previous is { } other
+            ? Open(text, KeyOf(other), now)
+            : check;
+    }
+
     private static TicketCheck No(Errno why, string text) => new(null, new Refusal(why, text));
 }

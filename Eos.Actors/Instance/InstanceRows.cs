@@ -63,6 +63,17 @@ public static class InstanceRows
         return state;
     }
 
+    /// <summary>The keys and values of one section, among any rows of the group.</summary>
+    internal static IEnumerable<KeyValuePair<string, string>> ReadSection(
+        ImmutableSortedDictionary<string, string> rows,
+        string section
+    )
+    {
+        var prefix = $"{Value}{section}:";
+        return rows.Where(row => row.Key.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(row => KeyValuePair.Create(row.Key[prefix.Length..], row.Value));
+    }
+
     /// <summary>Only what differs; null when nothing does.</summary>
     public static Revision? Effective(InstanceState state, Revision revision)
     {

@@ -24,4 +24,13 @@ public static class DirectHttp
     /// <summary>A client whose requests take as long as they take.</summary>
     /// <inheritdoc cref="Handler"/>
     public static HttpClient Client(TimeSpan patience) => new(Handler(patience)) { Timeout = Timeout.InfiniteTimeSpan };
+
+    /// <summary>For data ports: by TLS it accepts the keys that a request names (<see cref="PinnedTls"/>).</summary>
+    /// <inheritdoc cref="Handler"/>
+    internal static HttpClient ForContents(TimeSpan patience, TimeSpan? timeout = null)
+    {
+        var handler = Handler(patience);
+        handler.ConnectCallback = PinnedTls.ConnectAsync;
+        return new HttpClient(handler) { Timeout = timeout ?? Timeout.InfiniteTimeSpan };
+    }
 }

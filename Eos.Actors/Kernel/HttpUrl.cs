@@ -23,6 +23,10 @@ public static class HttpUrl
         return new Uri($"http://{place}:{port}{Escape(path)}{(query.Length > 0 ? "?" : "")}{query}", AsWritten);
     }
 
+    /// <summary>The same by HTTPS, at the same port.</summary>
+    internal static Uri Secure(Uri url) =>
+        url.Scheme == Uri.UriSchemeHttps ? url : new($"https{url.OriginalString[url.Scheme.Length..]}", AsWritten);
+
     /// <summary>The same with more in its query, which is not empty.</summary>
     public static Uri With(Uri url, string more) => new($"{url.AbsoluteUri}&{more}", AsWritten);
 

@@ -3,9 +3,9 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Makes files of format 1 files of format 2. In format 1 all records are in `rows`, which only makes them slow to
-/// find; so the file is of format 2 as soon as the other tables are there, and its large records are moved to them
-/// piece by piece, between other writes. How far that has come is written in the same transaction as each piece.
+/// Converts files of format 1. There all records are in `rows`, which only makes them slow to find. So the file has
+/// today's format as soon as the other tables are there, and its large records are moved to them piece by piece,
+/// between other writes. How far that has come is written in the same transaction as each piece.
 /// </summary>
 internal static class StateConversion
 {

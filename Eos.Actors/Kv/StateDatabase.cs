@@ -46,8 +46,11 @@ internal static class StateDatabase
     private const int ApplicationId = 0x456f7353; // "EosS", in the header of the file
     private const int FormatOfOneTable = 1;
 
-    /// <summary>In the header of the file; docs/qdb.md says which versions open which.</summary>
-    public const int Format = 2;
+    /// <summary>
+    /// In the header of the file; docs/upgrade.md says which versions open which. Format 3 has the tables of format 2,
+    /// with rows that earlier versions would misread.
+    /// </summary>
+    public const int Format = 3;
 
     /// <summary>
     /// The connection that writes; makes the file if there is none. What the file says then is on stable storage.
@@ -236,7 +239,7 @@ internal static class StateDatabase
                 ": give the node a data folder of its own, or move the file away"
             );
         var format = db.Number("PRAGMA user_version");
-        if (format is not (FormatOfOneTable or Format))
+        if (format is < FormatOfOneTable or > Format)
             throw new StateRefused(
                 db.Path,
                 $"has format {format}, this version of Eos knows {Format}",
@@ -252,6 +255,8 @@ internal static class StateDatabase
             );
         if (format == FormatOfOneTable)
             StateConversion.Begin(db);
+        else if (format < Format)
+            db.Run($"PRAGMA user_version = {Format}");
         return owner;
     }
 

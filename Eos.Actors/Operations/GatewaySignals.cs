@@ -39,6 +39,9 @@ public static class GatewaySignals
     /// <summary>What a data port has said to that question.</summary>
     internal sealed record LengthAsked(OpId Question, ulong? Length);
 
+    /// <summary>What the group has said to that question.</summary>
+    internal sealed record RosterRead(OpId Question, Roster.RosterState? Roster);
+
     /// <summary>
     /// A worker has answered: its operation, its command's name, how long it took, and why it was refused.
     /// </summary>

@@ -58,10 +58,10 @@ internal sealed record HandleHolder(VirtualIdentity Who)
     /// For whom a data server asks. What comes through a door is refused: there an expired capability counts for
     /// nothing.
     /// </summary>
-    public static Mapped Identify(HandleProtocol.IForHolder request, CapabilityKey key)
+    public static Mapped Identify(HandleProtocol.IForHolder request, CapabilityKeys keys)
     {
         var claim = request.Head.Claim;
-        var opened = SignedCapability.Open(request.Capability, new CapabilityKeys(key, null), Instant.Epoch);
+        var opened = SignedCapability.Open(request.Capability, keys, Instant.Epoch);
         return claim.Door.Length == 0 && claim.Ticket.Length == 0 && opened.Capability?.Handle is { } terms
             ? new Mapped(Read(terms).Who, null)
             : new Mapped(

@@ -5,6 +5,7 @@ using Eos.Kernel;
 using Eos.Kv;
 using Eos.Master;
 using Eos.Namespace;
+using Eos.Roster;
 using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -37,6 +38,10 @@ public interface IOperationContext
 
     /// <summary>Asks this node's actor of the configuration.</summary>
     Task<InstanceProtocol.IReply> AskInstanceAsync(InstanceProtocol.IRequest request);
+
+    /// <summary>The nodes of the instance, as the group has them now.</summary>
+    /// <returns>Null: it does not answer.</returns>
+    internal Task<RosterState?> ReadRosterAsync() => Task.FromResult<RosterState?>(null);
 
     /// <summary>Has a directory moved into another. Repeated until it is answered.</summary>
     Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order);

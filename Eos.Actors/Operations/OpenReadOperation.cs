@@ -204,6 +204,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         )
         {
             Locations = capability.Locations,
+            ServerKeys = Facts.KeysOf(places[0]),
         };
     }
 }

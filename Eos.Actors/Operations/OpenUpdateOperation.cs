@@ -196,5 +196,6 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         )
         {
             Locations = capability.Locations,
+            ServerKeys = Facts.KeysOf(capability.Places[0]),
         };
 }

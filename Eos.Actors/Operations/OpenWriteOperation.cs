@@ -269,6 +269,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         )
         {
             Locations = plan.Locations,
+            ServerKeys = Facts.KeysOf(places[0]),
             Warning = Placement.Weakness(
                 PlacementRequest.For(choice.Space, plan.Layout, 0, 0),
                 plan.Locations,

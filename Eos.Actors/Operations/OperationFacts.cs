@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Roster;
 using Eos.Scheduling;
 using Eos.Views;
 
@@ -37,6 +39,15 @@ public sealed record OperationFacts(
     /// <summary>The secret that signs tokens.</summary>
     public Func<byte[]> TokenKey { get; init; } = () => [];
 
+    /// <summary>The secret of tokens that count too while keys are changed; null: there is none.</summary>
+    internal Func<byte[]?> OtherTokenKey { get; init; } = () => null;
+
+    /// <summary>The nodes of the instance, some moments ago; null: it keeps no roster.</summary>
+    internal Func<RosterState?> Roster { get; init; } = () => null;
+
+    /// <summary>The keys that data ports with TLS show.</summary>
+    internal Func<KeyPins> ServerKeys { get; init; } = () => default;
+
     /// <summary>Where the caller is sent with what is refused here, by the rules of access; null: nowhere.</summary>
     public Func<Errno, AccessRedirect?> Elsewhere { get; init; } = _ => null;
 
@@ -61,6 +72,19 @@ public sealed record OperationFacts(
 
     /// <summary>The filesystems of files, as they are now. Only the master knows whose grace time is over.</summary>
     internal Places Places => new(View(), Now, Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
+
+    /// <summary>By which keys a client knows the data port of a place. None: it is reached in the clear.</summary>
+    internal KeyPins KeysOf(Fst.ReplicaPlace place) => place.IsEncrypted ? ServerKeys() : new KeyPins("");
+
+    /// <summary>What a token says, if it is genuine and counts now.</summary>
+    internal TokenCheck OpenToken(string text)
+    {
+        var generation = TokenRules.GenerationOf(View().Configuration);
+        var check = SignedToken.Open(text, TokenKey(), generation, Now);
+        return check.Refusal?.Why == Errno.NotPermitted && OtherTokenKey() is { } other
+            ? SignedToken.Open(text, other, generation, Now)
+            : check;
+    }
 
     /// <summary>How a file is stored of which its client says nothing, in a directory with these attributes.</summary>
     public LayoutQuestion QuestionOf(IReadOnlyDictionary<string, string> attributes) =>

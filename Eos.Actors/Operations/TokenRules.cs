@@ -12,6 +12,8 @@ namespace Eos.Operations;
 /// <summary>By what tokens are signed, which generation of them counts, and who may issue them.</summary>
 public static class TokenRules
 {
+    internal const string GenerationKey = "token.generation";
+
     /// <summary>
     /// A secret of its own that follows from the one that signs capabilities, so that every node has it.
     /// </summary>
@@ -20,7 +22,7 @@ public static class TokenRules
     /// <summary>Key `token.generation` of the space `default`; 0, as without one: tokens are switched off.</summary>
     public static ulong GenerationOf(ViewConfiguration configuration) =>
         ulong.TryParse(
-            configuration.SpaceKeys(LayoutPolicy.DefaultSpace).GetValueOrDefault("token.generation"),
+            configuration.SpaceKeys(LayoutPolicy.DefaultSpace).GetValueOrDefault(GenerationKey),
             NumberStyles.None,
             CultureInfo.InvariantCulture,
             out var generation

@@ -1,14 +1,15 @@
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Scheduling;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
 /// <summary>
-/// Makes `/eos/INSTANCE` when a gateway starts. A new instance that others can reach is closed and redundant. A stored
-/// one stays as it is, and the answer warns if it is not.
+/// Makes `/eos/INSTANCE` when a gateway starts. A new instance has tokens, and if others can reach it, it is closed and
+/// redundant. A stored one stays as it is, and the answer warns if it is not.
 /// </summary>
 internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
@@ -24,10 +25,13 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
     protected override async Task<IFinal> RunAsync()
     {
         var settings = Facts.Settings;
-        if (!settings.IsReachable)
+        var isEmbedded = Facts.Roster() is null;
+        if (isEmbedded && !settings.IsReachable)
             return await MakeAsync(Open);
 
         var found = await new StatOperation(new Stat(_head, Top), Who, Facts).RunAsync(Context);
+        if (found is Status && !settings.IsReachable)
+            return new Done(Op);
         if (found is Status stored)
         {
             // an empty change reads the configuration, which this gateway may not have yet
@@ -39,14 +43,21 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
             return found;
 
         // first, because an instance that has its top directory counts as stored
-        var key = ViewConfiguration.KeyOf(
-            settings.Instance,
-            ViewConfiguration.Space,
-            settings.Usual.Space,
-            GatewaySettings.RedundantKey
-        );
-        return await ChangeInstanceAsync(_ => Revision.Set(ViewConfiguration.Section, key, "on"))
-            ?? await MakeAsync(Closed);
+        return await ChangeInstanceAsync(FirstConfiguration) ?? await MakeAsync(settings.IsReachable ? Closed : Open);
+    }
+
+    /// <summary>Another node may have been faster, and an administrator after it.</summary>
+    private Revision FirstConfiguration(InstanceState now)
+    {
+        var settings = Facts.Settings;
+        var tokens = KeyOf(LayoutPolicy.DefaultSpace, TokenRules.GenerationKey);
+        var first = Revision.Set(ViewConfiguration.Section, tokens, now[ViewConfiguration.Section, tokens] ?? "1");
+        return settings.IsReachable
+            ? first.And(ViewConfiguration.Section, KeyOf(settings.Usual.Space, GatewaySettings.RedundantKey), "on")
+            : first;
+
+        string KeyOf(string space, string key) =>
+            ViewConfiguration.KeyOf(settings.Instance, ViewConfiguration.Space, space, key);
     }
 
     private Task<IFinal> MakeAsync(uint mode) =>

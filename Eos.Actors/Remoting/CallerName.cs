@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
+using Eos.Kernel;
 
 namespace Eos.Remoting;
 
@@ -17,6 +18,9 @@ internal static class CallerName
             : $"p{self.Port}.{self.Host}";
 
     /// <summary>As `host:port`, or what else it is.</summary>
-    public static string Read(string name) =>
-        name.IndexOf('.') is > 1 and var dot && name[0] == 'p' ? $"{name[(dot + 1)..]}:{name[1..dot]}" : name;
+    public static string Read(string sent)
+    {
+        var (_, name) = KeyPins.SplitHint(sent);
+        return name.IndexOf('.') is > 1 and var dot && name[0] == 'p' ? $"{name[(dot + 1)..]}:{name[1..dot]}" : name;
+    }
 }

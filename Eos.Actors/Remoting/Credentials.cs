@@ -2,8 +2,8 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Akka.Configuration;
+using Eos.Kernel;
 
 namespace Eos.Remoting;
 
@@ -14,68 +14,96 @@ namespace Eos.Remoting;
 /// </summary>
 internal sealed class Credentials
 {
-    private const string ClientKey = "akka.remote.embedded.client-key";
     private const string CertificatePath = "akka.remote.dot-netty.tcp.ssl.certificate.path";
     private const string CertificatePassword = "akka.remote.dot-netty.tcp.ssl.certificate.password";
     private const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
 
     private static readonly TimeSpan RefusalWait = TimeSpan.FromSeconds(1);
 
-    private readonly SslStreamCertificateContext? _own;
+    private readonly KeyRing? _ring;
+    private readonly SslStreamCertificateContext? _ofFile;
     private readonly Func<X509Certificate2, string?> _judge;
 
-    private Credentials(SslStreamCertificateContext? own, Func<X509Certificate2, string?> judge)
+    private Credentials(KeyRing? ring)
     {
-        _own = own;
+        _ring = ring;
+        _judge = JudgeByKey;
+    }
+
+    private Credentials(SslStreamCertificateContext own, Func<X509Certificate2, string?> judge)
+    {
+        _ofFile = own;
         _judge = judge;
     }
 
     /// <summary>Whether there is anything to show.</summary>
-    public bool Exist => _own is not null;
+    public bool Exist => _ring is not null || AreOfFile;
 
     /// <summary>Whether they come from a certificate file.</summary>
-    public bool AreOfFile { get; private init; }
+    public bool AreOfFile => _ofFile is not null;
 
+    /// <param name="ring">The keys of the configuration, if the caller has them already.</param>
     /// <exception cref="ConfigurationException">The certificate file can't be used.</exception>
-    public static Credentials From(Config config)
-    {
-        if (config.GetString(CertificatePath, "") is { Length: > 0 } path)
-            return OfFile(path, config.GetString(CertificatePassword, ""));
-        if (config.GetString(ClientKey, "") is { Length: > 0 } key)
-            return OfKey(key);
-        return new Credentials(null, _ => $"this system has no key to compare it with ({ClientKey})");
-    }
+    public static Credentials From(Config config, KeyRing? ring = null) =>
+        config.GetString(CertificatePath, "") is { Length: > 0 } path
+            ? OfFile(path, config.GetString(CertificatePassword, ""))
+            : new Credentials(ring ?? KeyRing.From(config));
+
+    /// <summary>Whether the other side of a connection has proved itself by a key that counts no longer.</summary>
+    public bool IsRetired(X509Certificate? shown) => _ring is not null && !_ring.Keys.Pins.Accepts(shown);
 
     /// <summary>Opens TLS on an accepted connection.</summary>
     /// <exception cref="RefusedException">The other side is not accepted, or does not accept this one.</exception>
     public Task<SslStream> AcceptAsync(Stream connection, CancellationToken cancel) =>
-        OpenAsync(connection, (stream, verdict) => stream.AuthenticateAsServerAsync(
-                new SslServerAuthenticationOptions
-                {
-                    ServerCertificateContext = _own,
-                    ClientCertificateRequired = true,
-                    EnabledSslProtocols = Protocols,
-                    AllowTlsResume = false,
-                    RemoteCertificateValidationCallback = verdict.Validate,
-                },
+        OpenAsync(connection, (stream, verdict) =>
+            stream.AuthenticateAsServerAsync(
+                (_, hello, _, _) => ValueTask.FromResult(ServerOptions(hello.ServerName, verdict)),
+                null,
                 cancel
-            ));
+            )
+        );
 
     /// <summary>Opens TLS on a connection that this system has made.</summary>
     /// <exception cref="RefusedException">The other side is not accepted, or does not accept this one.</exception>
     /// <param name="self">What the other side may know of this one: see <see cref="CallerName"/>.</param>
-    public Task<SslStream> ConnectAsync(Stream connection, string self, CancellationToken cancel) =>
-        OpenAsync(connection, (stream, verdict) => stream.AuthenticateAsClientAsync(
-                new SslClientAuthenticationOptions
-                {
-                    TargetHost = self,
-                    ClientCertificateContext = _own,
-                    EnabledSslProtocols = Protocols,
-                    AllowTlsResume = false,
-                    RemoteCertificateValidationCallback = verdict.Validate,
-                },
-                cancel
-            ));
+    /// <param name="isNode">It offers its <see cref="MessageLevels"/>.</param>
+    public Task<SslStream> ConnectAsync(Stream connection, string self, bool isNode, CancellationToken cancel) =>
+        OpenAsync(connection, (stream, verdict) =>
+            stream.AuthenticateAsClientAsync(ClientOptions(self, isNode, verdict), cancel)
+        );
+
+    private SslServerAuthenticationOptions ServerOptions(string? caller, Verdict verdict) =>
+        new()
+        {
+            ServerCertificateContext = _ofFile ?? _ring?.Keys.Choose(KeyPins.SplitHint(caller ?? "").Hint).Certificate,
+            ClientCertificateRequired = true,
+            EnabledSslProtocols = Protocols,
+            ApplicationProtocols = MessageLevels.Offer(),
+            AllowTlsResume = false,
+            RemoteCertificateValidationCallback = verdict.Validate,
+        };
+
+    /// <summary>With two keys, it asks for the new one, and answers with the key that the server has shown.</summary>
+    private SslClientAuthenticationOptions ClientOptions(string self, bool isNode, Verdict verdict)
+    {
+        var keys = _ring?.Keys;
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = keys?.Pins.WithHint(self) ?? self,
+            EnabledSslProtocols = Protocols,
+            ApplicationProtocols = isNode ? MessageLevels.Offer() : null,
+            AllowTlsResume = false,
+            RemoteCertificateValidationCallback = verdict.Validate,
+        };
+        if (keys?.Next is null)
+            options.ClientCertificateContext = _ofFile ?? keys?.Current.Certificate;
+        else
+            options.LocalCertificateSelectionCallback = (_, _, _, shown, _) =>
+                shown is X509Certificate2 server
+                    ? keys.Choose(KeyPins.FingerprintOf(server)).Certificate.TargetCertificate
+                    : null!;
+        return options;
+    }
 
     private async Task<SslStream> OpenAsync(Stream connection, Func<SslStream, Verdict, Task> handshake)
     {
@@ -121,24 +149,11 @@ internal sealed class Credentials
         }
     }
 
-    private static Credentials OfKey(string clientKey)
+    private string? JudgeByKey(X509Certificate2 other)
     {
-        // The cleared bit keeps the number below the order of the curve.
-        var secret = HMACSHA256.HashData(Encoding.UTF8.GetBytes(clientKey), "eos remoting"u8);
-        secret[0] &= 0x7F;
-        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = secret });
-
-        var request = new CertificateRequest("CN=eos", key, HashAlgorithmName.SHA256);
-        var certificate = request.CreateSelfSigned(
-            DateTimeOffset.UnixEpoch,
-            new DateTimeOffset(9999, 1, 1, 0, 0, 0, TimeSpan.Zero)
-        );
-        var expected = certificate.PublicKey.ExportSubjectPublicKeyInfo();
-        return new Credentials(SslStreamCertificateContext.Create(certificate, null, offline: true), other =>
-            other.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(expected)
-                ? null
-                : $"it has another key ({ClientKey})"
-        );
+        if (_ring is null)
+            return $"this system has no key to compare it with ({KeyFile.ClientKey})";
+        return _ring.Keys.Pins.Accepts(other) ? null : $"it has another key ({KeyFile.ClientKey})";
     }
 
     private static Credentials OfFile(string path, string password)
@@ -166,10 +181,7 @@ internal sealed class Credentials
             IsSignedBy(authorities, all, other)
                 ? null
                 : $"no authority in {path} has signed its certificate ({other.Subject})"
-        )
-        {
-            AreOfFile = true,
-        };
+        );
     }
 
     private static bool IsSelfSigned(X509Certificate2 certificate) =>

@@ -6,8 +6,8 @@ using Akka.Configuration;
 namespace Eos.Remoting;
 
 /// <summary>
-/// Eos up to 0.1 ran on an actor engine of its own, whose connections begin with "AKEM" and speak nothing else. Nodes
-/// of both kinds can't work together; here they recognize each other, so that both can say so.
+/// Eos up to 0.1 ran on an actor engine of its own, whose connections begin with "AKEM" and speak nothing else. The
+/// release after it has no <see cref="MessageLevels"/>. Neither can work with this one; here they are recognized.
 /// </summary>
 public static class EarlierVersion
 {
@@ -34,7 +34,7 @@ public static class EarlierVersion
     /// <summary>
     /// The places, `host:port`, at which nodes of an earlier version run. Who does not answer is none.
     /// </summary>
-    /// <param name="config">Has the certificate file, if there is one.</param>
+    /// <param name="config">Has the key or the certificate file, if there is one.</param>
     public static async Task<string[]> FindAsync(Config config, IEnumerable<string> places)
     {
         var credentials = Credentials.From(config);
@@ -49,22 +49,46 @@ public static class EarlierVersion
 
     private static async Task<bool> IsAtAsync(string place, Credentials credentials)
     {
-        var colon = place.LastIndexOf(':');
-        using var client = new TcpClient();
         try
         {
-            using var limit = new CancellationTokenSource(ConnectLimit);
-            await client
-                .ConnectAsync(place[..colon], int.Parse(place.AsSpan(colon + 1)), limit.Token)
-                .ConfigureAwait(false);
-            limit.CancelAfter(AnswerLimit);
-            // nodes with a certificate file had TLS in earlier versions, too; others had none
-            Stream connection = client.GetStream();
-            if (credentials.AreOfFile)
-                connection = await credentials.ConnectAsync(connection, "", limit.Token).ConfigureAwait(false);
-            return await AnswersAsync(connection, limit.Token).ConfigureAwait(false);
+            // nodes with a certificate file had TLS in all versions; others had none up to 0.1
+            if (!credentials.AreOfFile && await AskAsync(place, null).ConfigureAwait(false))
+                return true;
+            return credentials.Exist && await AskAsync(place, credentials).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or RefusedException)
+        {
+            return false;
+        }
+    }
+
+    /// <param name="credentials">Null: without TLS.</param>
+    private static async Task<bool> AskAsync(string place, Credentials? credentials)
+    {
+        var colon = place.LastIndexOf(':');
+        using var client = new TcpClient();
+        using var limit = new CancellationTokenSource(ConnectLimit);
+        await client
+            .ConnectAsync(place[..colon], int.Parse(place.AsSpan(colon + 1)), limit.Token)
+            .ConfigureAwait(false);
+        limit.CancelAfter(AnswerLimit);
+        if (credentials is null)
+            return await AnswersInTheClearAsync(client.GetStream(), limit.Token).ConfigureAwait(false);
+
+        await using var secure = await credentials
+            .ConnectAsync(client.GetStream(), "", isNode: true, limit.Token)
+            .ConfigureAwait(false);
+        return await AnswersAsync(secure, limit.Token).ConfigureAwait(false) || !MessageLevels.AreAgreed(secure);
+    }
+
+    /// <summary>Later versions close the connection with the question unread, which resets it.</summary>
+    private static async Task<bool> AnswersInTheClearAsync(Stream connection, CancellationToken cancel)
+    {
+        try
+        {
+            return await AnswersAsync(connection, cancel).ConfigureAwait(false);
+        }
+        catch (IOException)
         {
             return false;
         }

@@ -39,7 +39,7 @@ internal sealed class NodeProbe(Config config)
             await socket.ConnectAsync(host, port, limit.Token).ConfigureAwait(false);
             limit.CancelAfter(AnswerLimit);
             await using var stream = await _credentials
-                .ConnectAsync(new NetworkStream(socket), "", limit.Token)
+                .ConnectAsync(new NetworkStream(socket), "", isNode: false, limit.Token)
                 .ConfigureAwait(false);
             var name = await NameAsync(stream, limit.Token).ConfigureAwait(false);
             return new NodeFinding(place, name, $"{place} is there and takes the key, but serves no names yet");

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Remote.Transport;
@@ -61,6 +62,8 @@ internal sealed class TlsLink : AssociationHandle
     {
         _direct = direct;
         _stream = stream;
+        IsBetweenNodes = MessageLevels.AreAgreed(stream);
+        Shown = stream.RemoteCertificate is X509Certificate2 shown ? new X509Certificate2(shown) : null;
         _socket = socket;
         _largestFrame = largestFrame;
         _readerLimit = readerLimit;
@@ -68,6 +71,11 @@ internal sealed class TlsLink : AssociationHandle
         _metrics.Opened();
         _ = RunAsync();
     }
+
+    public bool IsBetweenNodes { get; }
+
+    /// <summary>By what the other side has proved itself.</summary>
+    public X509Certificate2? Shown { get; }
 
     /// <summary>In bytes.</summary>
     public int LargestFrame => _largestFrame;

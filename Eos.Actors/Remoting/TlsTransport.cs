@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
@@ -30,6 +31,9 @@ public sealed class TlsTransport : Transport
     /// <summary>Accepted connections that may be unproven at the same time.</summary>
     private const int MostUnproven = 256;
 
+    /// <summary>A client with a retired key stays for one to two of these: `key retire` has to answer.</summary>
+    private static readonly TimeSpan RetirementPause = TimeSpan.FromSeconds(5);
+
     private readonly TransportSettings _settings;
     private readonly Credentials _credentials;
     private readonly ILoggingAdapter _log;
@@ -50,7 +54,7 @@ public sealed class TlsTransport : Transport
         Config = config;
         SchemeIdentifier = Scheme;
         _settings = TransportSettings.From(config);
-        _credentials = Credentials.From(system.Settings.Config);
+        _credentials = Credentials.From(system.Settings.Config, KeyRing.Find(system));
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _lanes = DirectLanes.Find(system);
         _refusals = new RefusalLog(_log, BootClock.Instance);
@@ -74,6 +78,7 @@ public sealed class TlsTransport : Transport
             _listener = await BindAsync().ConfigureAwait(false);
             _local = AddressOf(_listener);
             _ = AcceptAsync(_listener, associations.Task);
+            _ = CloseRetiredAsync();
         }
         _metrics = new LinkMetrics($"akka.{_local}");
         return (_local, associations);
@@ -93,8 +98,15 @@ public sealed class TlsTransport : Transport
             await socket.ConnectAsync(remoteAddress.Host, remoteAddress.Port.Value, limit.Token).ConfigureAwait(false);
             limit.CancelAfter(_settings.OpeningTimeout);
             var stream = await _credentials
-                .ConnectAsync(new NetworkStream(socket, ownsSocket: true), CallerName.Encode(_local), limit.Token)
+                .ConnectAsync(
+                    new NetworkStream(socket, ownsSocket: true),
+                    CallerName.Encode(_local),
+                    !_settings.IsClient,
+                    limit.Token
+                )
                 .ConfigureAwait(false);
+            if (!_settings.IsClient)
+                await RefuseOtherLevelsAsync(stream, "").ConfigureAwait(false);
             return Keep(
                 new TlsLink(
                     _local,
@@ -218,6 +230,9 @@ public sealed class TlsTransport : Transport
             var stream = await _credentials
                 .AcceptAsync(new NetworkStream(socket, ownsSocket: true), limit.Token)
                 .ConfigureAwait(false);
+            var place = CallerName.Read(stream.TargetHostName);
+            if (IsOfNode(place))
+                await RefuseOtherLevelsAsync(stream, place).ConfigureAwait(false);
             var address = new Address(Scheme, System.Name, remote.Address.ToString(), remote.Port);
             var link = new TlsLink(
                 _local,
@@ -229,7 +244,7 @@ public sealed class TlsTransport : Transport
                 _metrics!,
                 _lanes.Deliver
             );
-            engine.Notify(new InboundAssociation(Keep(link, CallerName.Read(stream.TargetHostName))));
+            engine.Notify(new InboundAssociation(Keep(link, place)));
         }
         catch (Exception e)
         {
@@ -264,6 +279,31 @@ public sealed class TlsTransport : Transport
                 );
             default:
                 return true;
+        }
+    }
+
+    private static bool IsOfNode(string place) =>
+        place.Length > 0 && !place.StartsWith(ClientPrefix, StringComparison.Ordinal);
+
+    private static async Task RefuseOtherLevelsAsync(SslStream stream, string caller)
+    {
+        if (MessageLevels.AreAgreed(stream))
+            return;
+        await stream.DisposeAsync().ConfigureAwait(false);
+        throw new RefusedException(MessageLevels.Mismatch) { Caller = caller };
+    }
+
+    /// <summary>Connections between nodes stay: closed all at once, they would cost the nodes their sessions.</summary>
+    private async Task CloseRetiredAsync()
+    {
+        using var timer = new PeriodicTimer(RetirementPause);
+        await using var ending = _stopping.Token.Register(timer.Dispose);
+        List<TlsLink> retired = [];
+        while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
+        {
+            foreach (var link in retired)
+                link.Disassociate("its key is retired", _log);
+            retired = [.. _links.Keys.Where(link => !link.IsBetweenNodes && _credentials.IsRetired(link.Shown))];
         }
     }
 

@@ -4,7 +4,11 @@ using Eos.Kernel;
 namespace Eos.Scheduling;
 
 /// <summary>A filesystem that has a replica and serves. Load 0 to 1; streams that are open on it.</summary>
-public sealed record Holder(FsId Fs, string Geotag, double Load, uint Streams);
+public sealed record Holder(FsId Fs, string Geotag, double Load, uint Streams)
+{
+    /// <summary>Its node is about to restart.</summary>
+    internal bool IsAvoided { get; init; }
+}
 
 /// <summary>Chooses from where bytes are read.</summary>
 public static class Access
@@ -18,11 +22,12 @@ public static class Access
     /// </summary>
     private const double LoadSteps = 5;
 
-    /// <summary>The holders, best first: nearest to the geotag, then the least busy, then in turns.</summary>
+    /// <summary>The holders, best first: not drained, nearest to the geotag, the least busy, then in turns.</summary>
     public static ImmutableArray<FsId> Order(IEnumerable<Holder> holders, string geotag, ulong turn) =>
         [
             .. holders
-                .OrderByDescending(h => Geotags.Common(geotag, h.Geotag))
+                .OrderBy(h => h.IsAvoided)
+                .ThenByDescending(h => Geotags.Common(geotag, h.Geotag))
                 .ThenBy(h => (int)(LoadSteps * (h.Load + h.Streams / StreamsOfFullLoad)))
                 .ThenBy(h => Lots.Mix(turn * 31 + h.Fs.Value))
                 .Select(h => h.Fs),

@@ -24,6 +24,9 @@ public sealed record Candidate(
     /// <summary>It would be writable if its server were running.</summary>
     internal bool IsDown { get; init; }
 
+    /// <summary>Its node is about to restart: uploads go there only if they must.</summary>
+    internal bool IsAvoided { get; init; }
+
     /// <summary>That of its space.</summary>
     internal Strategy Strategy { get; init; }
 }

@@ -11,10 +11,26 @@ internal static class UploadPlacement
 {
     /// <summary>
     /// As <see cref="Placement.Choose"/>, but with fewer places if the others only lack because servers are down.
-    /// EAGAIN: too few are left.
+    /// EAGAIN: too few are left. Drained nodes count as down, unless the upload needs them.
     /// </summary>
     /// <param name="unreachable">Filesystems that count as online, but have failed this upload.</param>
     public static (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
+        PlacementRequest request,
+        IReadOnlyCollection<Candidate> candidates,
+        IReadOnlyCollection<FsId> unreachable
+    )
+    {
+        if (!candidates.Any(c => c.IsAvoided))
+            return ChooseAmong(request, candidates, unreachable);
+        var others = candidates.Select(c => c is { IsAvoided: true, Writable: true } ? AsDown(c) : c).ToList();
+        return ChooseAmong(request, others, unreachable) is { Refusal: null } elsewhere
+            ? elsewhere
+            : ChooseAmong(request, candidates, unreachable);
+
+        static Candidate AsDown(Candidate c) => c with { Writable = false, IsDown = true };
+    }
+
+    private static (ImmutableArray<FsId> Chosen, Refusal? Refusal) ChooseAmong(
         PlacementRequest request,
         IReadOnlyCollection<Candidate> candidates,
         IReadOnlyCollection<FsId> unreachable

@@ -61,6 +61,9 @@ public sealed record ViewConfiguration(
         RuleKeys.Any(rule => keys.ContainsKey(AttributePrefix + rule))
     );
 
+    /// <summary>The nodes that are about to restart, as their filesystems name them.</summary>
+    internal ImmutableHashSet<string> Drained { get; init; } = [];
+
     public static ViewConfiguration Parse(InstanceState instance)
     {
         var things = instance
@@ -87,7 +90,10 @@ public sealed record ViewConfiguration(
             things.GetValueOrDefault(Node, NoThings),
             ConfiguredFilesystems.All(instance),
             instance.Version
-        );
+        )
+        {
+            Drained = [.. NodeDrain.ParseAll(instance.Section(NodeDrain.Section)).Values.Select(d => d.DataPlace)],
+        };
     }
 
     /// <summary>Where a value lies in <see cref="Section"/>.</summary>

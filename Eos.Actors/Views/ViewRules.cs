@@ -121,6 +121,7 @@ public static class ViewRules
             )
             {
                 IsDown = isEnabled && !IsHeard(h, now, offlineAfter) && h.IsOn && TakesWrites(h),
+                IsAvoided = s.Configuration.Drained.Contains(fs.Node),
                 Strategy = Strategies.Parse(
                     s.Configuration.SpaceKeys(fs.Space).GetValueOrDefault("scheduler.type", "")
                 ),
@@ -143,7 +144,10 @@ public static class ViewRules
                     f.Report.Identity.Geotag,
                     f.Report.Load.Disk,
                     f.Report.Load.OpenForRead + f.Report.Load.OpenForWrite
-                )),
+                )
+                {
+                    IsAvoided = s.Configuration.Drained.Contains(f.Report.Identity.Node),
+                }),
         ];
 
     /// <summary>Where the filesystems are reached, in their order; those that are not known are left out.</summary>
@@ -152,7 +156,11 @@ public static class ViewRules
             .. filesystems
                 .Where(s.Filesystems.ContainsKey)
                 .Select(fs => s.Filesystems[fs].Report.Identity)
-                .Select(i => new ReplicaPlace(i.Id, i.Host, i.Port) { RootPort = i.RootPort }),
+                .Select(i => new ReplicaPlace(i.Id, i.Host, i.Port)
+                {
+                    RootPort = i.RootPort,
+                    IsEncrypted = i.IsEncrypted,
+                }),
         ];
 
     /// <summary>The same of those that run in other processes: whether their ports answer has to be asked.</summary>

@@ -41,6 +41,9 @@ internal static class NodeCommand
         {
             List(session),
             Reports.Verb(session, "node", "set", "Turn a node on or off.", [Name, new Argument<string>("on|off")]),
+            RosterCommands.Drain(session),
+            RosterCommands.Resume(session),
+            RosterCommands.Forget(session),
             Reports.Verb(session, "node", "rm", "Remove a node without filesystems.", [Name]),
             Reports.Verb(
                 session,

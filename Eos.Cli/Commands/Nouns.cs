@@ -53,6 +53,8 @@ internal static class Nouns
         new("version", VersionCommand.Build),
         new("vid", VidCommand.Build),
         new("access", AccessCommand.Build),
+        new("key", RosterCommands.Key),
+        new("upgrade", RosterCommands.Upgrade),
         new("token", TokenCommand.Build),
         new("who", WhoCommands.Who),
         new("whoami", WhoCommands.WhoAmI),

@@ -29,6 +29,12 @@ internal sealed record GlobalOptions
     /// <summary>host:port of gateways, tried in turn.</summary>
     public IReadOnlyList<string> Endpoints { get; init; } = [DefaultEndpoint];
 
+    /// <summary>The same nodes, if they were named by `http://` or `https://`. Then no key is used.</summary>
+    public IReadOnlyList<Uri> Urls { get; init; } = [];
+
+    /// <summary>PEM files with the user's certificate and its key; null: none.</summary>
+    public (string Certificate, string? Key)? CertificateFiles { get; init; }
+
     /// <summary>For each request; null: for ever.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -94,6 +100,25 @@ internal sealed record GlobalOptions
             found.Add($"{host}:{port}");
         }
         return found.Count > 0 ? found : throw new EosException(Errno.Invalid, "no MGM is given");
+    }
+
+    /// <summary>The nodes in `https://host,https://host:port`; none if they are not named so.</summary>
+    public static IReadOnlyList<Uri> ParseUrls(string text)
+    {
+        var parts = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return parts.Any(IsUrl) ? [.. parts.Select(Parse)] : [];
+
+        static bool IsUrl(string part) =>
+            part.StartsWith("http://", StringComparison.Ordinal)
+            || part.StartsWith("https://", StringComparison.Ordinal);
+
+        static Uri Parse(string part)
+        {
+            if (!IsUrl(part) || !Uri.TryCreate(part, UriKind.Absolute, out var url) || url.PathAndQuery != "/")
+                throw new EosException(Errno.Invalid, $"'{part}' is not http://host[:port] or https://host[:port]");
+            var hasPort = part.TrimEnd('/').EndsWith($":{url.Port}", StringComparison.Ordinal);
+            return hasPort ? url : new UriBuilder(url) { Port = url.Scheme == Uri.UriSchemeHttps ? 8443 : 8000 }.Uri;
+        }
     }
 
     /// <summary>Seconds, with or without a fraction or a trailing s.</summary>

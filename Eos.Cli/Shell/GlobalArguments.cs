@@ -32,7 +32,9 @@ internal sealed class GlobalArguments
     };
     private readonly Option<string?> _mgm = new("--mgm")
     {
-        Description = "Nodes to ask, in this order (EOS_MGM_URL; default: 127.0.0.1:2552).",
+        Description =
+            "Nodes to ask, in this order (EOS_MGM_URL; default: 127.0.0.1:2552). As https://host[:port] or http://… "
+            + "they need no key, and take a token (EOSAUTHZ), Kerberos or a certificate (X509_USER_CERT, X509_USER_KEY).",
         HelpName = "host:port[,host:port…]",
     };
     private readonly Option<string?> _timeout = new("--timeout")
@@ -105,8 +107,11 @@ internal sealed class GlobalArguments
         var mgm = parsed.GetValue(_mgm) ?? Variable("EOS_MGM_URL");
         var choosesNetwork = parsed.GetValue(_key) is not null || parsed.GetValue(_mgm) is not null;
         var socket = parsed.GetValue(_socket);
+        var urls = GlobalOptions.ParseUrls(mgm ?? "");
         return common with
         {
+            Urls = urls,
+            CertificateFiles = Variable("X509_USER_CERT") is { } file ? (file, Variable("X509_USER_KEY")) : null,
             Endpoints = GlobalOptions.ParseEndpoints(mgm ?? GlobalOptions.DefaultEndpoint),
             Timeout = (parsed.GetValue(_timeout) ?? Variable("EOS_TIMEOUT")) is { } limit
                 ? GlobalOptions.ParseTimeout(limit)
@@ -115,7 +120,7 @@ internal sealed class GlobalArguments
             Sockets = GlobalOptions.SocketsOf(
                 socket,
                 Variable("EOS_SOCKET"),
-                choosesNetwork,
+                choosesNetwork || urls.Count > 0,
                 key is not null || mgm is not null,
                 File.Exists
             ),

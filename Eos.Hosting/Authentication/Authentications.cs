@@ -31,6 +31,9 @@ internal sealed class Authentications
             };
     }
 
+    public bool TakesKerberos =>
+        _all.Any(way => way is KerberosAuthentication && way.Offer(isSecure: false) is not null);
+
     /// <summary>As the answer to a login lists them: `&amp;P=sss,0.+13:&amp;P=unix`; empty: none now.</summary>
     public string Offer(bool isSecure) =>
         string.Concat(_all.Select(way => way.Offer(isSecure)).OfType<string>().Select(offer => $"&P={offer}"));

@@ -1,6 +1,7 @@
 using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Remoting;
 using Eos.Transfers;
 using Microsoft.Extensions.Logging;
 
@@ -24,6 +25,9 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
     /// Gives all filesystems of this node, none while it starts. Without it, drafts that a crash leaves stay there.
     /// </summary>
     public Func<IEnumerable<IFilesystemGate>>? Filesystems { get; init; }
+
+    /// <summary>The cluster keys, by which data ports with TLS know each other; null: the node has none.</summary>
+    internal KeyRing? Ring { get; init; }
 
     internal DataServerParts With(IPeers peers, ILogger log) =>
         new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));

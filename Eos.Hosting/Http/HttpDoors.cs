@@ -1,4 +1,5 @@
 using System.Net;
+using Eos.Api;
 using Eos.Client;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
@@ -52,6 +53,9 @@ public sealed class HttpDoors : IAsyncDisposable
 
     /// <summary>The port of `root://` for contents of files that was bound; 0: none.</summary>
     public int RootFstPort { get; private set; }
+
+    /// <summary>Serves the command line of users at the namespace ports; null until the node has a gateway.</summary>
+    internal ClientConversations? Clients { get; set; }
 
     /// <summary>Opens the ports.</summary>
     /// <exception cref="IOException">A port of HTTP is taken.</exception>
@@ -145,12 +149,16 @@ public sealed class HttpDoors : IAsyncDisposable
         var server = Build(settings, settings.MgmPort, log, _ => { }, settings.Tls);
         var tape = new TapeDoor(client, callers, _meter);
         var door = new NamespaceDoor(client, callers, _meter, server.Logger);
+        var logins = root is null ? null : LoginsOf(settings, root, RootLogOf(server));
+        var users = new ClientDoor(() => Clients, logins, server.Logger, server.Lifetime.ApplicationStopping);
+        server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
             {
                 null => HttpFailure.AnswerForPeopleAsync(http, Errno.Invalid, RequestPath.Rule),
                 "/health" => HealthPage.AnswerAsync(http, health()),
                 "/metrics" => MetricsAsync(http),
+                SocketFrames.HttpPath => users.RunAsync(http),
                 var path when TapeDoor.Serves(path) => tape.RunAsync(http, path),
                 "/eos" => door.RunAsync(http, "/eos"),
                 var path when path.StartsWith("/eos/", StringComparison.Ordinal) => door.RunAsync(http, path),
@@ -161,20 +169,30 @@ public sealed class HttpDoors : IAsyncDisposable
                 ),
             }
         );
-        var port = await StartAsync(server, cancel);
+        var ports = await StartAsync(server, cancel);
+        TlsPort = ports[Uri.UriSchemeHttps].FirstOrDefault();
         if (root is not null)
             RootPort = Listen(
                 root.PlaceOfNames(settings.Bind),
                 settings.Connections,
-                ForNames(RootLogOf(server), settings, root, client, callers, commands)
+                ForNames(RootLogOf(server), settings, root, logins!, client, callers, commands)
             );
-        return port;
+        return ports[Uri.UriSchemeHttp].First();
     }
+
+    private static Authentications LoginsOf(HttpSettings settings, RootSettings root, ILogger log) =>
+        new(
+            root.Authentication,
+            root.Authentication.Order.Contains("gsi") ? HttpTls.CreateGsiServer(settings.Tls) : null,
+            SystemClock.Instance,
+            log
+        );
 
     private static RootPort ForNames(
         ILogger log,
         HttpSettings settings,
         RootSettings root,
+        Authentications logins,
         Func<EosClient> client,
         CallerResolver callers,
         CommandRunner? commands
@@ -191,12 +209,7 @@ public sealed class HttpDoors : IAsyncDisposable
             log
         )
         {
-            Authentications = new Authentications(
-                root.Authentication,
-                root.Authentication.Order.Contains("gsi") ? HttpTls.CreateGsiServer(settings.Tls) : null,
-                SystemClock.Instance,
-                log
-            ),
+            Authentications = logins,
         };
     }
 
@@ -220,10 +233,14 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var pool = new BlockPool(settings.BlockSize, BlocksKept);
-        var server = Build(settings, settings.FstPort, log, services =>
-            services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool))
+        var server = Build(
+            settings,
+            settings.FstPort,
+            log,
+            services => services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool)),
+            contents: settings.EncryptsContents ? new ContentsTls(settings, data.Ring) : null
         );
-        var parts = data.With(_peers = new PeerPort(settings.PeerTimeout), server.Logger);
+        var parts = data.With(_peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring }, server.Logger);
         var files = new DataServer(parts, settings.Transfers);
         var handleParts = data.ForHandles(parts, settings.Transfers);
         var handles = _handles = new HandleKeeper(handleParts, data.Filesystems, root?.ResumeTimeout ?? TimeSpan.Zero);
@@ -233,10 +250,15 @@ public sealed class HttpDoors : IAsyncDisposable
             {
                 "/health" => HealthPage.AnswerAsync(http, health()),
                 "/metrics" => MetricsAsync(http),
+                _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.AnswerAsync(
+                    http,
+                    Errno.AccessDenied,
+                    "this node moves contents by TLS only"
+                ),
                 _ => door.RunAsync(http),
             }
         );
-        var port = await StartAsync(server, cancel);
+        var port = (await StartAsync(server, cancel)).Single().First();
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),
@@ -277,6 +299,7 @@ public sealed class HttpDoors : IAsyncDisposable
         )
         {
             Authorities = new SourceAuthorities(settings.Tls?.Authorities ?? ""),
+            NeedsTls = settings.EncryptsContents,
         };
     }
 
@@ -293,7 +316,8 @@ public sealed class HttpDoors : IAsyncDisposable
         int port,
         ILoggerProvider? log,
         Action<IServiceCollection> more,
-        HttpTlsSettings? tls = null
+        HttpTlsSettings? tls = null,
+        ContentsTls? contents = null
     )
     {
         var secure = tls is null ? null : HttpTls.CreateOptions(tls);
@@ -316,7 +340,11 @@ public sealed class HttpDoors : IAsyncDisposable
                 kestrel.Limits.MinRequestBodyDataRate = rate;
                 kestrel.Limits.MinResponseDataRate = rate;
                 kestrel.Limits.RequestHeadersTimeout = settings.ClientTimeout;
-                kestrel.Listen(IPAddress.Parse(settings.Bind), port, Watched);
+                kestrel.Listen(IPAddress.Parse(settings.Bind), port, listen =>
+                {
+                    Watched(listen);
+                    contents?.AddTo(listen);
+                });
                 if (secure is not null)
                 {
                     kestrel.Listen(IPAddress.Parse(settings.Bind), tls!.Port, listen =>
@@ -340,12 +368,11 @@ public sealed class HttpDoors : IAsyncDisposable
         }
     }
 
-    private async Task<int> StartAsync(WebApplication server, CancellationToken cancel)
+    /// <returns>The ports that were bound, by their schemes.</returns>
+    private async Task<ILookup<string, int>> StartAsync(WebApplication server, CancellationToken cancel)
     {
         _servers.Add(server);
         await server.StartAsync(cancel);
-        var ports = server.Urls.Select(url => new Uri(url)).ToLookup(url => url.Scheme, url => url.Port);
-        TlsPort = ports[Uri.UriSchemeHttps].FirstOrDefault(TlsPort);
-        return ports[Uri.UriSchemeHttp].First();
+        return server.Urls.Select(url => new Uri(url)).ToLookup(url => url.Scheme, url => url.Port);
     }
 }

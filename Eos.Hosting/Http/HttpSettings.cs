@@ -38,6 +38,9 @@ public sealed record HttpSettings(
     /// <summary>A stripe that has not come for so long is computed from others.</summary>
     public required TimeSpan StripePatience { get; init; }
 
+    /// <summary>The data ports move contents by TLS only.</summary>
+    internal bool EncryptsContents { get; init; }
+
     /// <summary>What its connections count against.</summary>
     internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 
@@ -67,6 +70,7 @@ public sealed record HttpSettings(
         )
         {
             Tls = s.Flag("enable-ssl") ? tls : null,
+            EncryptsContents = s.Flag("encrypt-contents"),
             StripePatience = s.Duration("stripe-patience"),
         };
         if (settings.Burst < TimeSpan.FromMilliseconds(1))

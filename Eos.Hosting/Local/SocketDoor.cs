@@ -1,9 +1,6 @@
 using System.Net.Sockets;
-using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
-using Eos.Api;
-using Eos.Gateway;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Identity;
@@ -12,21 +9,16 @@ using Eos.Kernel;
 namespace Eos.Host.Local;
 
 /// <summary>
-/// The Unix socket of a node, for people on its machine: requests for the gateway, each with the ticket that this door
-/// has given to the process at the other end. A request with another's ticket, or with none, goes no further.
+/// The Unix socket of a node, for people on its machine. The kernel says who is at the other end.
 /// </summary>
 public sealed class SocketDoor : IAsyncDisposable
 {
-    private const int MostWaiting = 1024;
     private const UnixFileMode Everybody = (UnixFileMode)0x1b6; // 0666
 
     private readonly Socket _listener;
     private readonly ActorSystem _system;
-    private readonly IActorRef _gateway;
+    private readonly ClientConversations _clients;
     private readonly SocketSettings _settings;
-    private readonly Func<byte[]> _key;
-    private readonly IClock _clock;
-    private readonly CallerResolver _callers;
     private readonly CancellationTokenSource _ended = new();
     private readonly SemaphoreSlim _room;
     private readonly Task _listening;
@@ -34,21 +26,16 @@ public sealed class SocketDoor : IAsyncDisposable
     private SocketDoor(
         Socket listener,
         ActorSystem system,
-        IActorRef gateway,
+        ClientConversations clients,
         SocketSettings settings,
-        string path,
-        Func<byte[]> key,
-        IClock clock
+        string path
     )
     {
         _listener = listener;
         _system = system;
-        _gateway = gateway;
+        _clients = clients;
         _settings = settings;
         Path = path;
-        _key = key;
-        _clock = clock;
-        _callers = new CallerResolver(new TicketSigner(key, settings.TicketLife, clock));
         _room = new SemaphoreSlim(settings.MaxClients);
         _listening = ListenAsync();
     }
@@ -68,6 +55,19 @@ public sealed class SocketDoor : IAsyncDisposable
         string usual,
         Func<byte[]> key,
         IClock clock
+    ) =>
+        Open(
+            system,
+            new ClientConversations(system, gateway, TicketKeys.Of(key), settings.TicketLife, clock),
+            settings,
+            usual
+        );
+
+    internal static SocketDoor? Open(
+        ActorSystem system,
+        ClientConversations clients,
+        SocketSettings settings,
+        string usual
     )
     {
         if (settings.Path == SocketSettings.Off || !OperatingSystem.IsLinux())
@@ -80,7 +80,7 @@ public sealed class SocketDoor : IAsyncDisposable
             listener.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, Everybody);
             listener.Listen();
-            return new SocketDoor(listener, system, gateway, settings, path, key, clock);
+            return new SocketDoor(listener, system, clients, settings, path);
         }
         catch (Exception e)
             when (e is SocketException or IOException or UnauthorizedAccessException or ArgumentException)
@@ -130,7 +130,7 @@ public sealed class SocketDoor : IAsyncDisposable
                 if (lease is null)
                     return;
                 await using var stream = new NetworkStream(socket);
-                await ConverseAsync(stream, peer, lease.Refusal).ConfigureAwait(false);
+                await _clients.RunAsync(stream, ProofOf(peer), lease.Refusal, _ended.Token).ConfigureAwait(false);
             }
         }
         catch (Exception e)
@@ -150,94 +150,6 @@ public sealed class SocketDoor : IAsyncDisposable
         }
     }
 
-    /// <param name="tooMany">Why the connection is refused; null: it is served.</param>
-    private async Task ConverseAsync(NetworkStream stream, PeerUser peer, string? tooMany)
-    {
-        var frames = Channel.CreateBounded<byte[]>(new BoundedChannelOptions(MostWaiting) { SingleReader = true });
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(_ended.Token);
-        if (tooMany is not null)
-            end.CancelAfter(ConnectionBudget.RefusalTime);
-        var answers = _system.ActorOf(Props.CreateBy(new Producer(() => new Answers(frames.Writer))));
-        var writing = WriteAsync();
-        var renewing = RenewAsync();
-        try
-        {
-            while (await SocketFrames.ReadAsync(stream, end.Token).ConfigureAwait(false) is { } message)
-            {
-                if (message is string)
-                    await frames
-                        .Writer.WriteAsync(SocketFrames.OfTicket(TicketFor(peer)), end.Token)
-                        .ConfigureAwait(false);
-                else if (message is GatewayProtocol.IRequest refused && tooMany is not null)
-                    answers.Tell(new GatewayProtocol.Refused(refused.Head.Op, Errno.Busy, tooMany));
-                else if (message is GatewayProtocol.IRequest request && Refusal(request.Head.Claim, peer) is { } no)
-                    answers.Tell(new GatewayProtocol.Refused(request.Head.Op, no.Why, no.Text));
-                else if (message is GatewayProtocol.IRequest or GatewayProtocol.Acknowledge or GatewayProtocol.Abandon)
-                    _gateway.Tell(message, answers);
-                else
-                    throw new InvalidDataException($"{message.GetType().Name} is nothing that a client says");
-            }
-        }
-        finally
-        {
-            _system.Stop(answers);
-            await end.CancelAsync().ConfigureAwait(false);
-            await Task.WhenAll(writing, renewing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        async Task WriteAsync()
-        {
-            try
-            {
-                await foreach (var frame in frames.Reader.ReadAllAsync(end.Token).ConfigureAwait(false))
-                    await stream.WriteAsync(frame, end.Token).ConfigureAwait(false);
-            }
-            finally
-            {
-                await end.CancelAsync().ConfigureAwait(false);
-            }
-        }
-
-        async Task RenewAsync()
-        {
-            using var timer = new PeriodicTimer(_settings.TicketLife / 3);
-            do await frames.Writer.WriteAsync(SocketFrames.OfTicket(TicketFor(peer)), end.Token).ConfigureAwait(false);
-            while (await timer.WaitForNextTickAsync(end.Token).ConfigureAwait(false));
-        }
-    }
-
-    private string TicketFor(PeerUser peer) => _callers.TicketFor(ProofOf(peer));
-
     private static CallerProof ProofOf(PeerUser peer) =>
         new("unix", "localhost", new ClientIdentity(Proof.UnixSocket, "") { User = (peer.Uid, peer.Gid) });
-
-    /// <summary>Null: the request is that of the process at the other end.</summary>
-    private Refusal? Refusal(GatewayProtocol.Claim claim, PeerUser peer)
-    {
-        var (ticket, refusal) = SignedTicket.Open(claim.Ticket, _key(), _clock.Now);
-        return ticket is null ? refusal
-            : (ticket.Proof, ticket.Uid, ticket.Gid) == (Proof.UnixSocket, peer.Uid, peer.Gid) ? null
-            : new Refusal(Errno.NotPermitted, "the ticket is another's");
-    }
-
-    /// <summary>Where the gateway's answers to one connection go. A client that takes nothing is let go.</summary>
-    private sealed class Answers : ReceiveActor
-    {
-        public Answers(ChannelWriter<byte[]> frames) =>
-            Receive<GatewayProtocol.IReply>(reply =>
-            {
-                if (!frames.TryWrite(SocketFrames.Encode(reply)))
-                    frames.TryComplete();
-            });
-    }
-
-    /// <summary>A producer, not an expression: one is made for every connection.</summary>
-    private sealed class Producer(Func<ActorBase> make) : IIndirectActorProducer
-    {
-        public Type ActorType => typeof(Answers);
-
-        public ActorBase Produce() => make();
-
-        public void Release(ActorBase actor) { }
-    }
 }

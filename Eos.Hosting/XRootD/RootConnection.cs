@@ -167,14 +167,16 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     /// <summary>Says what this port can do. Clients of `roots://` go on by TLS.</summary>
     private async Task AgreeAsync(Request request, FrameReader reader, ResponseWriter writer, CancellationToken cancel)
     {
-        const int wantsTls = 4;
+        const int ableTls = 2,
+            wantsTls = 4;
+        var asked = port.NeedsTls ? ableTls | wantsTls : wantsTls;
         var flags = port.IsManager ? ManagerFlags : DataServerFlags;
         if (port.Tls is not { } tls)
         {
             await writer.SendAsync(request.Stream, VersionAnd(flags));
             return;
         }
-        if ((request.Byte(8) & wantsTls) == 0 || _secure is not null || _session is not null)
+        if ((request.Byte(8) & asked) == 0 || _secure is not null || _session is not null)
         {
             await writer.SendAsync(request.Stream, VersionAnd(flags | HasTls));
             return;
@@ -225,6 +227,8 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     {
         switch (request.Code)
         {
+            case RequestCode.Login or RequestCode.Bind when port.NeedsTls && _secure is null:
+                return Reply.Error(RootError.TlsRequired, port.WhyTlsLacks);
             case RequestCode.Login:
                 return LogIn(request, writer);
             case RequestCode.Auth:

@@ -28,6 +28,7 @@ internal enum RootError
     Overloaded = 3024,
     ReadOnly = 3025,
     NoAttribute = 3027,
+    TlsRequired = 3028,
     AuthenticationFailed = 3030,
     TooManyErrors = 3033,
     TimedOut = 3034,

@@ -35,6 +35,15 @@ internal sealed class RootPort(
     /// <inheritdoc cref="RootSession.Authorities"/>
     public SourceAuthorities Authorities { get; init; } = new("");
 
+    /// <summary>Nobody is served in the clear.</summary>
+    public bool NeedsTls { get; init; }
+
+    /// <summary>What a client in the clear is told then.</summary>
+    public string WhyTlsLacks =>
+        tls is null
+            ? "this node moves contents by TLS only, and has no certificate for root:// (eos.http.ssl)"
+            : "this node moves contents by TLS only";
+
     public TimeSpan Patience => patience;
 
     public SslServerAuthenticationOptions? Tls => tls;

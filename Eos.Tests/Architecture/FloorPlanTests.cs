@@ -31,6 +31,7 @@ public class FloorPlanTests
         "Eos.Actors/Views",
         "Eos.Actors/Namespace",
         "Eos.Actors/Master",
+        "Eos.Actors/Roster",
         "Eos.Actors/Transfers",
         "Eos.Actors/Client",
         "Eos.Actors/Operations",

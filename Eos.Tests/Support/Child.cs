@@ -4,7 +4,15 @@ using System.Text;
 namespace Eos.Tests.Support;
 
 /// <summary>What a process printed and how it ended.</summary>
-internal sealed record Outcome(int Code, string Output, string Error);
+internal sealed record Outcome(int Code, string Output, string Error)
+{
+    /// <summary>Fails the test unless it has ended so, and has printed that text.</summary>
+    public Outcome MustBe(Kernel.Errno code, string text)
+    {
+        Assert.True(Code == (int)code && (Output + Error).Contains(text, StringComparison.Ordinal), $"{this}");
+        return this;
+    }
+}
 
 /// <summary>
 /// Starts programs: those of this solution by the name of their dll (beside the tests), others by their path.

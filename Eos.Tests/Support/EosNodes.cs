@@ -11,6 +11,9 @@ internal sealed class EosNodes : IAsyncDisposable
     /// <summary>Clients of `root://` come back to the port that they know.</summary>
     private readonly int[] _rootPorts;
 
+    /// <summary>Two for each node, or none: then its ports of HTTP change with each start.</summary>
+    private int[] _httpPorts = [];
+
     private readonly string[] _more;
     private readonly Lazy<CommandLineInProcess> _line;
 
@@ -47,16 +50,21 @@ internal sealed class EosNodes : IAsyncDisposable
     public static Task<EosNodes> StartedAsync(int count, params string[] more) => StartedAsync(count, _ => [], more);
 
     /// <param name="environment">Of each node, counted from 0.</param>
-    public static async Task<EosNodes> StartedAsync(
+    public static Task<EosNodes> StartedAsync(
         int count,
         Func<int, (string, string?)[]> environment,
         params string[] more
-    )
+    ) => StartAllAsync(new EosNodes(count, environment, more));
+
+    /// <summary>The nodes keep their ports of HTTP when they are started again, as installed ones do.</summary>
+    public static Task<EosNodes> StartedOnFixedPortsAsync(int count, params string[] more) =>
+        StartAllAsync(new EosNodes(count, _ => [], more) { _httpPorts = FreePort.Take(2 * count) });
+
+    private static async Task<EosNodes> StartAllAsync(EosNodes nodes)
     {
-        var nodes = new EosNodes(count, environment, more);
         try
         {
-            await nodes.StartAsync([.. Enumerable.Range(0, count)]);
+            await nodes.StartAsync([.. Enumerable.Range(0, nodes.All.Count)]);
             return nodes;
         }
         catch
@@ -77,6 +85,10 @@ internal sealed class EosNodes : IAsyncDisposable
                         $"akka.remote.dot-netty.tcp.port={_ports[i]}",
                         "--set",
                         $"eos.root.fst-port={_rootPorts[i]}",
+                        "--set",
+                        $"eos.http.mgm-port={_httpPorts.ElementAtOrDefault(2 * i)}",
+                        "--set",
+                        $"eos.http.fst-port={_httpPorts.ElementAtOrDefault(2 * i + 1)}",
                         "--set",
                         "eos.gateway.replicas=2",
                         "--set",

@@ -7,6 +7,8 @@ namespace Eos.Tests.Support;
 /// </summary>
 internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDisposable
 {
+    public const string ThisBuild = "Eos.Host.dll";
+
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
     private readonly List<string> _log = [];
     private System.Diagnostics.Process? _process;
@@ -22,6 +24,9 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
 
     /// <summary>What its process gets besides the environment of the tests.</summary>
     public (string Name, string? Value)[] Environment { get; init; } = [];
+
+    /// <summary>What its next start runs: the name of a dll beside the tests, or the path of another.</summary>
+    public string Program { get; set; } = ThisBuild;
 
     public int Pid => _process!.Id;
 
@@ -67,7 +72,7 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
             "--set",
             "eos.root.fst-port=0",
         ];
-        _process = Child.Start("Eos.Host.dll", ["--data", Data, "--name", name, .. more, .. ports], Environment);
+        _process = Child.Start(Program, ["--data", Data, "--name", name, .. more, .. ports], Environment);
         _process.EnableRaisingEvents = true;
         _process.Exited += (_, _) =>
             up.TrySetException(new InvalidOperationException($"the node ended with {_process.ExitCode}\n{Log}"));

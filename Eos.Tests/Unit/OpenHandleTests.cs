@@ -269,12 +269,11 @@ public sealed class OpenHandleTests : IDisposable
         Assert.Equal(Errno.KeyExpired, (await _handles.OpenAsync(_capability, false, default)).Refusal?.Why);
 
         var ask = new HandleProtocol.Reopen(Eos.Head(), _capability, Info.Id, Eos.Now, null);
-        Assert.Equal(User, HandleHolder.Identify(ask, NamespaceInMemory.Key).Who.Uid);
+        var keys = CapabilityKeyText.Next(new CapabilityKeys(NamespaceInMemory.Key, null)); // its key is the old one
+        Assert.Equal(User, HandleHolder.Identify(ask, keys).Who.Uid);
         var byDoor = ask with { Head = ask.Head with { Claim = ask.Head.Claim with { Door = "unix" } } };
-        Assert.NotNull(HandleHolder.Identify(byDoor, NamespaceInMemory.Key).Refusal);
-        Assert.NotNull(
-            HandleHolder.Identify(ask with { Capability = _capability + "x" }, NamespaceInMemory.Key).Refusal
-        );
+        Assert.NotNull(HandleHolder.Identify(byDoor, keys).Refusal);
+        Assert.NotNull(HandleHolder.Identify(ask with { Capability = _capability + "x" }, keys).Refusal);
     }
 
     [Fact]

@@ -26,6 +26,27 @@ public sealed class UploadPlacementTests
         Assert.Contains(reason, refusal.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(2, 0, 2, false)]
+    [InlineData(3, 0, 2, false)]
+    [InlineData(6, 2, 6, true)]
+    public void A_drained_node_gets_only_the_uploads_that_need_it(int places, int parities, int chosen, bool needsIt)
+    {
+        var nodes = Nodes(0).Select(fs => fs with { IsAvoided = fs.Node == "n0" }).ToList();
+        for (var turn = 0UL; turn < 20; turn++)
+        {
+            var found = UploadPlacement.Choose(Wanted(places, parities) with { Turn = turn }, nodes, []).Chosen;
+            Assert.Equal((chosen, needsIt), (found.Length, found.Any(fs => fs.Value <= 2)));
+        }
+    }
+
+    [Fact]
+    public void A_drained_node_is_read_last_even_if_it_is_nearest() =>
+        Assert.Equal<FsId>(
+            [new(2), new(1)],
+            Access.Order([new(new(1), "here", 0, 0) { IsAvoided = true }, new(new(2), "far", 1, 99)], "here", 0)
+        );
+
     [Fact]
     public void A_layout_that_all_nodes_together_cannot_take_has_no_space() =>
         Assert.Equal(Errno.NoSpace, UploadPlacement.Choose(Wanted(4, 0), Nodes(1), []).Refusal!.Why);

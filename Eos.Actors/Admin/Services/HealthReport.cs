@@ -92,9 +92,9 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         var report = new HealthReport(Op, await ServiceRows.ReadServicesAsync(Context) ?? [], []);
         var places = Facts.Places;
         var absent = await ReadAbsentAsync(Context, places);
-        return report with
-        {
-            Problems = [.. HealthRules.Problems(report, places, absent).OrderByDescending(problem => problem.Level)],
-        };
+        var problems = HealthRules
+            .Problems(report, places, absent)
+            .Concat(Facts.Roster() is { } roster ? RosterHealth.Problems(roster) : []);
+        return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }
 }

@@ -83,6 +83,7 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
         )
         {
             Locations = plan.Locations,
+            ServerKeys = Facts.KeysOf(places[0]),
         };
     }
 }

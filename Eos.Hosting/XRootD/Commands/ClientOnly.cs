@@ -61,6 +61,14 @@ internal static class ClientOnly
         (
             "programs of EOS do not send it",
             [
+                "key retire",
+                "key rotate",
+                "key status",
+                "upgrade finish",
+                "upgrade status",
+                "node drain",
+                "node forget",
+                "node resume",
                 "node txgw",
                 "ns check",
                 "ns salvage",

@@ -13,6 +13,7 @@ internal static class ChaosCommand
                ./eos chaos --pause [SECONDS]                 SIGSTOP for long, then SIGCONT: how soon does the node serve again?
                ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
                ./eos chaos --services [MINUTES [SEED]]       nodes are killed and disks lose copies: does all heal without a command?
+               ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
                ./eos chaos --failover [KILLS [PRESET]]
@@ -35,6 +36,8 @@ internal static class ChaosCommand
                 tended,
                 int.TryParse(words.ElementAtOrDefault(2), out var chosen) ? chosen : Random.Shared.Next()
             );
+        if (words is ["--upgrade"] or ["--upgrade", _])
+            return await UpgradeAsync(words.ElementAtOrDefault(1));
         if (words.Count > 0 && words[0] == "--sim")
             return Raft.SimChaos.Run([.. words.Skip(1)]);
         if (
@@ -123,6 +126,13 @@ internal static class ChaosCommand
         double.TryParse(word ?? "2", CultureInfo.InvariantCulture, out var minutes) && minutes > 0
             ? TimeSpan.FromMinutes(minutes)
             : null;
+
+    private static async Task<int> UpgradeAsync(string? program)
+    {
+        var faults = await UpgradeChaos.RunAsync(program is null ? null : Path.GetFullPath(program), Console.WriteLine);
+        Console.WriteLine(faults.Length == 0 ? "no request has failed" : "FAULT: " + string.Join('\n', faults));
+        return faults.Length == 0 ? 0 : 1;
+    }
 
     private static async Task<int> TreesAsync(int rounds, ulong seed)
     {

@@ -101,7 +101,7 @@ public sealed class StateConversionTests : IDisposable
             new StateOrigin("eos/main", Membership.FromVoters([])),
             StateFiles.Knobs()
         );
-        Assert.Equal(2, db.Number("PRAGMA user_version"));
+        Assert.Equal(3, db.Number("PRAGMA user_version"));
     }
 
     /// <summary>

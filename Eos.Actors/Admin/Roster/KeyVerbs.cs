@@ -1,0 +1,129 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Remoting;
+using Eos.Roster;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Admin.RosterAnswers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`key rotate|retire|status`: changes the cluster key and the signing key while all nodes serve.</summary>
+internal static class KeyVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        new("key", "rotate", AdminRight.Root, f => new Consult(roster => Rotate(roster, f.Has(Continued)))),
+        new("key", "retire", AdminRight.Root, _ => new Consult(Retire)),
+        new("key", "status", AdminRight.Root, _ => new Consult(Status)),
+    ];
+
+    private static AdminVerdict Rotate(RosterState roster, bool isContinued)
+    {
+        var signing = roster.SigningKeys!;
+        return roster.Rotation switch
+        {
+            { Step: RotationStep.Offered } offered => Use(roster, offered, signing),
+            { Step: RotationStep.InUse } when !isContinued => Refuse(
+                Errno.Busy,
+                "the keys from before the last rotation still count: run 'eos key retire' first"
+            ),
+            not null when isContinued => WaitForSigners(roster) ?? Rotated(roster),
+            _ => WaitForRetirement(roster) ?? Offer(roster, signing),
+        };
+    }
+
+    private static AdminVerdict Offer(RosterState roster, CapabilityKeys signing)
+    {
+        var key = new ClusterKey(ClusterKey.NewSecret());
+        var old = roster.Running.Select(card => card.ClusterKeys.Fingerprints.Last()).Distinct();
+        var rotation = new KeyRotation(RotationStep.Offered, [.. old], key.Fingerprint, key.Secret);
+        var both = signing with { Previous = CapabilityKeyText.Next(signing).Current };
+        return Begin(
+            RevisionOf(RosterState.Write(rotation, both), "offer new keys"),
+            "waiting for the nodes to store the new keys"
+        );
+    }
+
+    /// <summary>The new key signs as soon as every running node accepts it. Others read it when they start.</summary>
+    private static AdminVerdict Use(RosterState roster, KeyRotation rotation, CapabilityKeys signing)
+    {
+        var next = signing.Previous!;
+        var rows = RosterState.Write(rotation with { Step = RotationStep.InUse }, new(next, signing.Current));
+        return WaitForNodes(
+            roster,
+            card => rotation.IsIn(card.ClusterKeys) && card.AlsoAccepts == next.Id,
+            "store the new keys"
+        ) ?? Begin(RevisionOf(rows, "use the new keys"), "waiting for the nodes to sign with the new key");
+    }
+
+    private static AdminVerdict Rotated(RosterState roster) =>
+        Say([
+            "success: the new keys are in use, and the old ones still count",
+            .. roster.Away.Select(card => $"{card.Name} is away, and gets the new keys when it starts"),
+            "Give administrators a new copy of a node's keytab, issue tokens again, then run 'eos key retire'.",
+        ]);
+
+    private static AdminVerdict Retire(RosterState roster)
+    {
+        switch (roster.Rotation)
+        {
+            case null:
+                return Refuse(Errno.Invalid, "there are no old keys: run 'eos key rotate' first");
+            case { Step: RotationStep.Offered }:
+                return Refuse(Errno.Busy, "the rotation is not complete: run 'eos key rotate' again");
+            case { Step: RotationStep.Retired }:
+                return WaitForRetirement(roster) ?? Say("success: only the new keys count");
+        }
+
+        var rotation = roster.Rotation;
+        var lacking = roster.Cards.Where(card => !rotation.IsIn(card.ClusterKeys)).ToList();
+        if (lacking.Except(roster.Running).ToList() is { Count: > 0 } away)
+            return RefuseFor(away, "a node that is away lacks the new key, and could not come back");
+        if (lacking.Count > 0)
+            return Refuse(
+                Errno.Busy,
+                $"the new key is not in the keytab of {NamesOf(lacking)}: copy the keytab of another node there"
+            );
+
+        var retired = rotation with { Step = RotationStep.Retired, Secret = "" };
+        var rows = RosterState.Write(retired, roster.SigningKeys! with { Previous = null });
+        return WaitForSigners(roster)
+            ?? Begin(RevisionOf(rows, "retire the old keys"), "waiting for the nodes to drop the old keys");
+    }
+
+    private static AdminVerdict? WaitForSigners(RosterState roster) =>
+        WaitForNodes(roster, card => card.Signs == roster.SigningKeys!.Current.Id, "sign with the new key");
+
+    private static AdminVerdict? WaitForRetirement(RosterState roster) =>
+        WaitForNodes(roster, card => !HasBothKeys(roster, card) && card.AlsoAccepts == 0, "drop the old keys");
+
+    private static bool HasBothKeys(RosterState roster, NodeCard card) =>
+        roster.Rotation?.IsIn(card.ClusterKeys) == true && card.ClusterKeys.Fingerprints.Count() > 1;
+
+    private static AdminVerdict Status(RosterState roster)
+    {
+        var (state, text) = roster.Rotation?.Step switch
+        {
+            RotationStep.Offered => ("rotating", "a rotation is not complete: run 'eos key rotate' again"),
+            RotationStep.InUse => ("rotated", "the old keys still count: run 'eos key retire'"),
+            _ => ("settled", "only the current keys count"),
+        };
+        return Rows(
+            [
+                AdminRecord.Empty.Add("type", "summary").Add("state", state),
+                .. roster.Cards.Select(card =>
+                    RecordOf(roster, card).Add("keys", KeysOf(card)).Add("signs", (ulong)card.Signs)
+                ),
+            ],
+            [
+                text,
+                .. roster.Cards.Select(card =>
+                    LineOf(roster, card, $"cluster key {KeysOf(card)}, signing key {card.Signs}")
+                ),
+            ]
+        );
+
+        static string KeysOf(NodeCard card) => string.Join('+', card.ClusterKeys.Fingerprints.Select(key => key[..8]));
+    }
+}

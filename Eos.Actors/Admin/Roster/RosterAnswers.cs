@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Roster;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// Answers of commands that take several steps. Each request takes one; the client asks again while it is told to wait.
+/// </summary>
+internal static class RosterAnswers
+{
+    /// <summary>The option of the requests that follow a <see cref="Begin"/>.</summary>
+    public const string Continued = "continued";
+
+    public static AdminVerdict Wait(string text) => AdminVerdict.Rows([AdminRecord.Empty.Add("waiting", text)]);
+
+    /// <summary>Makes a change, and waits for its effect.</summary>
+    public static AdminVerdict Begin(Revision change, string text) =>
+        new AdminVerdict.Amend(change, AdminVerdict.Rows([AdminRecord.Empty.Add("waiting", text).Add("begun", "yes")]));
+
+    /// <summary>A change of rows of the roster.</summary>
+    /// <param name="note">What `eos config changelog` says of it.</param>
+    public static Revision RevisionOf(ImmutableSortedDictionary<string, string?> rows, string note) =>
+        Revision.None with
+        {
+            Rows = rows,
+            Note = note,
+        };
+
+    /// <summary>Waits for the nodes that have not done something yet. Null: all running nodes have.</summary>
+    /// <param name="what">Completes "waiting for node2 to …".</param>
+    public static AdminVerdict? WaitForNodes(RosterState roster, Func<NodeCard, bool> hasDone, string what)
+    {
+        var late = roster.Running.Where(card => !hasDone(card)).ToList();
+        if (late.Find(card => card.Problem.Length > 0) is { } stuck)
+            return AdminVerdict.Refuse(
+                Errno.InputOutput,
+                $"{stuck.Name} can't {what}: {stuck.Problem}. Mend that, and run the command again"
+            );
+        List<string> awaited = [.. late.Select(card => card.Name), .. roster.Starting];
+        return awaited.Count == 0 ? null : Wait($"waiting for {string.Join(", ", awaited)} to {what}");
+    }
+
+    /// <summary>EBUSY for nodes that are away, and would be shut out.</summary>
+    public static AdminVerdict RefuseFor(IEnumerable<NodeCard> away, string why) =>
+        AdminVerdict.Refuse(
+            Errno.Busy,
+            $"{why}: {NamesOf(away)}. Start it, or if it is gone for good, run 'eos node forget NODE'"
+        );
+
+    public static string NamesOf(IEnumerable<NodeCard> cards) => string.Join(", ", cards.Select(card => card.Name));
+
+    public static string StateOf(RosterState roster, NodeCard card)
+    {
+        if (!roster.IsRunning(card))
+            return "away";
+        return roster.Drains.ContainsKey(card.Place) ? "drained" : "up";
+    }
+
+    /// <summary>A line for people about one node, in columns with those about the others.</summary>
+    public static string LineOf(RosterState roster, NodeCard card, string text)
+    {
+        var name = card.Name.PadRight(roster.Cards.Max(other => other.Name.Length));
+        var place = card.Place.PadRight(roster.Cards.Max(other => other.Place.Length));
+        return $"{name}  {place}  {StateOf(roster, card), -7}  {text}";
+    }
+
+    public static AdminRecord RecordOf(RosterState roster, NodeCard card) =>
+        AdminRecord
+            .Empty.Add("type", "node")
+            .Add("name", card.Name)
+            .Add("node", card.Place)
+            .Add("state", StateOf(roster, card));
+}

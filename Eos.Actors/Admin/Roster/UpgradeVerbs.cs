@@ -1,0 +1,73 @@
+using Eos.Kernel;
+using Eos.Roster;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Admin.RosterAnswers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`upgrade status|finish`: which versions run, and when the instance begins to store a new format.</summary>
+internal static class UpgradeVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        new("upgrade", "status", AdminRight.Administrator, _ => new Consult(Status)),
+        new("upgrade", "finish", AdminRight.Root, _ => new Consult(Finish)),
+    ];
+
+    private static AdminVerdict Status(RosterState roster)
+    {
+        var (state, advice) = ProgressOf(roster);
+        var summary = AdminRecord
+            .Empty.Add("type", "summary")
+            .Add("state", state)
+            .Add("format", (ulong)roster.Format)
+            .Add("messages", (ulong)roster.MessageLevel);
+        return Rows(
+            [
+                summary,
+                .. roster.Cards.Select(card =>
+                    RecordOf(roster, card)
+                        .Add("version", card.Version)
+                        .Add("messages", $"{card.Levels.Messages}")
+                        .Add("formats", $"{card.Levels.Formats}")
+                ),
+            ],
+            [
+                $"format {roster.Format}, messages of level {roster.MessageLevel}: {advice}",
+                .. roster.Cards.Select(card => LineOf(roster, card, $"version {card.Version}, {card.Levels}")),
+            ]
+        );
+    }
+
+    private static (string State, string Advice) ProgressOf(RosterState roster)
+    {
+        if (roster.Cards.DistinctBy(card => (card.Version, card.Levels)).Count() > 1)
+            return ("mixed", "the nodes have different versions, and each can go back");
+        return NewestFormat(roster) > roster.Format
+            ? ("ready", $"'eos upgrade finish' begins format {NewestFormat(roster)}; until then each node can go back")
+            : ("finished", "all nodes have the same version");
+    }
+
+    private static AdminVerdict Finish(RosterState roster)
+    {
+        var format = NewestFormat(roster);
+        if (format <= roster.Format)
+            return WaitForNodes(roster, card => card.Format >= roster.Format, "mark its data folder")
+                ?? Say($"success: the instance has format {roster.Format}");
+
+        // A node that is away may come back with the earlier version, whatever its card says.
+        if (roster.Away.Any())
+            return RefuseFor(roster.Away, "all nodes must run, and one is away");
+        if (roster.Cards.Where(card => !card.Levels.Formats.Has(format)).ToList() is { Count: > 0 } earlier)
+            return Refuse(Errno.Busy, $"format {format} is not known to {NamesOf(earlier)}: upgrade all nodes first");
+        return WaitForNodes(roster, _ => true, "start")
+            ?? Begin(
+                RevisionOf(RosterState.WriteFormat(format), $"begin format {format}"),
+                $"waiting for the nodes to begin format {format}"
+            );
+    }
+
+    private static int NewestFormat(RosterState roster) =>
+        roster.Cards.Select(card => card.Levels.Formats.Highest).DefaultIfEmpty().Max();
+}

@@ -1,0 +1,92 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.WebSockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Eos.Api;
+using Eos.Kernel;
+
+namespace Eos.Client;
+
+/// <summary>Opens the WebSocket of a node, and shows it who the caller is.</summary>
+internal sealed class HttpDialer : IDisposable
+{
+    private readonly HttpMessageInvoker _http;
+    private readonly bool _hasCertificate;
+
+    public HttpDialer(X509Certificate2Collection certificates, TimeSpan patience)
+    {
+        var handler = DirectHttp.Handler(patience);
+        _hasCertificate = certificates.Count > 0;
+        if (_hasCertificate)
+            handler.SslOptions.ClientCertificateContext = SslStreamCertificateContext.Create(
+                certificates[0],
+                certificates,
+                offline: true
+            );
+        _http = new HttpMessageInvoker(handler);
+    }
+
+    /// <returns>The connection, and the protocol by which the node sees it come.</returns>
+    /// <exception cref="EosException">One side refuses the other: trying again is of no use.</exception>
+    /// <exception cref="WebSocketException">The node can't be reached, or does not serve yet.</exception>
+    public async Task<(WebSocket Socket, string Protocol)> DialAsync(Uri node, CancellationToken cancel)
+    {
+        var socket = new ClientWebSocket();
+        socket.Options.CollectHttpResponseDetails = true;
+        if (!_hasCertificate && KerberosTicketFor(node.IdnHost) is { } ticket)
+            socket.Options.SetRequestHeader("Authorization", $"Negotiate {Convert.ToBase64String(ticket)}");
+        var url = new UriBuilder(node)
+        {
+            Scheme = node.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs,
+            Port = node.Port,
+            Path = SocketFrames.HttpPath,
+        };
+        try
+        {
+            await socket.ConnectAsync(url.Uri, _http, cancel).ConfigureAwait(false);
+            return (socket, HeaderOf(socket, SocketFrames.ProtocolHeader) ?? node.Scheme);
+        }
+        catch (WebSocketException failure) when (RefusalOf(socket, failure) is { } refusal)
+        {
+            throw new EosException(refusal.Why, $"{node.GetLeftPart(UriPartial.Authority)}: {refusal.Text}");
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>Null: the user has not logged in, or the realm does not know the host.</summary>
+    private static byte[]? KerberosTicketFor(string host)
+    {
+        var options = new NegotiateAuthenticationClientOptions { Package = "Kerberos", TargetName = $"host/{host}" };
+        using var kerberos = new NegotiateAuthentication(options);
+        var token = kerberos.GetOutgoingBlob(ReadOnlySpan<byte>.Empty, out var status);
+        return status is NegotiateAuthenticationStatusCode.Completed or NegotiateAuthenticationStatusCode.ContinueNeeded
+            ? token
+            : null;
+    }
+
+    /// <summary>Null: the failure may pass.</summary>
+    private Refusal? RefusalOf(ClientWebSocket socket, WebSocketException failure)
+    {
+        if (HeaderOf(socket, SocketFrames.RefusalHeader) is { } text)
+            return new Refusal(Errno.AccessDenied, Uri.UnescapeDataString(text));
+        if (socket.HttpStatusCode is >= HttpStatusCode.OK and < HttpStatusCode.InternalServerError and var status)
+            return new Refusal(Errno.NotSupported, $"it does not serve the command line (HTTP {(int)status})");
+
+        var cause = failure.InnerException as HttpRequestException;
+        if (cause?.InnerException is AuthenticationException untrusted)
+            return new Refusal(
+                Errno.AccessDenied,
+                $"TLS has failed; SSL_CERT_FILE or SSL_CERT_DIR names further authorities: {untrusted.Message}"
+            );
+
+        // A server judges the caller's certificate after the handshake, and closes without a word.
+        return _hasCertificate && cause is { HttpRequestError: HttpRequestError.ResponseEnded }
+            ? new Refusal(Errno.AccessDenied, "it does not accept the certificate")
+            : null;
+    }
+
+    private static string? HeaderOf(ClientWebSocket socket, string name) =>
+        socket.HttpResponseHeaders?.GetValueOrDefault(name)?.FirstOrDefault();
+}

@@ -1,0 +1,31 @@
+using System.Security.Cryptography.X509Certificates;
+using Eos.Kernel;
+
+namespace Eos.Client;
+
+/// <summary>
+/// The way to an instance for users on other machines: by the HTTP or HTTPS ports of its nodes, without the cluster
+/// key. The caller is whom its certificate or its ticket of Kerberos names, else nobody; a token in the claim counts.
+/// </summary>
+public static class HttpLink
+{
+    /// <summary>A link by the first node that answers, then by the next one. It connects at once.</summary>
+    /// <param name="nodes">As `https://host:8443`.</param>
+    /// <param name="certificates">The caller's, with its private key, and then those of intermediate authorities.
+    ///     Empty: a ticket of Kerberos for `host/HOST` is shown, if the user has logged in.</param>
+    /// <param name="notices">See <see cref="GatewayLink.Notices"/>.</param>
+    public static GatewayLink To(
+        IReadOnlyList<Uri> nodes,
+        X509Certificate2Collection certificates,
+        Action<string>? notices = null
+    )
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(nodes.Count);
+        var settings = ClientSettings.From(new Settings(Settings.Reference, "eos.client"));
+        var dialer = new HttpDialer(certificates, settings.Silence);
+        return new GatewayLink(new HttpTransport(nodes, dialer, settings.Silence, notices), settings)
+        {
+            Notices = notices,
+        };
+    }
+}

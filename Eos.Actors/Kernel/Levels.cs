@@ -1,0 +1,54 @@
+using System.Globalization;
+
+namespace Eos.Kernel;
+
+/// <summary>The levels from the lowest to the highest, both included.</summary>
+internal readonly record struct LevelRange(int Lowest, int Highest)
+{
+    public bool Has(int level) => level >= Lowest && level <= Highest;
+
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Lowest}..{Highest}");
+
+    /// <summary>Null: the text is not as <see cref="ToString"/> writes it.</summary>
+    public static LevelRange? Parse(string text) =>
+        text.Split("..") is [var first, var last]
+        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var lowest)
+        && int.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var highest)
+            ? new LevelRange(lowest, highest)
+            : null;
+}
+
+/// <summary>What a build can exchange with other nodes, and what it can store. docs/upgrade.md has the rules.</summary>
+/// <param name="Messages">Levels of the messages between nodes.</param>
+/// <param name="Formats">Formats of everything that is stored: rows, events, records of replicas.</param>
+internal sealed record Levels(LevelRange Messages, LevelRange Formats)
+{
+    /// <summary>A release that adds a level keeps the highest one of the release before it as its lowest.</summary>
+    public static Levels OfThisBuild { get; } = Parse("messages 1..1, formats 3..3")!;
+
+    public override string ToString() => $"messages {Messages}, formats {Formats}";
+
+    /// <summary>Null: the text is not as <see cref="ToString"/> writes it.</summary>
+    public static Levels? Parse(string text) =>
+        text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) is ["messages", var sent, "formats", var stored]
+        && LevelRange.Parse(sent) is { } messages
+        && LevelRange.Parse(stored) is { } formats
+            ? new Levels(messages, formats)
+            : null;
+
+    /// <summary>Why a build with these levels can't use data of that format; null: it can.</summary>
+    /// <param name="what">What has the format, as the subject of a sentence.</param>
+    public Refusal? Check(int format, string what)
+    {
+        if (Formats.Has(format))
+            return null;
+        var cure =
+            format > Formats.Highest
+                ? "start the version that 'eos upgrade finish' was run with"
+                : "upgrade to the version in between first, and run 'eos upgrade finish'";
+        return new Refusal(
+            Errno.NotSupported,
+            $"{what} has format {format}, this version of Eos knows {Formats}: {cure}"
+        );
+    }
+}

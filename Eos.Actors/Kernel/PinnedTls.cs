@@ -1,0 +1,64 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+
+namespace Eos.Kernel;
+
+/// <summary>
+/// TLS with a data port that proves itself by the cluster key. Nodes know its public key, and a redirect names it to
+/// the client, so no authority is needed.
+/// </summary>
+internal static class PinnedTls
+{
+    /// <summary>What callers name in place of the host (SNI), to be shown the cluster key.</summary>
+    public const string ServerName = "contents.eos.invalid";
+
+    private static readonly HttpRequestOptionsKey<KeyPins> Pins = new("eos.pins");
+
+    /// <summary>A request by TLS to a server with one of the keys. Without keys it goes in the clear.</summary>
+    public static HttpRequestMessage Request(HttpMethod method, Uri url, KeyPins keys)
+    {
+        var request = new HttpRequestMessage(method, keys.IsEmpty ? url : HttpUrl.Secure(url));
+        request.Options.Set(Pins, keys);
+        return request;
+    }
+
+    public static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(context.DnsEndPoint, cancel).ConfigureAwait(false);
+            var plain = new NetworkStream(socket, ownsSocket: true);
+            return context.InitialRequestMessage.Options.TryGetValue(Pins, out var keys) && !keys.IsEmpty
+                ? await AuthenticateAsync(plain, keys, cancel).ConfigureAwait(false)
+                : plain;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<SslStream> AuthenticateAsync(Stream plain, KeyPins keys, CancellationToken cancel)
+    {
+        var secure = new SslStream(plain);
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = keys.WithHint(ServerName),
+            AllowTlsResume = false,
+            RemoteCertificateValidationCallback = (_, shown, _, _) => keys.Accepts(shown),
+        };
+        try
+        {
+            await secure.AuthenticateAsClientAsync(options, cancel).ConfigureAwait(false);
+            return secure;
+        }
+        catch (AuthenticationException e)
+        {
+            await secure.DisposeAsync().ConfigureAwait(false);
+            throw new IOException("it does not prove by TLS that it is a node of the instance", e);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Globalization;
+using Eos.Kernel;
+using Eos.Master;
+
+namespace Eos.Roster;
+
+/// <summary>What a node tells the others of itself. It stays in the group while the node is away.</summary>
+/// <param name="Node">The run that has written it.</param>
+/// <param name="Version">Of its program, for people.</param>
+internal sealed record NodeCard(Incarnation Node, string Name, string Version, Levels Levels)
+{
+    /// <summary>The name of the node in `eos node ls`: its data port. Empty: it has no filesystems.</summary>
+    public string DataPlace { get; init; } = "";
+
+    /// <summary>The format that its data folder is marked with.</summary>
+    public int Format { get; init; }
+
+    /// <summary>The cluster keys in its keytab.</summary>
+    public KeyPins ClusterKeys { get; init; } = new("");
+
+    /// <summary>The number of the key that it signs with.</summary>
+    public uint Signs { get; init; }
+
+    /// <summary>The number of a second signing key that it accepts; 0: none.</summary>
+    public uint AlsoAccepts { get; init; }
+
+    /// <summary>Why it could not store a key or a format. Empty: it could.</summary>
+    public string Problem { get; init; } = "";
+
+    /// <summary>Others reach the instance, and this node's Redis port serves somebody without a password.</summary>
+    public bool IsRedisOpen { get; init; }
+
+    /// <summary>Other users of its machine may enter its data folder.</summary>
+    public bool IsFolderOpen { get; init; }
+
+    public string Place => Node.Place;
+
+    /// <summary>`key=value` with blanks between, so that other versions can add keys and skip them.</summary>
+    public override string ToString()
+    {
+        (string Key, object Value)[] fields =
+        [
+            ("node", Node),
+            ("name", Name),
+            ("version", Version),
+            ("levels", Levels),
+            ("data", DataPlace),
+            ("format", Format),
+            ("keys", ClusterKeys.Text),
+            ("signs", Signs),
+            ("accepts", AlsoAccepts),
+            ("problem", Problem),
+            ("redis", IsRedisOpen ? "open" : ""),
+            ("folder", IsFolderOpen ? "open" : ""),
+        ];
+        return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
+    }
+
+    /// <summary>Null: the text is no card.</summary>
+    public static NodeCard? Parse(string text)
+    {
+        var fields = text.Split(' ').Select(field => field.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
+        if (Incarnation.Parse(Text("node")) is not { } node || Levels.Parse(Text("levels")) is not { } levels)
+            return null;
+        return new NodeCard(node, Text("name"), Text("version"), levels)
+        {
+            DataPlace = Text("data"),
+            Format = (int)Number("format"),
+            ClusterKeys = new KeyPins(Text("keys")),
+            Signs = Number("signs"),
+            AlsoAccepts = Number("accepts"),
+            Problem = Text("problem"),
+            IsRedisOpen = Text("redis") == "open",
+            IsFolderOpen = Text("folder") == "open",
+        };
+
+        string Text(string key) => Uri.UnescapeDataString(fields[key].FirstOrDefault(""));
+
+        uint Number(string key) => uint.TryParse(Text(key), CultureInfo.InvariantCulture, out var number) ? number : 0;
+    }
+}

@@ -1,0 +1,152 @@
+using Akka.Event;
+using Eos.Fst;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Master;
+using Eos.Remoting;
+using static Eos.Kv.SystemProtocol;
+using Rows = System.Collections.Immutable.ImmutableSortedDictionary<string, string?>;
+
+namespace Eos.Roster;
+
+/// <summary>
+/// One node's part in the roster. It follows the format and the keys of the instance, stores them in its data folder,
+/// and says on its card how far it is.
+/// </summary>
+/// <param name="self">The card without what changes while the node runs.</param>
+internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, FormatFile file, ILoggingAdapter log)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    private readonly ClusterLook _look = new(client);
+    private volatile RosterState? _last;
+    private SigningKeys? _signing;
+    private int _format = file.Read();
+    private string _problem = "";
+
+    /// <summary>The roster at the last look.</summary>
+    public RosterState Last => _last ?? throw NotJoined();
+
+    public SigningKeys Signing => _signing ?? throw NotJoined();
+
+    /// <summary>The format in which this node stores. Code that writes something new asks for it first.</summary>
+    public int Format => Volatile.Read(ref _format);
+
+    public bool IsDrained => Last.Drains.ContainsKey(self.Place);
+
+    /// <summary>Returns when the group has this run's card. Before the node stores or signs anything.</summary>
+    /// <exception cref="EosException">ENOTSUP: this build does not know the format of the instance.</exception>
+    public async Task JoinAsync(CancellationToken cancel)
+    {
+        while (!await FollowAsync().ConfigureAwait(false))
+            cancel.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Follows the group until it is cancelled.</summary>
+    public async Task KeepAsync(TimeSpan interval, CancellationToken cancel)
+    {
+        using var timer = new PeriodicTimer(interval);
+        await using var ending = cancel.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
+        {
+            try
+            {
+                await FollowAsync().ConfigureAwait(false);
+            }
+            catch (EosException e)
+            {
+                log.Error("the keys and the format of the instance can't be followed: {0}", e.Message);
+            }
+        }
+    }
+
+    /// <summary>The roster of now. Null: the group does not answer.</summary>
+    public async Task<RosterState?> ReadAsync() =>
+        await _look.TakeAsync(Patience).ConfigureAwait(false) is { } picture ? RosterState.From(picture) : null;
+
+    /// <summary>False: the group has another version by now, or does not answer.</summary>
+    private async Task<bool> WriteAsync(ulong version, Rows rows) =>
+        await client.DoAsync(new SetConfiguration(version, rows, null), Patience).ConfigureAwait(false)
+        is ConfigurationSet;
+
+    /// <summary>True: the card in the group says how this node is.</summary>
+    private async Task<bool> FollowAsync()
+    {
+        if (await ReadAsync().ConfigureAwait(false) is not { } roster)
+            return false;
+        if (roster.SigningKeys is not { } signing)
+        {
+            await new CapabilityKeyBook(client).LoadAsync(Patience).ConfigureAwait(false);
+            return false;
+        }
+        if (roster.Format == 0)
+        {
+            await WriteAsync(roster.Version, RosterState.WriteFormat(self.Levels.Formats.Highest))
+                .ConfigureAwait(false);
+            return false;
+        }
+        if (self.Levels.Check(roster.Format, "the instance") is { } unknown)
+            throw new EosException(unknown.Why, unknown.Text);
+
+        _last = roster;
+        (_signing ??= new SigningKeys(signing)).Set(signing);
+        Store(roster);
+        var card = self with
+        {
+            Format = Format,
+            ClusterKeys = ring.Keys.Pins,
+            Signs = signing.Current.Id,
+            AlsoAccepts = signing.Previous?.Id ?? 0,
+            Problem = _problem,
+        };
+        return roster.Cards.Contains(card)
+            || await WriteAsync(roster.Version, RosterState.Write(card)).ConfigureAwait(false);
+    }
+
+    /// <summary>What the disk refuses is said on the card, and tried again at the next look.</summary>
+    private void Store(RosterState roster)
+    {
+        var problem = "";
+        try
+        {
+            StoreFormat(roster.Format);
+            if (roster.Rotation is { } rotation)
+                StoreKeys(rotation);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            problem = e.Message;
+        }
+        if (problem.Length > 0 && problem != _problem)
+            log.Warning("a new key or format can't be stored: {0}", problem);
+        _problem = problem;
+    }
+
+    private void StoreFormat(int format)
+    {
+        if (format <= Format)
+            return;
+        file.Write(format);
+        Volatile.Write(ref _format, format);
+        log.Info("the data folder has format {0}", format);
+    }
+
+    private void StoreKeys(KeyRotation rotation)
+    {
+        var keys = ring.Keys;
+        if (rotation.Step != RotationStep.Retired)
+        {
+            if (rotation.IsIn(keys.Pins) || !rotation.Old.Contains(keys.Current.Fingerprint))
+                return;
+            ring.Store(keys.Current.Secret, rotation.Secret);
+            log.Info("the keytab has a new cluster key beside the old one");
+        }
+        else if (keys.Next is { } next && next.Fingerprint == rotation.New)
+        {
+            ring.Store(next.Secret, null);
+            log.Info("the old cluster key is retired");
+        }
+    }
+
+    private static EosException NotJoined() => new(Errno.TryAgain, "the node is starting");
+}

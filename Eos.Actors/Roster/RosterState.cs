@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Master;
+using Eos.Views;
+using Rows = System.Collections.Immutable.ImmutableSortedDictionary<string, string?>;
+
+namespace Eos.Roster;
+
+/// <summary>The nodes of the instance, running or away, with its format and its keys, as the group has them.</summary>
+/// <param name="Version">Of the group's configuration. A change counts only on the version that it has seen.</param>
+/// <param name="Cards">Sorted by name.</param>
+/// <param name="Living">The runs of nodes whose sessions hold.</param>
+internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards, ImmutableHashSet<Incarnation> Living)
+{
+    private const string CardPrefix = "roster.node.";
+    private const string FormatRow = "roster.format";
+    private const string RotationRow = "roster.rotation";
+
+    private static readonly Rows NoRows = ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal);
+
+    /// <summary>The format that all nodes store in; 0 until the first node has said it.</summary>
+    public int Format { get; init; }
+
+    /// <summary>Null: the keys were never changed.</summary>
+    public KeyRotation? Rotation { get; init; }
+
+    /// <summary>Null until the first node has created them, or if their row is damaged.</summary>
+    public CapabilityKeys? SigningKeys { get; init; }
+
+    /// <summary>By the places of the nodes.</summary>
+    public ImmutableDictionary<string, NodeDrain> Drains { get; init; } = ImmutableDictionary<string, NodeDrain>.Empty;
+
+    /// <summary>The place of the master. Empty: there is none.</summary>
+    public string Master { get; init; } = "";
+
+    /// <summary>The places of the running nodes that can be master.</summary>
+    public ImmutableArray<string> Gateways { get; init; } = [];
+
+    public IEnumerable<NodeCard> Running => Cards.Where(IsRunning);
+
+    public IEnumerable<NodeCard> Away => Cards.Except(Running);
+
+    /// <summary>The places of nodes that have a session, and have not written their card yet.</summary>
+    public IEnumerable<string> Starting =>
+        Living.Except(Cards.Select(card => card.Node)).Select(node => node.Place).Order(StringComparer.Ordinal);
+
+    /// <summary>The highest level of messages that all nodes know, also those that are away.</summary>
+    public int MessageLevel => Cards.Select(card => card.Levels.Messages.Highest).DefaultIfEmpty().Min();
+
+    public bool IsRunning(NodeCard card) => Living.Contains(card.Node);
+
+    public static RosterState From(ClusterPicture picture)
+    {
+        var rows = picture.Values;
+        var cards = rows.Where(row => row.Key.StartsWith(CardPrefix, StringComparison.Ordinal))
+            .Select(row => NodeCard.Parse(row.Value))
+            .OfType<NodeCard>()
+            .OrderBy(card => card.Name, StringComparer.Ordinal);
+        var living = picture.Living;
+        return new RosterState(picture.Version, [.. cards], living)
+        {
+            Format = int.Parse(rows.GetValueOrDefault(FormatRow, "0"), CultureInfo.InvariantCulture),
+            Rotation = KeyRotation.Parse(rows.GetValueOrDefault(RotationRow, "")),
+            SigningKeys = CapabilityKeyText.Read(rows.GetValueOrDefault(CapabilityKeyBook.Key, "")),
+            Drains = NodeDrain.ParseAll(InstanceRows.ReadSection(rows, NodeDrain.Section)),
+            Master = Incarnation.Parse(picture.Role?.Holder ?? "")?.Place ?? "",
+            Gateways = [.. picture.Roll.Living(living).Where(node => node.Has("mgm")).Select(node => node.Node.Place)],
+        };
+    }
+
+    public static Rows Write(NodeCard card) => NoRows.Add(CardPrefix + card.Place, card.ToString());
+
+    public static Rows Forget(NodeCard card) => NoRows.Add(CardPrefix + card.Place, null);
+
+    public static Rows WriteFormat(int format) => NoRows.Add(FormatRow, format.ToString(CultureInfo.InvariantCulture));
+
+    public static Rows Write(KeyRotation rotation, CapabilityKeys signing) =>
+        NoRows.Add(RotationRow, rotation.ToString()).Add(CapabilityKeyBook.Key, CapabilityKeyText.Write(signing));
+}

@@ -1,0 +1,115 @@
+using System.CommandLine;
+using System.Diagnostics;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`key`, `upgrade` and `node drain|resume|forget`: they wait until all nodes have followed.</summary>
+internal static class RosterCommands
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>A command that waits longer for the same thing says what it is.</summary>
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(7);
+
+    public static Command Key(Session session) =>
+        new("key", "Change the cluster key and the signing key.")
+        {
+            Waiting(session, "key", "rotate", "Give all nodes new keys. The old ones still count."),
+            Waiting(session, "key", "retire", "End the old keys: earlier keytabs and tokens are refused."),
+            Reports.Verb(session, "key", "status", "Print which keys each node has."),
+        };
+
+    public static Command Upgrade(Session session) =>
+        new("upgrade", "Upgrade the nodes one by one.")
+        {
+            Reports.Verb(session, "upgrade", "status", "Print the version and the levels of each node."),
+            Waiting(session, "upgrade", "finish", "Begin the newest format. No node can go back afterwards."),
+        };
+
+    public static Command Drain(Session session) =>
+        Waiting(
+            session,
+            "node",
+            "drain",
+            "Keep clients from a node, and wait until it may stop. Its files stay.",
+            Node(),
+            new Option<bool>("--force") { Description = "Also while another node is drained or away." }
+        );
+
+    public static Command Resume(Session session) =>
+        Waiting(
+            session,
+            "node",
+            "resume",
+            "Wait until a drained node runs, and send clients to it again.",
+            Node(),
+            new Option<bool>("--force") { Description = "Do not wait for the node." }
+        );
+
+    public static Command Forget(Session session) =>
+        Reports.Verb(
+            session,
+            "node",
+            "forget",
+            "Stop waiting for a node that is gone for good, in drains, upgrades and changes of keys.",
+            [Node()]
+        );
+
+    private static Argument<string> Node() =>
+        new("node") { Description = "Its name, or the host:port of its remoting or data port." };
+
+    private static Command Waiting(
+        Session session,
+        string noun,
+        string verb,
+        string description,
+        Argument<string>? node = null,
+        Option<bool>? force = null
+    )
+    {
+        var command = new Command(verb, description);
+        if (node is not null)
+            command.Add(node);
+        if (force is not null)
+            command.Add(force);
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                string[] words = node is null ? [] : [parsed.GetValue(node)!];
+                var options = new Dictionary<string, string>();
+                if (force is not null && parsed.GetValue(force))
+                    options["force"] = "";
+                var report = await RepeatAsync(session, (noun, verb), words, options, cancel);
+                Reports.Print(session, printing.Form(parsed, session), report);
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Asks until the answer names nothing that it waits for.</summary>
+    private static async Task<Gateway.GatewayProtocol.Report> RepeatAsync(
+        Session session,
+        (string Noun, string Verb) name,
+        string[] words,
+        Dictionary<string, string> options,
+        CancellationToken cancel
+    )
+    {
+        var clock = Stopwatch.StartNew();
+        for (var told = ""; ; await Task.Delay(Pause, cancel))
+        {
+            var report = await session.Client.AdministerAsync(name.Noun, name.Verb, words, options, cancel);
+            if (report.Records is not [var step] || step.ValueOf("waiting") is not { Length: > 0 } awaited)
+                return report;
+
+            if (step.ValueOf("begun") == "yes")
+                options["continued"] = "";
+            if (awaited == told || clock.Elapsed < QuietTime)
+                continue;
+            await session.Terminal.Error.WriteLineAsync($"eos: {awaited}");
+            told = awaited;
+        }
+    }
+}

@@ -1,0 +1,136 @@
+using System.Threading.Channels;
+using Akka.Actor;
+using Eos.Api;
+using Eos.Gateway;
+using Eos.Identity;
+using Eos.Kernel;
+
+namespace Eos.Host.Callers;
+
+/// <summary>
+/// Serves the command line without the cluster key, over any connection that has proved its caller. Each request must
+/// carry a ticket that a node has given to that caller. One with another's ticket, or with none, goes no further.
+/// </summary>
+internal sealed class ClientConversations(
+    ActorSystem system,
+    IActorRef gateway,
+    TicketKeys keys,
+    TimeSpan ticketLife,
+    IClock clock
+)
+{
+    private const int MostWaiting = 1024;
+
+    /// <summary>The largest request of a caller who has proved nothing, in bytes.</summary>
+    private const int MostOfStrangers = 256 << 10;
+
+    private readonly CallerResolver _callers = new(new TicketSigner(keys.Signing, ticketLife, clock));
+
+    /// <summary>Returns when the client has closed.</summary>
+    /// <param name="tooMany">Why the connection is refused; null: it is served.</param>
+    /// <exception cref="InvalidDataException">The client has sent what no client says.</exception>
+    public async Task RunAsync(Stream stream, CallerProof caller, string? tooMany, CancellationToken cancel)
+    {
+        var frames = Channel.CreateBounded<byte[]>(new BoundedChannelOptions(MostWaiting) { SingleReader = true });
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        if (tooMany is not null)
+            end.CancelAfter(ConnectionBudget.RefusalTime);
+        var answers = system.ActorOf(Props.CreateBy(new Producer(() => new Answers(frames.Writer))));
+        var writing = WriteAsync(frames.Reader, stream, end);
+        var renewing = RenewAsync(caller, frames.Writer, end.Token);
+        var most = caller.Identity.Proof == Proof.None ? MostOfStrangers : SocketFrames.Most;
+        try
+        {
+            while (await SocketFrames.ReadAsync(stream, most, end.Token).ConfigureAwait(false) is { } message)
+            {
+                if (message is string)
+                    await frames.Writer.WriteAsync(TicketFor(caller), end.Token).ConfigureAwait(false);
+                else if (message is GatewayProtocol.IRequest refused && tooMany is not null)
+                    answers.Tell(new GatewayProtocol.Refused(refused.Head.Op, Errno.Busy, tooMany));
+                else if (message is GatewayProtocol.IRequest request && Check(request.Head.Claim, caller) is { } no)
+                    answers.Tell(new GatewayProtocol.Refused(request.Head.Op, no.Why, no.Text));
+                else if (message is GatewayProtocol.IRequest or GatewayProtocol.Acknowledge or GatewayProtocol.Abandon)
+                    gateway.Tell(message, answers);
+                else
+                    throw new InvalidDataException($"{message.GetType().Name} is nothing that a client says");
+            }
+        }
+        finally
+        {
+            system.Stop(answers);
+            await end.CancelAsync().ConfigureAwait(false);
+            await Task.WhenAll(writing, renewing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static async Task WriteAsync(ChannelReader<byte[]> frames, Stream stream, CancellationTokenSource end)
+    {
+        try
+        {
+            await foreach (var frame in frames.ReadAllAsync(end.Token).ConfigureAwait(false))
+                await stream.WriteAsync(frame, end.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            await end.CancelAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A new ticket before the last expires, and when its key is replaced.</summary>
+    private async Task RenewAsync(CallerProof caller, ChannelWriter<byte[]> frames, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var replaced = keys.Replaced();
+            await frames.WriteAsync(TicketFor(caller), cancel).ConfigureAwait(false);
+            await replaced.WaitAsync(ticketLife / 3, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private byte[] TicketFor(CallerProof caller) => SocketFrames.OfTicket(_callers.TicketFor(caller));
+
+    /// <summary>Null: the request is that of the caller at the other end.</summary>
+    private Refusal? Check(GatewayProtocol.Claim claim, CallerProof caller)
+    {
+        var (ticket, refusal) = keys.Open(claim.Ticket, clock.Now);
+        if (ticket is null)
+            return refusal;
+        var identity = caller.Identity;
+        var proved = new Ticket(
+            identity.Proof,
+            identity.User.Uid,
+            identity.User.Gid,
+            identity.Name,
+            caller.Host,
+            ticket.Expires
+        );
+        if (ticket != proved)
+            return new Refusal(Errno.NotPermitted, "the ticket is another's");
+
+        // Rules about tokens and gateways go by the protocol that a request names.
+        return identity.Proof == Proof.UnixSocket || claim.Door == caller.Protocol
+            ? null
+            : new Refusal(Errno.NotPermitted, $"the request has come by {caller.Protocol}, and names another way");
+    }
+
+    /// <summary>Where the gateway's answers to one connection go. A client that takes nothing is let go.</summary>
+    private sealed class Answers : ReceiveActor
+    {
+        public Answers(ChannelWriter<byte[]> frames) =>
+            Receive<GatewayProtocol.IReply>(reply =>
+            {
+                if (!frames.TryWrite(SocketFrames.Encode(reply)))
+                    frames.TryComplete();
+            });
+    }
+
+    /// <summary>A producer, not an expression: one is made for every connection.</summary>
+    private sealed class Producer(Func<ActorBase> make) : IIndirectActorProducer
+    {
+        public Type ActorType => typeof(Answers);
+
+        public ActorBase Produce() => make();
+
+        public void Release(ActorBase actor) { }
+    }
+}

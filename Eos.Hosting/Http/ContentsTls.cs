@@ -1,0 +1,77 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using Akka.Configuration;
+using Eos.Kernel;
+using Eos.Remoting;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// TLS of the data ports, with `eos.http.encrypt-contents`. Nodes and the command line are shown the cluster key, other
+/// programs the node's certificate. The HTTP port still takes callers in the clear, for `/health` and `/metrics`.
+/// </summary>
+internal sealed class ContentsTls
+{
+    private const byte HandshakeRecord = 0x16;
+
+    private readonly KeyRing _ring;
+    private readonly SslServerAuthenticationOptions? _ofCertificate;
+    private readonly TimeSpan _patience;
+
+    /// <exception cref="ConfigurationException">The node has no cluster key.</exception>
+    public ContentsTls(HttpSettings settings, KeyRing? ring)
+    {
+        _ring = ring ?? throw new ConfigurationException($"eos.http.encrypt-contents needs {KeyFile.ClientKey}");
+        _ofCertificate = settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls);
+        _patience = settings.ClientTimeout;
+    }
+
+    /// <summary>Lets the port speak TLS with those who begin with it.</summary>
+    public void AddTo(ListenOptions listen)
+    {
+        ConnectionDelegate? plain = null;
+        listen.Use(secure => connection => ChooseAsync(connection, secure, plain!));
+        listen.UseHttps(
+            new TlsHandshakeCallbackOptions
+            {
+                OnConnection = hello => ValueTask.FromResult(OptionsFor(hello.ClientHelloInfo.ServerName ?? "")),
+            }
+        );
+        listen.Use(next => plain = next);
+    }
+
+    private async Task ChooseAsync(ConnectionContext connection, ConnectionDelegate secure, ConnectionDelegate plain)
+    {
+        bool isSecure;
+        using (var limit = new CancellationTokenSource(_patience))
+        {
+            try
+            {
+                var input = connection.Transport.Input;
+                var first = await input.ReadAsync(limit.Token);
+                isSecure = first.Buffer.FirstSpan is [HandshakeRecord, ..];
+                input.AdvanceTo(first.Buffer.Start);
+            }
+            catch (Exception e) when (e is OperationCanceledException or IOException)
+            {
+                return; // it says nothing, or is gone
+            }
+        }
+        await (isSecure ? secure : plain)(connection);
+    }
+
+    private SslServerAuthenticationOptions OptionsFor(string wanted)
+    {
+        var (hint, name) = KeyPins.SplitHint(wanted);
+        var own = name == PinnedTls.ServerName ? null : _ofCertificate?.ServerCertificateContext;
+        return new SslServerAuthenticationOptions
+        {
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+            ServerCertificateContext = own ?? _ring.Keys.Choose(hint).Certificate,
+        };
+    }
+}

@@ -1,0 +1,62 @@
+using Akka.Configuration;
+using Eos.Remoting;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>The keytab of a node: what all nodes of an instance share, and nobody else may know.</summary>
+internal static class NodeKeytab
+{
+    /// <summary>
+    /// The settings in the keytab. The first node of an instance creates it, and closes the Redis port in it if others
+    /// can reach the instance.
+    /// </summary>
+    /// <param name="settings">All stronger settings of the node.</param>
+    public static Config OpenOrCreate(DataFolder folder, Config settings)
+    {
+        if (!File.Exists(folder.Keytab))
+            KeyFile.Create(folder.Keytab, MustCloseRedis(settings) ? RedisLines() : "");
+        var keytab = KeyFile.Read(folder.Keytab);
+        if (settings.HasPath(KeyFile.ClientKey))
+            return keytab;
+        var source = KeyFile.Line(KeyFile.PathKey, Path.GetFullPath(folder.Keytab));
+        return ConfigurationFactory.ParseString(source).WithFallback(keytab);
+    }
+
+    /// <summary>Empty if the keytab is missing or damaged. <see cref="OpenOrCreate"/> says what is wrong.</summary>
+    public static Config ReadIfUsable(string dataFolder)
+    {
+        try
+        {
+            return KeyFile.Read(Path.Combine(dataFolder, "keytab"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)
+        {
+            return Config.Empty;
+        }
+    }
+
+    /// <summary>Whether others reach the node, and its Redis port serves somebody without a password.</summary>
+    public static bool LeavesRedisOpen(Config settings)
+    {
+        var resp = new Settings(settings, "eos.resp");
+        var hasPassword = resp.Text("password").Length + resp.Text("password-file").Length > 0;
+        return MustCloseRedis(settings) && !(hasPassword && resp.Flag("require-password-for-localhost"));
+    }
+
+    private static bool MustCloseRedis(Config settings)
+    {
+        var resp = new Settings(settings, "eos.resp");
+        var isReachable =
+            new Settings(settings, "eos.gateway").Flag("reachable") || !HostSettings.IsLoopback(resp.Text("bind"));
+        return isReachable && !resp.Flag("open");
+    }
+
+    private static string RedisLines() =>
+        $"""
+            # Whoever has this password may remove members of the metadata store.
+            eos.resp.password = "{ClusterKey.NewSecret()}"
+            eos.resp.require-password-for-localhost = on
+
+            """;
+}

@@ -1,0 +1,46 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Eos.Api;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Remoting;
+using Eos.Roster;
+
+namespace Eos.Host;
+
+/// <summary>Enters a node of the program `eos` in the roster of its instance.</summary>
+internal static class NodeMembership
+{
+    /// <summary>Returns when the node has the keys and the format of the instance, which it then follows.</summary>
+    /// <param name="dataPort">0: the node has no filesystems.</param>
+    /// <exception cref="EosException">ENOTSUP: this build does not know the format of the instance.</exception>
+    public static async Task<NodeRoster> JoinAsync(
+        ActorSystem system,
+        string name,
+        HostSettings settings,
+        DataFolder folder,
+        int dataPort,
+        CancellationToken ended
+    )
+    {
+        var cluster = Cluster.Get(system);
+        var node = Master.Incarnation.FromAddress(cluster.SelfUniqueAddress);
+        var card = new NodeCard(node, name, NodeVersion.Server, Levels.OfThisBuild)
+        {
+            DataPlace = dataPort == 0 ? "" : $"{settings.Host}:{dataPort}",
+            IsRedisOpen = cluster.SelfRoles.Contains(EosNode.Qdb) && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
+            IsFolderOpen = !folder.IsPrivate,
+        };
+        var roster = new NodeRoster(
+            KvGroup.Get(system).Client,
+            card,
+            KeyRing.Find(system)!,
+            new FormatFile(folder.Path),
+            Logging.GetLogger(system, "roster")
+        );
+        await roster.JoinAsync(ended);
+        _ = roster.KeepAsync(settings.KeysInterval, ended);
+        return roster;
+    }
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Runtime.Versioning;
+using System.Text.RegularExpressions;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>The data folder and the Redis port of an instance that others can reach.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class ClosedInstanceTests
+{
+    private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static readonly string[] Reachable =
+    [
+        "--set",
+        "eos.node.host=127.0.0.1",
+        "--set",
+        "eos.http.bind=127.0.0.1",
+        "--set",
+        "eos.resp.bind=127.0.0.1",
+    ];
+
+    [Fact]
+    public async Task A_new_instance_wants_the_password_in_its_keytab_also_from_this_machine()
+    {
+        await using var node = await EosProcess.StartedAsync(Reachable);
+
+        Assert.Equal(OfOwner, File.GetUnixFileMode(node.Data));
+        await MustWantAsync(node, Keytab.Read(node.Keytab).GetString("eos.resp.password"));
+    }
+
+    [Fact]
+    public async Task A_stored_instance_stays_open_until_it_gets_the_line_that_health_names()
+    {
+        await using var node = new EosProcess();
+        Directory.CreateDirectory(node.Data, (UnixFileMode)0x1ed);
+        Keytab.OpenOrCreate(node.Keytab);
+        await node.StartAsync(Reachable);
+
+        Assert.Equal(OfOwner, File.GetUnixFileMode(node.Data));
+        using (var redis = await ConnectAsync(node))
+            Assert.Equal("+OK", await redis.AskAsync("set a b"));
+        var health = await Eventually.Is(
+            () => node.CliAsync("health"),
+            outcome => outcome.Output.Contains("the Redis port of node1", StringComparison.Ordinal),
+            "health warns"
+        );
+
+        var password = new string('p', 32);
+        var line = Regex.Match(health.Output, "eos.resp {.*}").Value.Replace("32 CHARACTERS OR MORE", password);
+        await File.AppendAllTextAsync(node.Keytab, line + "\n");
+        await node.KillAsync();
+        await node.StartAsync(Reachable);
+        await MustWantAsync(node, password);
+    }
+
+    private static async Task MustWantAsync(EosProcess node, string password)
+    {
+        using var redis = await ConnectAsync(node);
+        Assert.StartsWith("-NOAUTH", await redis.AskAsync("raft-remove-member 127.0.0.1:1"));
+        Assert.Equal("+OK", await redis.AskAsync($"auth {password}"));
+        Assert.Equal("+OK", await redis.AskAsync("set a b"));
+
+        var health = await node.CliAsync("health");
+        health.MustBe(Errno.None, "health: OK");
+    }
+
+    private static Task<RespClient> ConnectAsync(EosProcess node) =>
+        RespClient.ConnectAsync(int.Parse(node.Status.Values["redis"].Split(':')[^1], CultureInfo.InvariantCulture));
+}

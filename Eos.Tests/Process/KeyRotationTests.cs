@@ -1,0 +1,70 @@
+using System.Net;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Eos.Tests.Support.Chaos;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>`eos key` on three nodes that move contents by TLS, while users work.</summary>
+public sealed class KeyRotationTests
+{
+    [Fact]
+    public async Task Keys_change_without_a_failed_request_while_a_node_is_away_and_the_old_ones_end()
+    {
+        await using var nodes = await EosNodes.StartedOnFixedPortsAsync(3, "--set", "eos.http.encrypt-contents=on");
+        await using var bySocket = new CommandLineInProcess(SocketLink.To(Path.Combine(nodes[0].Data, "socket")));
+        var oldCopy = nodes[0].Scratch("old.keytab");
+        File.Copy(nodes[0].Keytab, oldCopy);
+        await using var stays = new CommandLineInProcess([nodes.Place(0)], oldCopy);
+        await using var users = await SteadyUsers.StartAsync(nodes, alsoByHttp: false);
+        var oldToken = await IssueTokenAsync(bySocket);
+
+        users.Phase = "rotate";
+        await nodes[2].StopAsync();
+        (await bySocket.RunAsync(["key", "rotate"])).MustBe(Errno.None, "node3 is away, and gets the new keys");
+        (await stays.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
+        (await bySocket.RunAsync(["health"])).MustBe(Errno.None, "Run 'eos key retire'");
+        (await bySocket.RunAsync(["key", "rotate"])).MustBe(Errno.Busy, "run 'eos key retire' first");
+        (await bySocket.RunAsync(["key", "retire"])).MustBe(Errno.Busy, "could not come back: node3");
+        Assert.Equal(HttpStatusCode.OK, await ListAsync(nodes[1], oldToken));
+        var newToken = await IssueTokenAsync(bySocket);
+        var newCopy = nodes[0].Scratch("new.keytab");
+        File.Copy(nodes[0].Keytab, newCopy);
+
+        users.Phase = "node3 gets the keys, and is away again when the old ones end";
+        await nodes.StartAsync(2);
+        await users.GoOnAsync();
+        await nodes[2].StopAsync();
+        await using (var administrator = new CommandLineInProcess([nodes.Place(1)], newCopy))
+            (await administrator.RunAsync(["key", "retire"])).MustBe(Errno.None, "only the new keys count");
+        (await bySocket.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
+        Assert.Equal(HttpStatusCode.Forbidden, await ListAsync(nodes[1], oldToken));
+        Assert.Equal(HttpStatusCode.OK, await ListAsync(nodes[1], newToken));
+        await using (var late = new CommandLineInProcess([nodes.Place(1)], oldCopy))
+            (await late.RunAsync(["whoami"])).MustBe(Errno.NoNetwork, "has another key");
+
+        users.Phase = "node3 returns with both keys";
+        await nodes.StartAsync(2);
+        await users.GoOnAsync();
+        Assert.Empty(await users.FinishAsync());
+        Assert.Single(nodes.All.Select(node => File.ReadAllText(node.Keytab)).Distinct());
+        Assert.DoesNotContain(Keytab.ClientKeyOf(oldCopy), await File.ReadAllTextAsync(nodes[2].Keytab));
+        await Eventually.Is(
+            () => stays.RunAsync(["whoami"]),
+            outcome => outcome.Error.Contains("has another key", StringComparison.Ordinal),
+            "a connection of the old key is closed"
+        );
+    }
+
+    private static async Task<string> IssueTokenAsync(CommandLineInProcess line) =>
+        (await line.RunAsync(["token", "--path", "/eos/dev/", "--tree", "--expires", "4000000000"])).Output.Trim();
+
+    private static async Task<HttpStatusCode> ListAsync(EosProcess node, string token)
+    {
+        using var handler = DirectHttp.Handler(Eventually.Patience);
+        using var http = new HttpClient(handler);
+        using var answer = await http.GetAsync($"http://{node.Status.Http}/eos/dev/?authz={token}");
+        return answer.StatusCode;
+    }
+}

@@ -1,0 +1,210 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A node with a certificate and a realm of Kerberos, which moves contents by TLS only.</summary>
+public sealed class SecuredNode : IAsyncLifetime
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public SecuredNode()
+    {
+        Realm = new KerberosRealm(_folder);
+        Node = new EosProcess { Environment = Realm.Environment };
+        Authority = new GridAuthority(Authorities);
+    }
+
+    internal KerberosRealm Realm { get; }
+
+    internal EosProcess Node { get; }
+
+    internal GridAuthority Authority { get; }
+
+    internal string Authorities => _folder.Of("authorities");
+
+    internal int TlsPort { get; } = FreePort.Take(1)[0];
+
+    public async Task InitializeAsync()
+    {
+        var server = Authority.Sign("localhost");
+        using var whole = server.Certificate.CopyWithPrivateKey(server.Key);
+        await File.WriteAllBytesAsync(_folder.Of("server.p12"), whole.Export(X509ContentType.Pkcs12, ""));
+        List<string> settings =
+        [
+            "eos.http.enable-ssl=on",
+            "eos.http.encrypt-contents=on",
+            $"eos.http.ssl.port={TlsPort}",
+            $"eos.http.ssl.certificate.path={_folder.Of("server.p12")}",
+            $"eos.http.ssl.authorities={Authorities}",
+            "eos.gateway.reachable=on",
+        ];
+        if (new KerberosFactAttribute().Skip is null)
+        {
+            await Realm.StartAsync();
+            settings.Add($"eos.root.authentication.krb5-keytab={await Realm.AddServiceAsync("host/localhost")}");
+        }
+        await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", setting })]);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Node.DisposeAsync();
+        Realm.Dispose();
+        _folder.Dispose();
+    }
+}
+
+/// <summary>Ordinary users on other machines: they have no cluster key, and no socket.</summary>
+public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<SecuredNode>
+{
+    private const int Login = 3007,
+        TlsRequired = 3028;
+
+    private EosProcess Node => secured.Node;
+
+    [Fact]
+    public async Task The_bearer_of_a_token_may_do_what_it_says_and_others_are_nobody()
+    {
+        await AdministerAsync("mkdir -p /eos/dev/bearer");
+        var issued = await AdministerAsync("token --path /eos/dev/bearer/ --permission rwx --expires 4000000000");
+
+        await StoreAndReadAsync("/eos/dev/bearer/f", ("EOSAUTHZ", issued.Output.Trim()));
+        (await UserAsync("rm /eos/dev/bearer/f", ("EOS_KEYTAB", Node.Keytab))).MustBe(Errno.NotPermitted, "");
+    }
+
+    [Fact]
+    public async Task The_holder_of_a_certificate_is_the_user_of_its_rule_and_a_foreign_one_is_refused()
+    {
+        await AdministerAsync("mkdir -p /eos/dev/ann");
+        await AdministerAsync("chown 4711:4711 /eos/dev/ann");
+        await AdministerAsync("vid set map -https /DC=org/DC=example/CN=ann vuid:4711 vgid:4711");
+
+        await StoreAndReadAsync("/eos/dev/ann/f", await FilesOfAsync(secured.Authority.Sign("ann")));
+        (await Node.CliAsync("ls", "-l", "/eos/dev/ann/f")).MustBe(Errno.None, " 4711 ");
+        var foreign = await FilesOfAsync(new GridAuthority(Node.Scratch("foreign")).Sign("ann"));
+        (await UserAsync("whoami", foreign)).MustBe(Errno.AccessDenied, "does not accept the certificate");
+    }
+
+    [KerberosFact]
+    public async Task A_principal_of_Kerberos_is_its_user()
+    {
+        await AdministerAsync("vid enable krb5");
+        await AdministerAsync("mkdir -p /eos/dev/games");
+        await AdministerAsync("chown games /eos/dev/games");
+
+        await StoreAndReadAsync("/eos/dev/games/f", await secured.Realm.AddUserAsync("games"));
+        (await Node.CliAsync("ls", "-l", "/eos/dev/games/f")).MustBe(Errno.None, " games ");
+    }
+
+    [Fact]
+    public async Task A_node_that_no_known_authority_has_signed_is_told_nothing() =>
+        (await UserAsync("whoami", ("SSL_CERT_DIR", null))).MustBe(Errno.AccessDenied, "SSL_CERT_FILE");
+
+    [Fact]
+    public async Task Who_claims_to_be_root_is_nobody_and_the_next_node_is_asked_when_one_is_down()
+    {
+        Uri[] nodes = [new($"http://127.0.0.1:{FreePort.Take(1)[0]}"), new($"http://{Node.Status.Http}")];
+        await using var line = new CommandLineInProcess(HttpLink.To(nodes, []));
+
+        (await line.RunAsync(["whoami"])).MustBe(Errno.None, "uid=99");
+        (await line.RunAsync(["-r", "0", "0", "whoami"])).MustBe(Errno.NotPermitted, "may not act as user root");
+        (await line.RunAsync(["key", "rotate"])).MustBe(Errno.NotPermitted, "privileges");
+    }
+
+    [Fact]
+    public async Task A_request_without_the_ticket_of_its_connection_is_refused()
+    {
+        await using var link = HttpLink.To([new($"http://{Node.Status.Http}")], []);
+        var proved = await link.ProveAsync(GatewayProtocol.Claim.Nobody, default);
+        await using var socket = SocketLink.To(Path.Combine(Node.Data, "socket"));
+        var ofRoot = await socket.ProveAsync(proved, default);
+
+        Assert.IsType<GatewayProtocol.Status>(await StatAsync(proved));
+        foreach (var forged in new[] { proved with { Ticket = "", Door = "" }, proved with { Door = "https" }, ofRoot })
+            Assert.IsType<GatewayProtocol.Refused>(await StatAsync(forged));
+
+        ValueTask<GatewayProtocol.IReply> StatAsync(GatewayProtocol.Claim claim) =>
+            link.AskAsync(new GatewayProtocol.Stat(new(OpSource.Fresh().Next(), 0, claim), "/eos/dev"), default)
+                .FirstAsync();
+    }
+
+    [Fact]
+    public async Task Contents_are_refused_in_the_clear_and_other_programs_see_the_certificate()
+    {
+        await File.WriteAllTextAsync(Node.Scratch("public"), "hello");
+        await AdministerAsync($"cp {Node.Scratch("public")} /eos/dev/public");
+        var handler = DirectHttp.Handler(Eventually.Patience);
+        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { secured.Authority.Own.Certificate },
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
+        using var http = new HttpClient(handler);
+
+        var data = (await http.GetAsync($"https://localhost:{secured.TlsPort}/eos/dev/public")).Headers.Location!;
+        Assert.Equal(("https", "hello"), (data.Scheme, await http.GetStringAsync(data)));
+        var clear = $"http://{data.Authority}";
+        Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync(clear + data.PathAndQuery)).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await http.GetAsync(clear + "/health")).StatusCode);
+
+        using var misled = DirectHttp.ForContents(Eventually.Patience);
+        var otherKey = new KeyPins(new string('0', 64));
+        await Assert.ThrowsAsync<HttpRequestException>(() =>
+            misled.SendAsync(PinnedTls.Request(HttpMethod.Get, data, otherKey))
+        );
+    }
+
+    [XRootDFact]
+    public async Task Xrdcp_goes_on_by_TLS_at_the_data_port_where_a_login_in_the_clear_is_refused()
+    {
+        Assert.Equal("99", await XRootDTools.UploadAsync(Node, "by-tls", ("X509_CERT_DIR", secured.Authorities)));
+
+        using var clear = await RootClient.ConnectAsync(int.Parse(Node.Status.Values["rootfst"].Split(':')[1]));
+        await clear.SendAsync(Convert.FromHexString("00000000000000000000000000000004000007dc"));
+        await clear.ReadAsync();
+        Assert.Equal(TlsRequired, (await clear.AskAsync(Login)).Number);
+    }
+
+    private async Task StoreAndReadAsync(string path, params (string, string?)[] proof)
+    {
+        var bytes = HttpFiles.Bytes(1, 700_000);
+        var file = Node.Scratch(path.Replace('/', '-'));
+        await File.WriteAllBytesAsync(file, bytes);
+        var script = $"cp {file} {path}\ncp {path} {file}.back\n";
+
+        (await UserAsync("--stop-on-error -b", script, proof)).MustBe(Errno.None, "");
+        Assert.Equal(bytes, await File.ReadAllBytesAsync($"{file}.back"));
+    }
+
+    private async Task<(string, string?)[]> FilesOfAsync(GridCertificate user)
+    {
+        var file = Node.Scratch(user.Certificate.SerialNumber);
+        await File.WriteAllTextAsync($"{file}.pem", user.Certificate.ExportCertificatePem());
+        await File.WriteAllTextAsync($"{file}.key", user.Key.ExportPkcs8PrivateKeyPem());
+        return [("X509_USER_CERT", $"{file}.pem"), ("X509_USER_KEY", $"{file}.key")];
+    }
+
+    private Task<Outcome> UserAsync(string line, params (string, string?)[] proof) => UserAsync(line, "", proof);
+
+    private Task<Outcome> UserAsync(string line, string script, (string, string?)[] proof) =>
+        Child.RunAsync(
+            "eos-cli.dll",
+            line.Split(' '),
+            [
+                ("EOS_MGM_URL", $"https://localhost:{secured.TlsPort}"),
+                ("EOS_TIMEOUT", "60"),
+                ("SSL_CERT_DIR", secured.Authorities),
+                .. proof,
+            ],
+            System.Text.Encoding.UTF8.GetBytes(script)
+        );
+
+    private async Task<Outcome> AdministerAsync(string line) =>
+        (await Node.CliAsync(line.Split(' '))).MustBe(Errno.None, "");
+}

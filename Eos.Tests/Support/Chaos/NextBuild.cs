@@ -1,0 +1,38 @@
+using System.Text;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>
+/// The node's program as the next release will be: it knows one level of messages and one format more. Its library is
+/// that of this build with another text in <see cref="Levels.OfThisBuild"/>, which spares a compilation.
+/// </summary>
+internal static class NextBuild
+{
+    public static Levels Levels { get; } =
+        new(Above(Levels.OfThisBuild.Messages.Highest), Above(Levels.OfThisBuild.Formats.Highest));
+
+    /// <returns>The path of the program.</returns>
+    public static string Create(TemporaryFolder folder)
+    {
+        foreach (var entry in new DirectoryInfo(AppContext.BaseDirectory).EnumerateFileSystemInfos())
+        {
+            var isOurs = entry is FileInfo && entry.Name.StartsWith("eos", StringComparison.OrdinalIgnoreCase);
+            if (isOurs)
+                File.Copy(entry.FullName, folder.Of(entry.Name));
+            else
+                File.CreateSymbolicLink(folder.Of(entry.Name), entry.FullName);
+        }
+
+        var library = folder.Of(Path.GetFileName(typeof(Levels).Assembly.Location));
+        var bytes = File.ReadAllBytes(library);
+        var now = Encoding.Unicode.GetBytes($"{Levels.OfThisBuild}");
+        var next = Encoding.Unicode.GetBytes($"{Levels}");
+        Assert.Equal(now.Length, next.Length);
+        next.CopyTo(bytes, bytes.AsSpan().IndexOf(now));
+        File.WriteAllBytes(library, bytes);
+        return folder.Of(EosProcess.ThisBuild);
+    }
+
+    private static LevelRange Above(int level) => new(level, level + 1);
+}

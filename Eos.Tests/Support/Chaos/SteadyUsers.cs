@@ -1,0 +1,187 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>
+/// Users who upload, change in place and read without a pause, and repeat nothing themselves. Each request that fails
+/// is a fault.
+/// </summary>
+internal sealed class SteadyUsers : IAsyncDisposable
+{
+    private const string Top = "/eos/dev/steady";
+    private const int FileSize = 300_000;
+
+    private readonly EosNodes _nodes;
+    private readonly EosClient _client;
+    private readonly HttpFiles _http = new();
+    private readonly HttpClient _balancer = new(DirectHttp.Handler(TimeSpan.FromSeconds(30)));
+    private readonly ConcurrentDictionary<string, byte[]> _stored = new();
+    private readonly ConcurrentDictionary<string, int> _done = new();
+    private readonly ConcurrentQueue<string> _faults = new();
+    private readonly List<Task> _users = [];
+    private volatile bool _isOver;
+
+    private SteadyUsers(EosNodes nodes)
+    {
+        _nodes = nodes;
+        var root = new GatewayProtocol.Claim(0, 0, "root", "localhost", "steady");
+        _client = new EosClient(ClusterLink.To(nodes.Places, nodes[0].Keytab), root, TimeSpan.FromSeconds(60));
+    }
+
+    /// <summary>What happens to the instance now; faults name it.</summary>
+    public string Phase { get; set; } = "start";
+
+    /// <summary>How often each user has succeeded.</summary>
+    public string Counts => string.Join(", ", _done.OrderBy(user => user.Key).Select(u => $"{u.Value} x {u.Key}"));
+
+    /// <param name="alsoByHttp">Two more users come through a load balancer that goes by `/health`.</param>
+    public static async Task<SteadyUsers> StartAsync(EosNodes nodes, bool alsoByHttp)
+    {
+        var users = new SteadyUsers(nodes);
+        await users._client.MakeDirectoryAsync(Top, mode: 0x1ff);
+        await users.PrepareAsync("library");
+        users.Start("upload and download", users.UploadAsync);
+        users.Start("change in place", users.ChangeAsync);
+        if (!alsoByHttp)
+            return users;
+
+        await users.PrepareAsync("http");
+        users.Start("upload and download by HTTP", users.UploadByHttpAsync);
+        users.Start("change in place by HTTP", users.ChangeByHttpAsync);
+        return users;
+    }
+
+    /// <summary>Returns when every user has ended a request that began after this call.</summary>
+    public async Task GoOnAsync()
+    {
+        var before = _done.ToDictionary();
+        await Eventually.True(
+            () => !_faults.IsEmpty || _done.All(user => user.Value > before[user.Key] + 1),
+            $"all users go on after: {Phase}"
+        );
+    }
+
+    /// <summary>Ends the users, and reads every file that they have stored.</summary>
+    /// <returns>The faults.</returns>
+    public async Task<string[]> FinishAsync()
+    {
+        _isOver = true;
+        await Task.WhenAll(_users);
+        foreach (var (path, bytes) in _stored)
+            if (!(await ReadAsync(path)).SequenceEqual(bytes))
+                _faults.Enqueue($"{path} has other bytes than were written");
+        return [.. _faults];
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _isOver = true;
+        await _client.DisposeAsync();
+        await Task.WhenAll(_users);
+        _http.Dispose();
+        _balancer.Dispose();
+    }
+
+    /// <summary>Several files for changes, so that each pair of nodes has the replicas of one.</summary>
+    private async Task PrepareAsync(string user)
+    {
+        for (var i = 0; i < 6; i++)
+        {
+            var path = $"{Top}/{user}-changed-{i}";
+            _stored[path] = HttpFiles.Bytes(i, FileSize);
+            await _client.PutAsync(path, new MemoryStream(_stored[path]), new PutOptions { Mode = 0x1b6 });
+        }
+    }
+
+    private void Start(string user, Func<int, Task> request)
+    {
+        _done[user] = 0;
+        _users.Add(RunAsync());
+
+        async Task RunAsync()
+        {
+            using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+            for (var turn = 0; !_isOver; turn++)
+            {
+                try
+                {
+                    await request(turn);
+                    _done[user]++;
+                }
+                catch (Exception e)
+                {
+                    _faults.Enqueue($"{Phase}: {user}: {e.Message}");
+                }
+                await pace.WaitForNextTickAsync();
+            }
+        }
+    }
+
+    private async Task UploadAsync(int turn)
+    {
+        var path = $"{Top}/library-{turn}";
+        var bytes = HttpFiles.Bytes(turn, 20_000);
+        await _client.PutAsync(path, new MemoryStream(bytes));
+        _stored[path] = bytes;
+        Assert.Equal(bytes, await ReadAsync(path));
+    }
+
+    private async Task ChangeAsync(int turn)
+    {
+        var (path, offset, bytes) = PlanChange("library", turn);
+        await using (var file = await _client.OpenAsync(path, OpenIntent.Update))
+            await file.WriteAsync(bytes, offset);
+        bytes.CopyTo(_stored[path], offset);
+    }
+
+    private async Task UploadByHttpAsync(int turn)
+    {
+        var path = $"{Top}/http-{turn}";
+        var bytes = HttpFiles.Bytes(turn, 20_000);
+        var answer = await _http.PutAsync(await ChooseAsync(turn), path, bytes);
+        Assert.True(answer.Status == HttpStatusCode.Created, $"{answer}");
+        _stored[path] = bytes;
+        Assert.Equal(bytes, await _http.ReadAsync(await ChooseAsync(turn + 1), path));
+    }
+
+    private async Task ChangeByHttpAsync(int turn)
+    {
+        var (path, offset, bytes) = PlanChange("http", turn);
+        Assert.Equal(HttpStatusCode.NoContent, await _http.ChangeAsync(await ChooseAsync(turn), path, (offset, bytes)));
+        bytes.CopyTo(_stored[path], offset);
+    }
+
+    private static (string Path, int Offset, byte[] Bytes) PlanChange(string user, int turn) =>
+        ($"{Top}/{user}-changed-{turn % 6}", turn * 7919 % (FileSize - 1000), HttpFiles.Bytes(turn, 1000));
+
+    /// <summary>The next node whose `/health` says that it wants clients.</summary>
+    private async Task<string> ChooseAsync(int turn)
+    {
+        for (var i = 0; i < _nodes.All.Count; i++)
+        {
+            var node = _nodes[(turn + i) % _nodes.All.Count].Status.Http;
+            try
+            {
+                using var health = await _balancer.GetAsync($"http://{node}/health");
+                if (health.IsSuccessStatusCode)
+                    return node;
+            }
+            catch (HttpRequestException)
+            {
+                // it does not run
+            }
+        }
+        throw new InvalidOperationException("no node wants clients");
+    }
+
+    private async Task<byte[]> ReadAsync(string path)
+    {
+        var read = new MemoryStream();
+        await _client.GetAsync(path, read);
+        return read.ToArray();
+    }
+}

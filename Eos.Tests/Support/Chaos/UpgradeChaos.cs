@@ -1,0 +1,79 @@
+using Eos.Kernel;
+
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>`./eos chaos --upgrade`: three nodes are upgraded as docs/upgrade.md says, while users work.</summary>
+/// <param name="next">The path of the node's program of the next version.</param>
+internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string next, Action<string> say)
+{
+    private static readonly int Format = Levels.OfThisBuild.Formats.Highest;
+
+    /// <param name="program">Of a build with the next format; null: <see cref="NextBuild"/>.</param>
+    /// <returns>The requests that have failed.</returns>
+    public static async Task<string[]> RunAsync(string? program, Action<string> say)
+    {
+        using var folder = new TemporaryFolder();
+        await using var nodes = await EosNodes.StartedOnFixedPortsAsync(3);
+        await using var users = await SteadyUsers.StartAsync(nodes, alsoByHttp: true);
+        var run = new UpgradeChaos(nodes, users, program ?? NextBuild.Create(folder), say);
+
+        await run.UpgradeAsync();
+        var faults = await users.FinishAsync();
+        say(users.Counts);
+        await run.RefuseTheWayBackAsync();
+        return faults;
+    }
+
+    private async Task UpgradeAsync()
+    {
+        await RestartAsync(0, next);
+        await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages=1");
+        await ExpectAsync("upgrade finish", "not known to node2, node3", Errno.Busy);
+        await RestartAsync(1, next);
+        await RestartAsync(0, EosProcess.ThisBuild);
+        await RestartAsync(2, next);
+        await RestartAsync(0, next);
+        await ExpectAsync("upgrade status -m", $"state=ready format={Format} messages=2");
+        Assert.All(nodes.All, node => Assert.Equal($"{Format}\n", FormatOf(node)));
+
+        users.Phase = "upgrade finish";
+        await ExpectAsync("upgrade finish", $"success: the instance has format {Format + 1}");
+        Assert.All(nodes.All, node => Assert.Equal($"{Format + 1}\n", FormatOf(node)));
+        await ExpectAsync("upgrade status", $"format {Format + 1}, messages of level 2: all nodes have the same");
+        await users.GoOnAsync();
+    }
+
+    private async Task RestartAsync(int index, string program)
+    {
+        var node = nodes[index];
+        users.Phase = $"{node.Name} to {(program == next ? "the next" : "this")} version";
+        say(users.Phase);
+        await ExpectAsync($"node drain {node.Name}", "may stop");
+        await ExpectAsync($"node drain {nodes[(index + 1) % 3].Name}", $"{node.Name} is drained", Errno.Busy);
+        Assert.Equal(0, await node.StopAsync());
+        node.Program = program;
+        await nodes.StartAsync(index);
+        await ExpectAsync($"node resume {node.Name}", "is not drained");
+        await users.GoOnAsync();
+    }
+
+    /// <summary>By the mark of the data folder, and without it by the group.</summary>
+    private async Task RefuseTheWayBackAsync()
+    {
+        await nodes[2].StopAsync();
+        nodes[2].Program = EosProcess.ThisBuild;
+        foreach (var subject in new[] { $"the data folder {nodes[2].Data}", "the instance" })
+        {
+            await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(2));
+            var text = $"{subject} has format {Format + 1}, this version of Eos knows {Format}..{Format}";
+            await Eventually.True(() => nodes[2].Log.Contains(text, StringComparison.Ordinal), text);
+            File.Delete(Path.Combine(nodes[2].Data, "format"));
+        }
+        say("after the finish, the earlier version refuses to start");
+    }
+
+    private static string FormatOf(EosProcess node) => File.ReadAllText(Path.Combine(node.Data, "format"));
+
+    private async Task ExpectAsync(string line, string text, Errno code = Errno.None) =>
+        (await nodes.CliAsync(line.Split(' '))).MustBe(code, text);
+}

@@ -1,0 +1,149 @@
+using System.Collections.Immutable;
+using Eos.Admin;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Roster;
+using Eos.Tests.Support;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Gateway;
+
+/// <summary>What `key`, `upgrade` and `node drain` decide, by the cards of three nodes.</summary>
+public sealed class RosterVerbsTests
+{
+    private static readonly Levels Earlier = new(new(1, 1), new(3, 3));
+    private static readonly Levels Later = new(new(1, 2), new(3, 4));
+    private static readonly CapabilityKeys Signing = CapabilityKeyText.Next(null);
+
+    private readonly NamespaceInMemory _eos = new();
+
+    [Fact]
+    public void A_card_is_read_as_it_was_written_also_with_keys_of_later_versions()
+    {
+        var card = Card(1) with { Name = "a b=c", Problem = "no\nspace", AlsoAccepts = 2, IsRedisOpen = true };
+
+        Assert.Equal(card, NodeCard.Parse($"{card} later=1 alone"));
+        Assert.Null(NodeCard.Parse("name=x"));
+    }
+
+    [Fact]
+    public void The_new_key_signs_only_when_every_running_node_accepts_it()
+    {
+        var ready = (int n) => Card(n) with { ClusterKeys = new("new old"), AlsoAccepts = 2 };
+        var offered = Roster(ready(1), ready(2), Card(3)) with
+        {
+            Rotation = new KeyRotation(RotationStep.Offered, ["old"], "new", "secret"),
+            SigningKeys = Signing with { Previous = CapabilityKeyText.Next(Signing).Current },
+        };
+
+        Assert.Equal("waiting for node3 to store the new keys", Say(offered, "key rotate"));
+        Assert.Equal("changes: use the new keys", Say(Without(offered, 3), "key rotate"));
+        var starting = Without(offered, 3) with { Living = offered.Living.Remove(Card(3).Node).Add(new("h3:2552", 9)) };
+        Assert.Equal("waiting for h3:2552 to store the new keys", Say(starting, "key rotate"));
+        var stuck = offered with { Cards = [ready(1), ready(2), Card(3) with { Problem = "read-only" }] };
+        Assert.StartsWith("InputOutput: node3 can't store the new keys: read-only", Say(stuck, "key rotate"));
+        Assert.StartsWith("Busy: the rotation is not complete", Say(offered, "key retire"));
+    }
+
+    [Fact]
+    public void Nothing_is_retired_before_a_rotation() =>
+        Assert.StartsWith("Invalid: there are no old keys", Say(Roster(Card(1)), "key retire"));
+
+    [Fact]
+    public void A_format_begins_only_when_all_nodes_run_and_know_it()
+    {
+        var all = Roster(Card(1, Later), Card(2, Later), Card(3, Later));
+
+        Assert.Equal("changes: begin format 4", Say(all, "upgrade finish"));
+        Assert.StartsWith("Busy: all nodes must run, and one is away: node3", Say(Without(all, 3), "upgrade finish"));
+        Assert.StartsWith(
+            "Busy: format 4 is not known to node2",
+            Say(Roster(Card(1, Later), Card(2)), "upgrade finish")
+        );
+        Assert.StartsWith("waiting for node1, node2, node3 to mark", Say(all with { Format = 4 }, "upgrade finish"));
+    }
+
+    [Fact]
+    public void A_node_that_is_away_still_holds_the_level_of_messages_down() =>
+        Assert.Equal(1, Without(Roster(Card(1, Later), Card(2)), 2).MessageLevel);
+
+    [Theory]
+    [InlineData(2, "upgrade to the version in between")]
+    [InlineData(5, "start the version that 'eos upgrade finish' was run with")]
+    public void A_format_that_is_too_old_or_too_new_is_refused_with_its_cure(int format, string cure) =>
+        Assert.Contains(cure, Later.Check(format, "it")!.Text);
+
+    [Fact]
+    public void A_node_is_drained_beside_a_missing_one_only_by_force_and_forgotten_only_when_it_is_away()
+    {
+        var roster = Without(Roster(Card(1), Card(2), Card(3)), 3);
+
+        Assert.StartsWith("Busy: node3 is away", Say(roster, "node drain node1"));
+        Assert.StartsWith("changes", Say(roster, "node drain h1:2552", "force"));
+        Assert.StartsWith("NoEntry: there is no node 'node4'", Say(roster, "node drain node4"));
+        Assert.StartsWith("Interrupted", Say(roster, "node drain node1", RosterAnswers.Continued));
+        Assert.Equal("waiting for node3 to start", Say(roster, "node resume node3"));
+        Assert.StartsWith("Busy: node1 runs", Say(roster, "node forget node1"));
+        Assert.StartsWith("changes: forget node node3", Say(roster, "node forget node3"));
+    }
+
+    [Theory]
+    [InlineData(0, null, false)]
+    [InlineData(5, null, true)]
+    [InlineData(5, -60, false)]
+    [InlineData(5, 3, true)]
+    public void A_drain_waits_for_a_report_without_transfers_from_before_it(int reported, int? oldest, bool isOver)
+    {
+        _eos.AddFilesystem(1);
+        var known = _eos.View.Filesystems[new FsId(1)].Report;
+        var since = _eos.Now;
+        var load = known.Load with { OldestTransfer = since + oldest * TimeSpan.FromSeconds(1) };
+        var at = since + TimeSpan.FromSeconds(reported);
+        _eos.View = _eos.View.Apply(known with { Load = load, At = at, Sequence = known.Sequence + 1 }, at);
+        var card = Card(1) with { DataPlace = known.Identity.Node };
+        var drains = ImmutableDictionary<string, NodeDrain>.Empty.Add(card.Place, new(since, card.DataPlace));
+
+        var said = Say(Roster(card) with { Drains = drains }, "node drain node1");
+
+        Assert.StartsWith(isOver ? "success" : "waiting for transfers of node1", said);
+    }
+
+    [Fact]
+    public void An_instance_without_a_roster_says_so() =>
+        Assert.Equal(Errno.NotSupported, _eos.Refusal(head => new Administer(head, "key", "rotate", [], NoOptions)));
+
+    private static NodeCard Card(int n, Levels? levels = null) =>
+        new(new($"h{n}:2552", n), $"node{n}", "1", levels ?? Earlier)
+        {
+            Format = 3,
+            ClusterKeys = new("old"),
+            Signs = 1,
+        };
+
+    private static RosterState Roster(params NodeCard[] cards) =>
+        new(1, [.. cards], [.. cards.Select(card => card.Node)]) { Format = 3, SigningKeys = Signing };
+
+    private static RosterState Without(RosterState roster, int n) =>
+        roster with
+        {
+            Living = roster.Living.Remove(Card(n).Node),
+        };
+
+    private string Say(RosterState roster, string line, params string[] options)
+    {
+        var words = line.Split(' ');
+        var flags = options.ToImmutableSortedDictionary(option => option, _ => "");
+        var request = new Administer(_eos.Head(), words[0], words[1], [.. words[2..]], flags);
+        var root = VirtualIdentity.Nobody("localhost", "") with { Caller = Caller.Root };
+        var facts = new AdminFacts(request, root, _eos.Instance.State, _eos.View, _eos.Now, _eos.Settings);
+        return Assert.IsType<AdminVerdict.Consult>(AdminTable.Decide(facts)).Decide(roster) switch
+        {
+            AdminVerdict.Amend amend => $"changes: {amend.Revision.Note}",
+            AdminVerdict.No no => $"{no.Why.Why}: {no.Why.Text}",
+            AdminVerdict.Tell tell => tell.Lines.FirstOrDefault() ?? tell.Records[0].Pairs[0].Value,
+            var other => $"{other}",
+        };
+    }
+}
