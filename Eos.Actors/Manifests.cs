@@ -6,6 +6,7 @@ using Eos.Journal;
 using Eos.Kv;
 using Eos.Logs;
 using Eos.Namespace;
+using Eos.Operations;
 using Eos.Raft;
 using Eos.Traffic;
 using Eos.Wire;
@@ -36,6 +37,7 @@ public static class Manifests
         .. FstWire.Manifests,
         .. OrderWire.Manifests,
         .. FileLookupWire.Manifests,
+        .. TotalsLookupWire.Manifests,
         .. ClientMessages.All,
         .. FilesystemWire.Manifests,
         .. RaftWire.Manifests,

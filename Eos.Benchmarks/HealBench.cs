@@ -48,6 +48,7 @@ public sealed class HealBench : IBenchmark
             await MeasureAsync(client, folder, "replica", large, LargeFile);
             await MeasureAsync(client, folder, "raid6", large, LargeFile);
             await MeasureAsync(client, folder, "replica", small, SmallFile);
+            await MeasureAsync(client, folder, "replica", large, LargeFile, hasUser: true);
         }
         finally
         {
@@ -58,9 +59,16 @@ public sealed class HealBench : IBenchmark
     /// <summary>
     /// Each file has one copy on filesystem 1, because the other two of its node take nothing meanwhile.
     /// </summary>
-    private static async Task MeasureAsync(EosClient client, string folder, string layout, int count, int size)
+    private static async Task MeasureAsync(
+        EosClient client,
+        string folder,
+        string layout,
+        int count,
+        int size,
+        bool hasUser = false
+    )
     {
-        var directory = $"/eos/dev/{layout}-{size}";
+        var directory = $"/eos/dev/{layout}-{size}-{hasUser}";
         var isReplica = layout == "replica";
         uint[] closed = isReplica ? [101, 201, 3, 103, 203] : [101, 201, 3];
         await ConfigureAsync(client, closed, "ro");
@@ -76,14 +84,15 @@ public sealed class HealBench : IBenchmark
         );
         await ConfigureAsync(client, closed, "rw");
 
+        var calm = hasUser ? await UserP99Async(client, Task.Delay(TimeSpan.FromSeconds(10))) : 0;
         var before = await DoneAsync(client);
         var clock = Stopwatch.StartNew();
         await ConfigureAsync(client, [1], "off");
         await client.AdministerAsync("service", "config", ["repair", "grace=0"]);
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         var share = isReplica ? (ulong)size : (ulong)size / 4;
-        while (await DoneAsync(client) - before < share * (ulong)count && clock.Elapsed < TimeSpan.FromMinutes(10))
-            await pace.WaitForNextTickAsync();
+        var healed = AwaitBytesAsync(client, before + (share * (ulong)count));
+        var busy = hasUser ? await UserP99Async(client, healed) : 0;
+        await healed;
 
         var seconds = clock.Elapsed.TotalSeconds;
         var made = await DoneAsync(client) - before;
@@ -92,11 +101,44 @@ public sealed class HealBench : IBenchmark
         Console.WriteLine(
             $"{layout}, {count} files of {size >> 10} KiB: {made / share / seconds:0} files/s, {made / seconds / 1e6:0} MB/s{against}"
         );
+        if (hasUser)
+            Console.WriteLine(
+                $"  that was beside a user, whose p99 of an upload and a download went from {calm:0} to {busy:0} ms: {busy / calm:0.00} x"
+            );
         await client.AdministerAsync("service", "config", ["repair", "grace=900"]);
         await ConfigureAsync(client, [1], "rw");
         await Parallel.ForAsync(0, count, async (i, cancel) =>
             await client.RemoveAsync($"{directory}/f{i}", cancel: cancel)
         );
+    }
+
+    private static async Task AwaitBytesAsync(EosClient client, ulong bytes)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while (await DoneAsync(client) < bytes)
+            await pace.WaitForNextTickAsync(limit.Token);
+    }
+
+    /// <summary>
+    /// Milliseconds that it takes to store a small file and read it, again and again until a task ends.
+    /// </summary>
+    private static async Task<double> UserP99Async(EosClient client, Task until)
+    {
+        const string Path = "/eos/dev/user";
+        var bytes = new byte[SmallFile];
+        var times = new List<double>();
+        do
+        {
+            var began = Stopwatch.GetTimestamp();
+            await client.PutAsync(Path, new MemoryStream(bytes));
+            await client.GetAsync(Path, Stream.Null);
+            var time = Stopwatch.GetElapsedTime(began);
+            await client.RemoveAsync(Path);
+            times.Add(time.TotalMilliseconds);
+        } while (!until.IsCompleted);
+
+        return times.Order().ElementAt(times.Count * 99 / 100);
     }
 
     private static async Task ConfigureAsync(EosClient client, uint[] filesystems, string status)

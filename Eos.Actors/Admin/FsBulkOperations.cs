@@ -21,9 +21,6 @@ internal sealed class FsCloneOperation(
     OperationFacts facts
 ) : FsRowsOperation(request, source, who, facts)
 {
-    /// <summary>The service that makes the copies.</summary>
-    public const string Service = "clone";
-
     protected override async Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
     {
         var jobs = new List<(FsFile File, StoredJob Job)>();
@@ -34,10 +31,10 @@ internal sealed class FsCloneOperation(
             if (WhyNot(record, Fs, target) is { } refusal)
                 Lines.Add($"error: {file.Path}: {refusal.Text}");
             else
-                jobs.Add((file, new StoredJob(file.Id, target.ToString(), Fs.ToString(), record.Open, Op)));
+                jobs.Add((file, new QueuedCopy(Fs, target, Moves: false).JobFor(record, Op)));
         }
 
-        var change = new RunnerProtocol.ChangeJobs(Service, [.. jobs.Select(queued => queued.Job)], []);
+        var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Clone, [.. jobs.Select(queued => queued.Job)], []);
         var isQueued = jobs.Count == 0 || await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience);
         Lines.AddRange(
             from queued in jobs

@@ -83,7 +83,11 @@ public static partial class GatewayProtocol
     // values
 
     /// <param name="Source">Of a replica to be made: where its bytes are.</param>
-    public readonly record struct ReplicaWork(ReplicaDeed Deed, FsId Fs, FsId? Source);
+    public readonly record struct ReplicaWork(ReplicaDeed Deed, FsId Fs, FsId? Source)
+    {
+        /// <summary>Of work that is not done yet: its service and file, as `eos service queue` takes them.</summary>
+        public string? Job { get; init; }
+    }
 
     /// <summary>What is done with a replica. Append only.</summary>
     public enum ReplicaDeed

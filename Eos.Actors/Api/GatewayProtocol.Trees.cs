@@ -41,6 +41,9 @@ public static partial class GatewayProtocol
     /// </summary>
     public sealed record CheckNamespace(Head Head) : IInstanceRequest
     {
+        /// <summary>Go on after this <see cref="TreePart.At"/> of an earlier run; empty: from the beginning.</summary>
+        internal string After { get; init; } = "";
+
         string IRequest.Command => "CheckNamespace";
     }
 

@@ -144,7 +144,11 @@ public static partial class GatewayWire
             w.UInt(1, (ulong)v.Deed);
             w.UInt(2, v.Fs.Value);
             w.Optional(3, v.Source?.Value);
+            w.Text(4, v.Job ?? "");
         },
         r => new ReplicaWork((ReplicaDeed)r.UInt(1), new FsId(r.UInt32(2)), FsOf(r, 3))
+        {
+            Job = r.Text(4) is { Length: > 0 } job ? job : null,
+        }
     );
 }

@@ -55,6 +55,7 @@ public static class SpaceDefaults
         ["inspector"] = "off",
         ["inspector.interval"] = "14400",
         ["inspector.price.disk.tbyear"] = "20",
+        ["inspector.price.tape.tbyear"] = "10",
         ["inspector.price.currency"] = "0",
         ["scheduler.type"] = "geo",
         ["lru"] = "off",

@@ -109,7 +109,11 @@ public static partial class GatewayWire
                 },
                 r => new RemoveTree(HeadOf(r), r.Text(2)) { IsForced = r.Flag(12), SkipsWorkflows = r.Flag(14) }
             ),
-            Request<CheckNamespace>("gw.check", (_, _) => { }, r => new CheckNamespace(HeadOf(r))),
+            Request<CheckNamespace>(
+                "gw.check",
+                (m, w) => w.Text(2, m.After),
+                r => new CheckNamespace(HeadOf(r)) { After = r.Text(2) }
+            ),
             Request<Find>(
                 "gw.find",
                 (m, w) =>

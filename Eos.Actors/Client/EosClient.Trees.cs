@@ -14,14 +14,63 @@ public sealed partial class EosClient
     /// whoever takes its parts; cut off by the loss of a gateway, it goes on where it was. Counts in the parts are of
     /// the whole walk.
     /// </summary>
-    public async Task<TreeDone> FindAsync(
+    public Task<TreeDone> FindAsync(
         string path,
         FindQuery query,
         Func<TreePart, ValueTask> take,
         CancellationToken cancel = default
+    ) => WalkAsync((head, after) => new Find(head, path, after, query), "", take, cancel);
+
+    /// <summary>
+    /// Removes all below and including <paramref name="path"/>. What can't be removed stays, with all above it;
+    /// <paramref name="take"/> hears of it, and where there is nobody to hear, it is an exception in the end.
+    /// </summary>
+    public async Task<TreeDone> RemoveTreeAsync(
+        string path,
+        Action<TreePart>? take = null,
+        bool forced = false,
+        CancellationToken cancel = default
+    ) =>
+        await ChangeAsync(
+            head => new RemoveTree(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
+            take,
+            cancel
+        );
+
+    /// <summary>
+    /// Compares everything with what is said of it elsewhere: <paramref name="take"/> hears of each difference.
+    /// </summary>
+    public Task<TreeDone> CheckNamespaceAsync(Action<TreePart> take, CancellationToken cancel = default) =>
+        ResumeNamespaceCheckAsync("", take, cancel);
+
+    /// <summary>
+    /// The same after the <see cref="TreePart.At"/> of an earlier check. The rows of its parts are directories whose
+    /// totals are on their way.
+    /// </summary>
+    public Task<TreeDone> ResumeNamespaceCheckAsync(
+        string after,
+        Action<TreePart> take,
+        CancellationToken cancel = default
+    ) =>
+        WalkAsync(
+            (head, at) => new CheckNamespace(head) { After = at },
+            after,
+            part =>
+            {
+                take(part);
+                return ValueTask.CompletedTask;
+            },
+            cancel
+        );
+
+    /// <summary>A walk that was cut off goes on after its last part.</summary>
+    private async Task<TreeDone> WalkAsync(
+        Func<Head, string, IRequest> request,
+        string after,
+        Func<TreePart, ValueTask> take,
+        CancellationToken cancel
     )
     {
-        var after = "";
         var files = 0ul;
         var directories = 0ul;
         var faults = 0ul;
@@ -31,7 +80,7 @@ public sealed partial class EosClient
             TreePart? last = null;
             var begin = after;
             var isCut = false;
-            await foreach (var reply in AskEachAsync(head => new Find(head, path, begin, query), cancel))
+            await foreach (var reply in AskEachAsync(head => request(head, begin), cancel))
             {
                 switch (reply)
                 {
@@ -64,28 +113,6 @@ public sealed partial class EosClient
             directories = directories + last.Directories;
         }
     }
-
-    /// <summary>
-    /// Removes all below and including <paramref name="path"/>. What can't be removed stays, with all above it;
-    /// <paramref name="take"/> hears of it, and where there is nobody to hear, it is an exception in the end.
-    /// </summary>
-    public async Task<TreeDone> RemoveTreeAsync(
-        string path,
-        Action<TreePart>? take = null,
-        bool forced = false,
-        CancellationToken cancel = default
-    ) =>
-        await ChangeAsync(
-            head => new RemoveTree(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
-            take,
-            cancel
-        );
-
-    /// <summary>
-    /// Compares everything with what is said of it elsewhere: <paramref name="take"/> hears of each difference.
-    /// </summary>
-    public Task<TreeDone> CheckNamespaceAsync(Action<TreePart> take, CancellationToken cancel = default) =>
-        ChangeAsync(head => new CheckNamespace(head), take, cancel);
 
     private async Task<TreeDone> ChangeAsync(
         Func<Head, IRequest> request,

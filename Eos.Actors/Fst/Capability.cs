@@ -50,6 +50,9 @@ public sealed record Capability(
     /// <summary>A write: the bytes are those that the file has, for another layout.</summary>
     public bool IsConversion { get; init; }
 
+    /// <summary>Of a conversion: the open whose bytes it takes the place of.</summary>
+    internal OpenId? Converts { get; init; }
+
     /// <summary>A write: its bearer may not read the file.</summary>
     internal bool IsWriteOnly { get; init; }
 
@@ -106,6 +109,7 @@ public sealed record Capability(
         && Modified == other.Modified
         && Updates == other.Updates
         && IsConversion == other.IsConversion
+        && Converts == other.Converts
         && IsWriteOnly == other.IsWriteOnly
         && IsBackground == other.IsBackground
         && Allowed == other.Allowed

@@ -114,6 +114,8 @@ internal static class CapabilityWire
             w.Flag(14, c.IsConversion);
             if (c.Updates is { } updated)
                 w.Value(12, KernelShapes.Open, updated);
+            if (c.Converts is { } converted)
+                w.Value(18, KernelShapes.Open, converted);
             w.UInt(13, c.Generation);
             w.Flag(15, c.IsWriteOnly);
             w.Optional(16, c.Allowed);
@@ -136,6 +138,7 @@ internal static class CapabilityWire
             Modified = r.Optional(11) is { } at ? new Instant((long)at) : null,
             Updates = r.OptionalValue(12, KernelShapes.Open),
             IsConversion = r.Flag(14),
+            Converts = r.OptionalValue(18, KernelShapes.Open),
             Generation = r.UInt32(13),
             IsWriteOnly = r.Flag(15),
             Allowed = r.Optional(16),

@@ -100,6 +100,9 @@ internal sealed record OrderResult(FsId Fs, OpId Id, FileId File, Errno Why, str
     /// <summary>Which stripe lies there; null: a replica, or nothing.</summary>
     public int? Stripe { get; init; }
 
+    /// <summary>Bytes that lie there.</summary>
+    public ulong Length { get; init; }
+
     /// <summary>Of a list: without the checksums of their blocks.</summary>
     public ImmutableArray<ReplicaRecord> Listed { get; init; } = [];
 

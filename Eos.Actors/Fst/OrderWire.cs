@@ -64,6 +64,7 @@ internal static class OrderWire
                     w.Flag(6, m.IsPending);
                     w.UInt(7, (ulong)m.Fault);
                     w.Optional(8, (ulong?)m.Stripe);
+                    w.UInt(9, m.Length);
                     w.Parts(12, ReplicaRecordWire.Shape, m.Listed);
                 },
                 r => new OrderResult(
@@ -77,6 +78,7 @@ internal static class OrderWire
                     IsPending = r.Flag(6),
                     Fault = (CopyFault)r.UInt(7),
                     Stripe = (int?)r.Optional(8),
+                    Length = r.UInt(9),
                     Listed = r.Parts(12, ReplicaRecordWire.Shape),
                 }
             ),

@@ -98,5 +98,7 @@ public readonly record struct LayoutId(uint Value)
             ? string.Create(CultureInfo.InvariantCulture, $"rs:{Needed}+{Parities}")
             : Type.ToString().ToLowerInvariant();
 
+    internal LayoutId With(ChecksumType checksum) => new((Value & ~0xfu) | (uint)checksum);
+
     public override string ToString() => Value.ToString("x8", CultureInfo.InvariantCulture);
 }

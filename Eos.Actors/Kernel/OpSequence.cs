@@ -11,10 +11,13 @@ public sealed class OpSequence
 {
     private readonly ConcurrentStack<Lane> _free = new();
 
+    /// <summary>Names a new lane. A simulation gives the same names in each run.</summary>
+    internal Func<Guid> NewClient { get; init; } = Guid.NewGuid;
+
     /// <summary>A lane to itself until it is given back; its next operation.</summary>
     public Lane Begin()
     {
-        var lane = _free.TryPop(out var free) ? free : new Lane(Guid.NewGuid());
+        var lane = _free.TryPop(out var free) ? free : new Lane(NewClient());
         lane.Advance();
         return lane;
     }

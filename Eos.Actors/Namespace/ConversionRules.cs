@@ -45,7 +45,8 @@ public static class ConversionRules
         if (FindSource(s, open) is not { } entry)
             return Refuse(Errno.Busy, "the file was removed, renamed or written meanwhile");
         var content = entry.File.Content;
-        if (content.Size != c.Size || content.Checksum != c.Checksum)
+        var hasNewSum = c.Checksum.Type != content.Checksum.Type && c.Checksum.Type == open.Plan.Layout.Checksum;
+        if (content.Size != c.Size || (content.Checksum != c.Checksum && !hasNewSum))
             return Refuse(Errno.Invalid, "the bytes are not those of the file");
 
         if (c.Locations.Length < open.Plan.Locations.Length)

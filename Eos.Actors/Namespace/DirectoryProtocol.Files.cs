@@ -86,6 +86,9 @@ public static partial class DirectoryProtocol
         /// <summary>The file that must have the name, unless it is a link, else ESTALE; null: any.</summary>
         public FileId? Only { get; init; }
 
+        /// <summary>EBUSY if the file is being written, or has other bytes than this open's; null: any.</summary>
+        internal OpenId? Unwritten { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
@@ -100,6 +103,11 @@ public static partial class DirectoryProtocol
 
         /// <inheritdoc cref="FstProtocol.AttachReplica.Condition"/>
         internal PlaceCondition? Condition { get; init; }
+
+        /// <summary>
+        /// The filesystem has bytes of the file, and is no place of it. EAGAIN if it is, or may become one.
+        /// </summary>
+        internal bool IsUnregistered { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 

@@ -51,6 +51,9 @@ public static partial class DirectoryProtocol
         ImmutableSortedDictionary<string, string> Changes
     ) : IFileCommand
     {
+        /// <inheritdoc cref="RemoveFile.Unwritten"/>
+        internal OpenId? Unwritten { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>

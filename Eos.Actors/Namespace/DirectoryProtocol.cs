@@ -164,6 +164,9 @@ public static partial class DirectoryProtocol
 
         /// <summary>Where open writers of the file have lately had uncommitted bytes; null: nowhere.</summary>
         internal FsId? Writer { get; init; }
+
+        /// <inheritdoc cref="WriterRules.IsBeingWritten"/>
+        internal bool IsBeingWritten { get; init; }
     }
 
     public sealed record Page(

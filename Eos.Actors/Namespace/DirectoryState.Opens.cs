@@ -53,7 +53,13 @@ public sealed partial record DirectoryState
         if (ConversionRules.FindSource(this, open) is not { } entry)
             return this;
         var file = entry.File;
-        var content = file.Content with { Layout = open.Plan.Layout, Locations = x.Locations, IsEvicted = false };
+        var content = file.Content with
+        {
+            Layout = open.Plan.Layout,
+            Checksum = x.Checksum,
+            Locations = x.Locations,
+            IsEvicted = false,
+        };
         if (file.IsOffline())
             file = file with { Attributes = TapeCopy.AfterRetrieve(file) };
         var left = file.Content.Locations.Union(open.Plan.Locations).Except(x.Locations);

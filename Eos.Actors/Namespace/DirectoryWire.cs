@@ -89,11 +89,14 @@ public static class DirectoryWire
                     w.Text(3, m.Name);
                     w.Flag(12, m.IsAlone);
                     w.Optional(13, m.Only?.Value);
+                    if (m.Unwritten is { } open)
+                        w.Value(14, KernelShapes.Open, open);
                 },
                 r => new RemoveFile(To(r), CallOf(r), r.Text(3))
                 {
                     IsAlone = r.Flag(12),
                     Only = r.Optional(13) is { } only ? new FileId(only) : null,
+                    Unwritten = r.OptionalValue(14, KernelShapes.Open),
                 }
             ),
             Command<Rename>(
@@ -118,11 +121,13 @@ public static class DirectoryWire
                     w.UInt(4, m.Fs.Value);
                     w.Part(5, Verified, m.Keeping);
                     w.Part(6, OrderWire.Condition, m.Condition);
+                    w.Flag(7, m.IsUnregistered);
                 },
                 r => new DropReplica(To(r), CallOf(r), r.Text(3), new FsId(r.UInt32(4)))
                 {
                     Keeping = r.OptionalPart(5, Verified),
                     Condition = r.OptionalPart(6, OrderWire.Condition),
+                    IsUnregistered = r.Flag(7),
                 }
             ),
             Command<AskRemoved>(
@@ -211,6 +216,7 @@ public static class DirectoryWire
                     w.Part(6, Remembered, m.Earlier);
                     w.Value(7, Tree, m.Tree);
                     w.Optional(8, m.Writer?.Value);
+                    w.Flag(9, m.IsBeingWritten);
                 },
                 r => new Found(
                     To(r),
@@ -223,6 +229,7 @@ public static class DirectoryWire
                 {
                     Tree = r.Part(7, Tree),
                     Writer = r.Optional(8) is { } fs ? new FsId((uint)fs) : null,
+                    IsBeingWritten = r.Flag(9),
                 }
             ),
             Reply<Page>(

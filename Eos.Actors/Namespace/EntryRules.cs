@@ -22,6 +22,8 @@ public static class EntryRules
             return c.Refuse(denied);
         if (!file.IsLink && c.Only is { } only && only != file.Id)
             return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
+        if (WriterRules.AgainstRemoving(s, c.Name, file, c.Unwritten) is { } written)
+            return c.Refuse(written);
         if (c.IsAlone && s.Entries.Find(HiddenNames.VersionsOf(c.Name)) is ChildEntry)
             return c.Refuse(Errno.NotEmpty, $"'{c.Name}' has versions");
 

@@ -124,6 +124,8 @@ public static class HandoverRules
             return c.Refuse(denied);
         if (file.File.Id != c.File)
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' is another file by now");
+        if (WriterRules.AgainstRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
+            return c.Refuse(written);
 
         var leaves = Leaving(s, file, c.Call.Op, c.To, c.Changes, facts);
         var removed = new FileRemoved(c.StampAt(facts), c.Name) { Leaves = leaves };

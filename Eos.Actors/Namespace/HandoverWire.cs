@@ -127,6 +127,8 @@ public static class HandoverWire
                     w.UInt(4, m.File.Value);
                     w.Part(5, Goal, m.To);
                     w.Map(6, m.Changes);
+                    if (m.Unwritten is { } open)
+                        w.Value(7, KernelShapes.Open, open);
                 },
                 r => new HandOverFile(
                     DirectoryWire.To(r),
@@ -136,6 +138,9 @@ public static class HandoverWire
                     r.Part(5, Goal),
                     r.Map(6)
                 )
+                {
+                    Unwritten = r.OptionalValue(7, KernelShapes.Open),
+                }
             ),
             DirectoryWire.Command<LockFile>(
                 "dir.lock",

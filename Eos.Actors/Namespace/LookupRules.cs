@@ -20,6 +20,7 @@ public static class LookupRules
         {
             Tree = s.TreeCounts,
             Writer = q.Writer,
+            IsBeingWritten = WriterRules.IsBeingWritten(s, q.Name),
         };
     }
 

@@ -74,13 +74,15 @@ public static class ReplicaRules
         if (s.Entries.Find(c.Name) is not FileEntry entry)
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
         var locations = entry.File.Content.Locations;
-        if (!locations.Contains(c.Fs))
+        if (c.IsUnregistered && (locations.Contains(c.Fs) || s.Current.ContainsKey(c.Name)))
+            return c.Refuse(Errno.TryAgain, $"'{c.Name}' is changing");
+        if (!c.IsUnregistered && !locations.Contains(c.Fs))
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' has no replica on filesystem {c.Fs}");
         if (c.Keeping is { } verified && !StillHas(entry.File, verified))
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' has changed since its replicas were verified");
         if (Against(c.Condition, s, entry, facts) is { } unmet)
             return c.Refuse(unmet);
-        return WhyNeeded(entry.File, c.Name, c.Fs) is { } needed
+        return !c.IsUnregistered && WhyNeeded(entry.File, c.Name, c.Fs) is { } needed
             ? c.Refuse(needed)
             : Decision.Accept(
                 new ReplicaDetached(c.StampAt(facts), c.Name, entry.File.Id, c.Fs),

@@ -27,7 +27,7 @@ public static class TotalsStore
         )
     );
 
-    private static readonly Shape<TreeTotals> TreeShape = new(
+    internal static readonly Shape<TreeTotals> TreeShape = new(
         "tree-totals",
         (v, w) =>
         {
@@ -40,7 +40,7 @@ public static class TotalsStore
         r => new TreeTotals(r.UInt(1), r.UInt(2), r.UInt(3), r.At(4), r.Parts(5, UsageShape))
     );
 
-    private static readonly Shape<ChildReport> ReportShape = new(
+    internal static readonly Shape<ChildReport> ReportShape = new(
         "child-report",
         (v, w) =>
         {

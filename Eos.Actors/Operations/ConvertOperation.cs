@@ -45,10 +45,15 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         {
             Target = target,
         };
-        if (await AwaitOrdersAsync(order) is { } failure)
+        var sequel = new StoredJob(file.Id, "", new Conversion(request.Layout, "").TextFor(file.Id), file.Open, Op);
+        var (failure, job) = await AwaitOrdersAsync([order], RunnerProtocol.Converter, sequel);
+        if (failure is not null)
             return Refuse(failure, path);
 
-        return new Arranged(Op, [.. chosen.Select(fs => new ReplicaWork(ReplicaDeed.Make, fs, serving[0]))]);
+        return new Arranged(
+            Op,
+            [.. chosen.Select(fs => new ReplicaWork(ReplicaDeed.Make, fs, serving[0]) { Job = job })]
+        );
     }
 
     private Refusal? Against(Content content, ImmutableArray<FsId> serving)

@@ -26,7 +26,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         var visitor = new Visitor(request.Query, rules, report, Facts, limits);
         if (found is FoundDirectory directory)
         {
-            var way = await FindWayAsync(path, directory.Record.Id);
+            var way = await FindWayAsync(path, directory.Record.Id, request.After);
             var walk = new TreeWalk(Context, visitor, () => Caller, Facts)
             {
                 LearnAsync = LearnLinkAsync,
@@ -43,31 +43,6 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
                 $"{path}: more than may be found at once: {limits.Files} files, {limits.Directories} directories"
             )
             : report.Done;
-    }
-
-    /// <summary>
-    /// The directories in which a walk goes on that was cut off: all names up to the last one that was told are passed
-    /// over.
-    /// </summary>
-    private async Task<List<TreeNode>> FindWayAsync(EosPath path, DirectoryId top)
-    {
-        var node = new TreeNode(path.ToString(), 0, top, null, null) { WasReported = request.After.Length > 0 };
-        var way = new List<TreeNode> { node };
-        if (request.After.Length <= node.Path.Length)
-            return way;
-        foreach (var name in request.After[node.Path.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var reply = await Context.AskDirectoryAsync(Lookup(node.Id, name));
-            node.Cursor = name;
-            if (reply is not DirectoryProtocol.Found { Entry: ChildEntry child } found)
-                break;
-            await LearnLinkAsync(found.Self);
-            if (!AccessRules.May(Caller, found.Self, Intent.Read))
-                break;
-            node = new TreeNode(node.PathOf(name), node.Depth + 1, child.Id, node, child) { WasReported = true };
-            way.Add(node);
-        }
-        return way;
     }
 
     private sealed class Visitor(

@@ -81,7 +81,7 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
         var (found, end) = await FindAsync(path, follow: true);
         if (found is FoundFile { Writer: { } fs } open && !request.IsOfStored)
         {
-            if (await AskLengthAsync(open, fs) is { } answered && answered > open.Record.Content.Size)
+            if (await AskAnsweredLengthAsync(open, fs) is { } answered && answered > open.Record.Content.Size)
             {
                 var longer = open.Record with { Content = open.Record.Content with { Size = answered } };
                 return new Status(Op, path.ToString(), EntryListing.ToEntry(open.Entry.Name, longer));
@@ -94,24 +94,6 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
             ? EntryListing.ToEntry(file.Entry.Name, file.Record)
             : EntryListing.ToEntry(path.Name, ((FoundDirectory)found).Record, ((FoundDirectory)found).Tree.Bytes);
         return new Status(Op, path.ToString(), entry);
-    }
-
-    private async Task<ulong?> AskLengthAsync(FoundFile file, FsId fs)
-    {
-        if (ViewRules.Places(Facts.View(), [fs]) is not [var place])
-            return null;
-        var content = file.Record.Content;
-        var capability = new Capability(
-            CapabilityOperation.Read,
-            file.Record.Open,
-            file.Record.Id,
-            file.Parent,
-            "",
-            [place],
-            new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, 0, 0),
-            new CapabilityGrant(Who.Uid, Who.Gid, Facts.Now + Facts.Settings.CapabilityLife)
-        );
-        return await Context.AskAnsweredLengthAsync(place, Facts.Sign(capability));
     }
 }
 

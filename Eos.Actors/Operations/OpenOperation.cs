@@ -52,7 +52,7 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         return new TransferClient(who.Name, who.Host, who.Protocol, who.App)
         {
             Workflow = hasEvent ? events!.Workflow : "",
-            TellsClose = hasEvent || (writes && Facts.IsAudited),
+            TellsClose = hasEvent || (writes && (Facts.IsAudited || PolicyConversions.AreOn(Facts))),
         };
     }
 

@@ -64,6 +64,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         while (!holders.IsEmpty && await HasLostAsync([holders[0]]))
             holders = Holders(file.File, options);
         var client = await ClientOfAsync(Who, options, found.Self, writes: false);
+        if (PolicyConversions.Find(Facts, ConversionPolicy.Access, file.File.Content) is not null)
+            client = client with { TellsClose = true };
         var answer = RedirectTo(path, found.Self, file.File, options, holders, client);
         if (answer is not Redirect)
             return answer;

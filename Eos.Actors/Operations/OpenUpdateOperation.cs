@@ -99,6 +99,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         ));
         if (gone is not null)
             return gone;
+        // a service has changed its places or its layout since the lookup: the client's next try finds them
+        if (reply is DirectoryProtocol.Refused { Why: Errno.Stale })
+            return new Unknown(Op, $"{path}: it has changed just now");
         return reply is DirectoryProtocol.FileOpened opened
             ? RedirectTo(capability with { Open = opened.Open.Id, Directory = opened.Directory })
             : Refuse(reply, path);

@@ -1,4 +1,9 @@
+using Eos.Api;
+using Eos.Fst;
 using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -18,4 +23,50 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     }
 
     protected abstract Task<IFinal> RunAsync();
+
+    /// <summary>
+    /// Where the uncommitted bytes of open writers end on a filesystem. 0: it has none; null: it is silent.
+    /// </summary>
+    private protected async Task<ulong?> AskAnsweredLengthAsync(FoundFile file, FsId fs)
+    {
+        if (ViewRules.Places(Facts.View(), [fs]) is not [var place])
+            return null;
+        var content = file.Record.Content;
+        var capability = new Capability(
+            CapabilityOperation.Read,
+            file.Record.Open,
+            file.Record.Id,
+            file.Parent,
+            "",
+            [place],
+            new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, 0, 0),
+            new CapabilityGrant(Who.Uid, Who.Gid, Facts.Now + Facts.Settings.CapabilityLife)
+        );
+        return await Context.AskAnsweredLengthAsync(place, Facts.Sign(capability));
+    }
+
+    /// <summary>
+    /// The directories in which a walk goes on that was cut off: all names up to the last one that was told are passed
+    /// over.
+    /// </summary>
+    private protected async Task<List<TreeNode>> FindWayAsync(EosPath path, DirectoryId top, string after)
+    {
+        var node = new TreeNode(path.ToString(), 0, top, null, null) { WasReported = after.Length > 0 };
+        var way = new List<TreeNode> { node };
+        if (after.Length <= node.Path.Length)
+            return way;
+        foreach (var name in after[node.Path.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var reply = await Context.AskDirectoryAsync(Lookup(node.Id, name));
+            node.Cursor = name;
+            if (reply is not DirectoryProtocol.Found { Entry: ChildEntry child } found)
+                break;
+            await LearnLinkAsync(found.Self);
+            if (!AccessRules.May(Caller, found.Self, Intent.Read))
+                break;
+            node = new TreeNode(node.PathOf(name), node.Depth + 1, child.Id, node, child) { WasReported = true };
+            way.Add(node);
+        }
+        return way;
+    }
 }

@@ -13,7 +13,7 @@ namespace Eos.Operations;
 /// </summary>
 public sealed class OwnOperationIds
 {
-    private readonly OpSequence _lanes = new();
+    internal OpSequence Lanes { get; init; } = new();
 
     /// <summary>
     /// Changes one directory or several under one operation id. All that is asked under it has to be answered when the
@@ -21,9 +21,9 @@ public sealed class OwnOperationIds
     /// </summary>
     public async Task<T> UseAsync<T>(Caller caller, Func<Call, Task<T>> change)
     {
-        var lane = _lanes.Begin();
+        var lane = Lanes.Begin();
         var result = await change(CallOf(lane, caller));
-        _lanes.End(lane);
+        Lanes.End(lane);
         return result;
     }
 

@@ -15,6 +15,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
 
     protected RecyclePolicy Policy => RecycleBin.PolicyOf(Facts.Instance());
 
+    /// <inheritdoc cref="DirectoryProtocol.RemoveFile.Unwritten"/>
+    internal OpenId? Unwritten { get; init; }
+
     private protected RecycleKeeper Keeper => field ??= new RecycleKeeper(Facts, Context);
 
     /// <summary>Changes something as the bin's keeper, under an operation id of this gateway.</summary>
@@ -80,6 +83,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
                 new DirectoryProtocol.Destination(folder, RecycleNames.Entry(path, key), null),
                 versions is { } link ? Marks(path).Add(RecycleNames.VersionKey, link.ToString()) : Marks(path)
             )
+            {
+                Unwritten = Unwritten,
+            }
         );
         return OutcomeOf(reply, path);
     }

@@ -76,7 +76,12 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return purged is Refused ? purged : await ChangeAtAsync(path.Parent, path, CommandTo);
 
         DirectoryProtocol.RemoveFile CommandTo(DirectoryId directory) =>
-            new(directory, Call, path.Name) { IsAlone = true, Only = request.Only };
+            new(directory, Call, path.Name)
+            {
+                IsAlone = true,
+                Only = request.Only,
+                Unwritten = Unwritten,
+            };
     }
 
     private async Task<IFinal> RecycleAsync(EosPath path, EosPath real)

@@ -77,11 +77,23 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         );
 
     /// <summary>Gives the orders of a command and waits for them.</summary>
-    /// <returns>The first failure; null: all are done, or go on.</returns>
-    private protected async Task<Refusal?> AwaitOrdersAsync(params ImmutableArray<ReplicaOrder> orders)
+    /// <param name="sequel">The job that sees the work through if it takes longer, also after a restart.</param>
+    /// <returns>The first failure, or the name of the job: `SERVICE FXID`. Neither: all are done.</returns>
+    private protected async Task<(Refusal? Failure, string? Job)> AwaitOrdersAsync(
+        ImmutableArray<ReplicaOrder> orders,
+        string service,
+        StoredJob sequel
+    )
     {
-        var failed = (await Context.OrderAsync(orders, Patience)).FirstOrDefault(result => result.Why != Errno.None);
-        return failed is null ? null : new Refusal(failed.Why, $"filesystem {failed.Fs}: {failed.Text}");
+        var results = await Context.OrderAsync(orders, Patience);
+        if (results.FirstOrDefault(result => result.Why != Errno.None) is { } failed)
+            return (new Refusal(failed.Why, $"filesystem {failed.Fs}: {failed.Text}"), null);
+
+        var isQueued =
+            Patience > TimeSpan.Zero
+            && results.Any(result => result.IsPending)
+            && await RunnerProtocol.QueueAsync(Context, service, sequel, Facts.Settings.NodePatience);
+        return (null, isQueued ? $"{service} {sequel.File}" : null);
     }
 
     /// <summary>Where a new replica or stripe is read from, the first choice first.</summary>
@@ -137,6 +149,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         if (reply is not DirectoryProtocol.FileOpened { Open: var open })
             return Refuse(reply, found.Path);
 
+        var sum = layout.Checksum == content.Layout.Checksum ? content.Checksum : new Checksum(layout.Checksum, "");
         var capability = new Capability(
             CapabilityOperation.Write,
             open.Id,
@@ -144,12 +157,13 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             found.Parent,
             found.Path.ToString(),
             ViewRules.Places(Facts.View(), open.Plan.Locations),
-            new CapabilityContent(open.Plan.Layout, content.Checksum, open.Plan.Size, 0, 0, content.Size),
+            new CapabilityContent(open.Plan.Layout, sum, open.Plan.Size, 0, 0, content.Size),
             new CapabilityGrant(file.Owner.Uid, file.Owner.Gid, Facts.Now + Facts.Settings.CapabilityLife)
         )
         {
             Modified = file.Times.Modified,
             IsConversion = true,
+            Converts = file.Open,
             IsBackground = IsBackground,
             Generation = content.Generation,
         };

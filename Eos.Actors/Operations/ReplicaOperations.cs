@@ -51,12 +51,14 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
                     Ordinal = (uint)i,
                 }
         );
-        if (await AwaitOrdersAsync([.. copies]) is { } failure)
+        var sequel = new StoredJob(file.Id, "", "verify and repair", file.Open, Op);
+        var (failure, job) = await AwaitOrdersAsync([.. copies], RunnerProtocol.Repair, sequel);
+        if (failure is not null)
             return Refuse(failure, path);
 
         return new Arranged(
             Op,
-            [.. plan.Restorations.Select(r => new ReplicaWork(ReplicaDeed.Make, r.Target, serving[0]))]
+            [.. plan.Restorations.Select(r => new ReplicaWork(ReplicaDeed.Make, r.Target, serving[0]) { Job = job })]
         );
     }
 
@@ -141,10 +143,12 @@ public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity wh
         {
             Replaces = request.Moves ? source : null,
         };
-        if (await AwaitOrdersAsync(order) is { } failure)
+        var sequel = new QueuedCopy(source, target, request.Moves).JobFor(found.Record, Op);
+        var (failure, job) = await AwaitOrdersAsync([order], RunnerProtocol.Clone, sequel);
+        if (failure is not null)
             return Refuse(failure, path);
 
-        var work = new ReplicaWork(request.Moves ? ReplicaDeed.Move : ReplicaDeed.Make, target, source);
+        var work = new ReplicaWork(request.Moves ? ReplicaDeed.Move : ReplicaDeed.Make, target, source) { Job = job };
         return new Arranged(Op, [work]);
     }
 }

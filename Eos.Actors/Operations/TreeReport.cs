@@ -32,6 +32,8 @@ public sealed class TreeReport(OpId op, IOperationContext context, OperationFact
 
     public TreeDone Done => new(op, Files, Directories, _failed, _first);
 
+    internal bool IsDue => _bytes >= facts.Settings.WalkPart || facts.Now - _sent >= facts.Settings.WalkPause;
+
     public void Add(TreeRow row)
     {
         _rows.Add(row);
@@ -52,10 +54,7 @@ public sealed class TreeReport(OpId op, IOperationContext context, OperationFact
     }
 
     /// <summary>Sends a part if there is enough for one, or the last was long ago.</summary>
-    public Task SendIfDueAsync() =>
-        _bytes < facts.Settings.WalkPart && facts.Now - _sent < facts.Settings.WalkPause
-            ? Task.CompletedTask
-            : SendAsync();
+    public Task SendIfDueAsync() => IsDue ? SendAsync() : Task.CompletedTask;
 
     /// <summary>Sends what was not sent yet.</summary>
     public Task SendAsync()

@@ -70,7 +70,7 @@ internal sealed record Conversion(LayoutId Layout, string Place)
             && uint.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value)
         )
         {
-            var id = new LayoutId(value & ~0xfu | (uint)now.Checksum);
+            var id = new LayoutId(value).With(now.Checksum);
             var isKnown =
                 id.IsCoded
                 || (

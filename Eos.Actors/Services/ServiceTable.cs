@@ -119,22 +119,28 @@ public static class ServiceTable
     private static IEnumerable<IService> Jobs(ServiceParts parts, GatewaySettings settings)
     {
         yield return new RecycleService(settings.RecycleInterval, parts.Clock);
-        if (parts.Rows is null)
-            yield break;
-
-        yield return new RepairService(WakeSettings.From(parts.Section("eos.namespace")).Stripes);
-        yield return new HealthService();
-        yield return new FilesystemDrain();
-        yield return new GroupDrain();
-        yield return new CloneService();
-        yield return new ConverterService();
-        yield return new FsckService();
-        yield return new FilesystemBalancer();
-        yield return new GroupBalancer();
-        yield return new GeoBalancer();
-        yield return new LruService();
-        yield return new InspectorService();
+        foreach (
+            var service in parts.Rows is null ? [] : OfFiles(WakeSettings.From(parts.Section("eos.namespace")).Stripes)
+        )
+            yield return service;
     }
+
+    /// <summary>Those of them that need the indexes.</summary>
+    internal static IService[] OfFiles(TimeSpan incompleteInterval) =>
+        [
+            new RepairService(incompleteInterval),
+            new HealthService(),
+            new FilesystemDrain(),
+            new GroupDrain(),
+            new CloneService(),
+            new ConverterService(),
+            new FsckService(),
+            new FilesystemBalancer(),
+            new GroupBalancer(),
+            new GeoBalancer(),
+            new LruService(),
+            new InspectorService(),
+        ];
 
     private static MasterProtocol.Service Runner(ServiceParts parts, GatewaySettings settings)
     {

@@ -6,9 +6,10 @@ namespace Eos.Transfers;
 
 /// <summary>
 /// Stores the bytes of a file anew, in another layout and under the same number: this server reads them as it would for
-/// a client, and writes them as the head of the new places. They must have the checksum that the file has.
+/// a client, and writes them as the head of the new places. They must have the checksum that the file has, also if
+/// it gets another.
 /// </summary>
-internal sealed class FileConverter(ActorGate gate, IPeers peers, TransferSettings settings)
+internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, TransferSettings settings)
 {
     /// <param name="from">A capability to read the file; this filesystem may have it or not.</param>
     /// <param name="to">A capability to write; this filesystem is the head.</param>
@@ -28,7 +29,12 @@ internal sealed class FileConverter(ActorGate gate, IPeers peers, TransferSettin
             new DataServerParts(_ => null, NoKeys, peers, SystemClock.Instance, _ => { }),
             settings,
             new Admission(to, gate),
-            UploadChecks.Read(to.Capability, _ => "", [], null),
+            UploadChecks.Read(
+                to.Capability,
+                _ => "",
+                from.Capability.Content.Checksum is { Hex.Length: > 0 } sum ? [sum] : [],
+                null
+            ),
             null,
             CancellationToken.None
         );

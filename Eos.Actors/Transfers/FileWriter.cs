@@ -135,6 +135,9 @@ public sealed partial class FileWriter : IAsyncDisposable
     private async Task BeginAsync()
     {
         var capability = _here.Capability;
+        // kept later, by a sweep, the earlier bytes would take the place of these
+        if (capability.Converts is { } earlier && _gate.Disk.IsUnsettled(capability.File, earlier))
+            _gate.Disk.Keep(capability.File, earlier);
         if (IsHead && _here.Stripe is not null)
             _stripes = await StripeSender.OpenAsync(_parts.Peers, _gate, _here, _checks.Size, _began, _settings);
         _next = await ChainLink.OpenAsync(_parts.Peers, _here, _checks.Size, _began, _settings);

@@ -24,27 +24,22 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private readonly Dictionary<FileId, FilesystemProtocol.FoundBad> _foundMeanwhile = [];
     private readonly RestoreSettings _settings;
     private readonly IPeers _peers;
-    private readonly Restorer _restorer;
-    private readonly FileConverter _converter;
-    private readonly Throttle _throttle;
+    private readonly RestoreWork _work;
     private readonly FsId _fs;
-    private readonly OpSource _ops = OpSource.Fresh();
 
     public RestoreActor(ActorGate gate, IPeers peers, RestoreSettings settings, TransferSettings transfers)
     {
         _fs = gate.Id;
         _peers = peers;
         _settings = settings;
-        _throttle = gate.Meter.Throttle;
         _queue = new RestoreQueue(settings.InFlight);
-        _restorer = new Restorer(gate, peers);
-        _converter = new FileConverter(gate, peers, transfers);
+        _work = new RestoreWork(gate, peers, settings, transfers);
 
         Receive<FilesystemProtocol.FoundBad>(TakeFinding);
         Receive<FilesystemProtocol.Repair>(x => AnswerWhenHealed(x.Found.Replica.Capability.File));
         Receive<FstProtocol.RestoreReplica>(x =>
             Take(
-                JobOf(RestoreTask.Attach, x.Capability) is { } job
+                _work.JobOf(RestoreTask.Attach, x.Capability) is { } job
                     ? job with
                     {
                         Replaces = x.Replaces,
@@ -54,12 +49,20 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             )
         );
         Receive<FstProtocol.VerifyReplica>(x =>
-            Take(JobOf(TaskOf(x), x.Capability) is { } job ? job with { Corrects = x.Corrects, Rate = x.Rate } : null)
+            Take(
+                _work.JobOf(TaskOf(x), x.Capability) is { } job
+                    ? job with
+                    {
+                        Corrects = x.Corrects,
+                        Rate = x.Rate,
+                    }
+                    : null
+            )
         );
-        Receive<FstProtocol.ConvertFile>(x => Take(JobOf(RestoreTask.Convert, x.Source, x.Target)));
+        Receive<FstProtocol.ConvertFile>(x => Take(_work.JobOf(RestoreTask.Convert, x.Source, x.Target)));
         Receive<ReplicaOrder>(TakeOrder);
         Receive<CheckLeases>(_ => ExpireOrders());
-        Receive<Ended>(OnEnded);
+        Receive<RestoreEnd>(OnEnded);
         Receive<RestoreJob>(Enqueue);
     }
 
@@ -78,28 +81,6 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         return order.Whole ? RestoreTask.Verify : RestoreTask.Look;
     }
 
-    private static RestoreTask TaskOf(ReplicaOrder order) =>
-        order.Kind switch
-        {
-            OrderKind.Copy => RestoreTask.Attach,
-            OrderKind.Repair => RestoreTask.Heal,
-            OrderKind.Convert => RestoreTask.Convert,
-            OrderKind.Verify => RestoreTask.Verify,
-            _ => RestoreTask.Look,
-        };
-
-    /// <summary>Null: a capability can't be read.</summary>
-    private RestoreJob? JobOf(RestoreTask task, string source, string target = "")
-    {
-        if (SignedCapability.Peek(source) is not { Places.IsEmpty: false } from)
-            return null;
-
-        var job = new RestoreJob(task, new ChainGrant(from, source, from.Locations.IndexOf(_fs)), null);
-        if (task != RestoreTask.Convert)
-            return job;
-        return SignedCapability.Peek(target) is { } to ? job with { Target = new ChainGrant(to, target, 0) } : null;
-    }
-
     private void TakeFinding(FilesystemProtocol.FoundBad found)
     {
         var file = found.Replica.Capability.File;
@@ -111,7 +92,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 
     private void TakeOrder(ReplicaOrder order)
     {
-        if (JobOf(TaskOf(order), order.Capability, order.Target) is not { } job)
+        if (_work.JobOf(order) is not { } job)
         {
             Sender.Tell(OrderResult.Of(order, Errno.Invalid, "the order has no capability"));
             return;
@@ -125,7 +106,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         var cancel = _orders.Add(order, job.Grant.Capability, Sender, now);
         if (!Timers.IsTimerActive(nameof(CheckLeases)))
             Timers.StartPeriodicTimer(nameof(CheckLeases), new CheckLeases(), LeaseCheck);
-        Enqueue(job with { Order = order, Cancel = cancel, Replaces = order.Replaces, Ordinal = (int)order.Ordinal });
+        Enqueue(job with { Cancel = cancel });
     }
 
     private void ExpireOrders()
@@ -185,104 +166,20 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     {
         while (_queue.Start() is { } job)
             RunAsync(job)
-                .PipeTo(Self, failure: fault => new Ended(job, RestoreOutcome.Failed)
+                .PipeTo(Self, failure: fault => new RestoreEnd(job, RestoreOutcome.Failed)
                 {
                     Failure = new Refusal(Errno.InputOutput, $"a fault: {fault}"),
                 });
     }
 
-    private async Task<Ended> RunAsync(RestoreJob job)
+    private async Task<RestoreEnd> RunAsync(RestoreJob job)
     {
         // disks are not looked at in the actor's turn
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var verdict = default(CopyVerdict);
-        try
-        {
-            job.Cancel.ThrowIfCancellationRequested();
-            if (job.Target is { } target)
-            {
-                await _converter.ConvertAsync(job.Grant, target, job.Cancel);
-                return new Ended(job, RestoreOutcome.Made);
-            }
-
-            if (job.Task == RestoreTask.Correct)
-                return new Ended(job, RestoreOutcome.Corrected)
-                {
-                    Correction = await _restorer.CorrectAsync(job, _ops.Next()),
-                };
-
-            verdict = await _restorer.JudgeAsync(
-                job.Grant.Capability,
-                job.Task != RestoreTask.Look,
-                job.Rate,
-                job.Cancel
-            );
-            var began = Throttle.Now;
-            var outcome = await MendAsync(job, verdict.Kind);
-            if (job.Grant.Capability.IsBackground)
-                await _throttle.YieldAsync(began, CancellationToken.None);
-            return new Ended(job, outcome) { Verdict = verdict };
-        }
-        catch (Exception) when (job.Cancel.IsCancellationRequested)
-        {
-            return new Ended(job, RestoreOutcome.GivenUp);
-        }
-        catch (EosException failure)
-        {
-            return new Ended(job, OutcomeOf(job, failure.Why))
-            {
-                Verdict = verdict,
-                Failure = new Refusal(failure.Why, failure.Message),
-            };
-        }
-        catch (DiskFault failure)
-        {
-            return new Ended(job, RestoreOutcome.Failed)
-            {
-                Verdict = verdict,
-                Failure = new Refusal(failure.Why, failure.Message),
-            };
-        }
-        catch (PeerFault failure)
-        {
-            return new Ended(job, RestoreOutcome.Failed)
-            {
-                Verdict = verdict,
-                Failure = new Refusal(failure.Why, failure.Message),
-            };
-        }
+        return await _work.RunAsync(job);
     }
 
-    private async Task<RestoreOutcome> MendAsync(RestoreJob job, ReplicaFault? fault)
-    {
-        switch (job.Task)
-        {
-            case RestoreTask.Look or RestoreTask.Verify:
-                return RestoreOutcome.Seen;
-            case RestoreTask.Heal when fault is null:
-                return RestoreOutcome.Good;
-            case RestoreTask.Attach when fault is null && !job.IsStripe:
-                await _restorer.AttachAsync(job);
-                return RestoreOutcome.Made;
-            default:
-                await _restorer.MakeAsync(job, fault);
-                return RestoreOutcome.Made;
-        }
-    }
-
-    /// <summary>A service hears every refusal at once, and decides by itself when to try again.</summary>
-    private RestoreOutcome OutcomeOf(RestoreJob job, Errno why) =>
-        why switch
-        {
-            _ when job.Order?.Lease > TimeSpan.Zero => RestoreOutcome.Failed,
-            Errno.NoEntry when job.Task == RestoreTask.Heal => RestoreOutcome.Good, // the directory has no such file
-            Errno.Exists when job.IsStripe => RestoreOutcome.Good, // somebody else has made the last missing one
-            Errno.Busy or Errno.TryAgain when job.Target is null && job.Tries < _settings.Tries =>
-                RestoreOutcome.NotNow,
-            _ => RestoreOutcome.Failed,
-        };
-
-    private void OnEnded(Ended x)
+    private void OnEnded(RestoreEnd x)
     {
         var job = x.Job;
         _queue.End(job);
@@ -308,23 +205,16 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         StartNext();
     }
 
-    private void Answer(ReplicaOrder order, Ended x)
+    private void Answer(ReplicaOrder order, RestoreEnd x)
     {
-        var result = x.Outcome switch
-        {
-            RestoreOutcome.GivenUp => null,
-            RestoreOutcome.Failed => OrderResult.Of(order, x.Failure!.Why, x.Failure.Text),
-            RestoreOutcome.Seen => OrderResult.Of(order) with { Fault = x.Verdict.Fault, Stripe = x.Verdict.Stripe },
-            _ => OrderResult.Of(order),
-        };
-        _orders.End(x.Job.Grant.Capability, order, result);
+        _orders.End(x.Job.Grant.Capability, order, x.ResultOf(order));
         if (x.Outcome == RestoreOutcome.Seen && order is { Kind: OrderKind.Verify, Token: not 0 })
             Context.Parent.Tell(new FilesystemProtocol.Examined(order.File));
         if (x.Outcome == RestoreOutcome.Failed && order.Lease == TimeSpan.Zero)
             LogFailure(x);
     }
 
-    private void Report(Ended x)
+    private void Report(RestoreEnd x)
     {
         var job = x.Job;
         _known.Remove((job.File, job.Task));
@@ -356,30 +246,10 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             TakeFinding(again);
     }
 
-    private void LogFailure(Ended x) =>
+    private void LogFailure(RestoreEnd x) =>
         Context
             .GetLogger()
             .Warning("filesystem {0}: file {1} is not done: {2}: {3}", _fs, x.Job.File, x.Job.Task, x.Failure!.Text);
-
-    private enum RestoreOutcome
-    {
-        Seen = 1,
-        Good = 2,
-        Made = 3,
-        Failed = 4,
-        NotNow = 5,
-        Corrected = 6,
-        GivenUp = 7,
-    }
-
-    private sealed record Ended(RestoreJob Job, RestoreOutcome Outcome)
-    {
-        public CopyVerdict Verdict { get; init; }
-
-        public Refusal? Failure { get; init; }
-
-        public FstProtocol.CorrectFile? Correction { get; init; }
-    }
 
     private sealed record CheckLeases;
 }

@@ -81,7 +81,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             var fault = FaultOfRecord(stored, capability.Content);
             if (fault == CopyFault.None && whole)
                 fault = await FaultOfBytesAsync(stored, rate, cancel);
-            return Verdict(fault);
+            return Verdict(fault) with { Length = (ulong)stored.Length };
         }
         catch (DiskFault fault) when (fault.Why == Errno.TryAgain)
         {
@@ -137,7 +137,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             if (fault is not null && HasLeftover(capability))
                 gate.Disk.Discard(job.File, capability.Open);
             else if (fault is not null && gate.Disk.IsUnsettled(job.File, capability.Open))
-                gate.Disk.Keep(job.File, capability.Open); // else nothing can be stored under this open
+                Settle(job.File, capability.Open);
             return job.IsStripe ? MakeStripeAsync(job) : FetchAsync(job);
         });
 
@@ -147,6 +147,19 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             using var stored = gate.Disk.Open(job.File, job.Grant.Capability.Open);
             return Task.FromResult(stored.Record);
         });
+
+    /// <summary>Nothing can be stored under an open that is not settled.</summary>
+    private void Settle(FileId file, OpenId open)
+    {
+        try
+        {
+            gate.Disk.Keep(file, open);
+        }
+        catch (DiskFault fault) when (fault.Why == Errno.NoEntry)
+        {
+            gate.Disk.Discard(file, open); // an update of bytes that are gone can never be folded
+        }
+    }
 
     /// <summary>The disk is touched only within the transfer, of which a file has one at a time.</summary>
     private async Task AttachAsync(RestoreJob job, Func<Task<ReplicaRecord>> store)
@@ -305,6 +318,9 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 /// <param name="Stripe">Which stripe its record names.</param>
 internal readonly record struct CopyVerdict(CopyFault Fault, int? Stripe)
 {
+    /// <summary>Bytes that lie there; 0 also if they can't be read.</summary>
+    public ulong Length { get; init; }
+
     /// <summary>Null: it is good.</summary>
     public ReplicaFault? Kind =>
         Fault switch

@@ -54,12 +54,16 @@ internal readonly record struct Finding(FsId Fs, CopyFault Fault)
     /// <summary>Of a file with more or fewer places than its layout.</summary>
     public const string CountTag = "rep_diff_n";
 
+    /// <summary>Of a copy on a filesystem that is no place of its file, and of one without a file.</summary>
+    public const string UnregisteredTag = "unreg_n",
+        OrphanTag = "orphans_n";
+
     /// <summary>The categories that can be repaired.</summary>
     public static IEnumerable<string> Tags =>
         Enum.GetValues<CopyFault>()
             .Where(fault => fault is not (CopyFault.None or CopyFault.Offline))
             .Select(fault => new Finding(default, fault).Tag)
-            .Append(CountTag);
+            .Concat([CountTag, UnregisteredTag]);
 
     /// <summary>EOS's category.</summary>
     public string Tag =>

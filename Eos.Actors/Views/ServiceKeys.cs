@@ -59,10 +59,7 @@ internal static class ServiceKeys
         ["fsck.collect-interval-min"] = ("30", ValueRule.Decimal(1_000_000)),
         ["fsck.repair"] = ("off", ValueRule.Switch),
         ["fsck.repair-category"] = ("all", ValueRule.OneOf(["all", .. Finding.Tags])),
-        ["fsck.best-effort"] = (
-            "off",
-            new ValueRule("always off (see 'file verify -commitchecksum')", word => word == "off")
-        ),
+        ["fsck.best-effort"] = ("off", ValueRule.Switch),
         ["fsck.max-thread-pool-size"] = ("20", ValueRule.Whole(1, 5000)),
         ["fsck.max-queued-jobs"] = ("1000", ValueRule.Whole(1)),
         ["fsck.show-dark-files"] = ("off", ValueRule.Switch),

@@ -83,6 +83,7 @@ public static class SpaceKeys
         ["lru.interval"] = ValueRule.Whole(1),
         ["inspector.interval"] = ValueRule.Whole(1),
         ["inspector.price.disk.tbyear"] = ValueRule.Decimal(1e9),
+        ["inspector.price.tape.tbyear"] = ValueRule.Decimal(1e9),
         ["inspector.price.currency"] = ValueRule.Whole(0, 5),
         ["scheduler.type"] = ValueRule.OneOf([.. Strategies.Words]),
     };
@@ -207,7 +208,13 @@ public static class SpaceKeys
             return LayoutPolicy.CheckWord(name, value);
         if (IsIoPolicy(name))
             return IoPolicy.Check(name, value);
-        return Policies.Contains(name) ? null : Invalid($"'{name}' is no policy");
+        if (!Policies.Contains(name))
+            return Invalid($"'{name}' is no policy");
+
+        var key = ViewConfiguration.PolicyPrefix + name;
+        return key.StartsWith(ConversionPolicy.Key, StringComparison.Ordinal)
+            ? ConversionPolicy.Check(key, value)
+            : null;
     }
 
     /// <summary>`iotype`, `iotype:r`, and scoped `iotype:w.group:atlas`.</summary>

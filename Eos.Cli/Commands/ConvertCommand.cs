@@ -47,7 +47,7 @@ internal static class ConvertCommand
         };
         var waits = new Option<bool>("--sync") { Description = "Wait until it is done." };
         var rewrites = new Option<bool>("--rewrite") { Description = "Without a layout: store it anew in its own." };
-        var command = new Command(name, "Have a file stored anew. It keeps its id, times, attributes and checksum.")
+        var command = new Command(name, "Have a file stored anew. It keeps its id, times and attributes.")
         {
             path,
             words,

@@ -28,6 +28,7 @@ internal static class FsckCommand
             ),
             Report(session),
             Repair(session),
+            CleanOrphans(session),
         };
 
     private static Command Statistics(Session session)
@@ -40,7 +41,7 @@ internal static class FsckCommand
                 var form = printing.Form(parsed, session);
                 var report = await session.Client.AdministerAsync("fsck", "stat", [], null, cancel);
                 var counts = new SortedDictionary<string, ulong>(StringComparer.Ordinal);
-                await foreach (var file in HealthCommand.UnhealthyAsync(session, cancel))
+                await foreach (var file in FoundAsync(session, cancel))
                 {
                     foreach (var (_, tag) in FaultsOf(file))
                         counts[tag] = counts.GetValueOrDefault(tag) + 1;
@@ -85,7 +86,7 @@ internal static class FsckCommand
                 var form = printing.Form(parsed, session);
                 var wanted = parsed.GetValue(only) ?? [];
                 List<(string Tag, string Fs, string Fxid, string Path)> faults = [];
-                await foreach (var file in HealthCommand.UnhealthyAsync(session, cancel))
+                await foreach (var file in FoundAsync(session, cancel))
                 {
                     var path = parsed.GetValue(paths) ? file.ValueOf("path") : "";
                     faults.AddRange(
@@ -167,4 +168,25 @@ internal static class FsckCommand
         );
         return command;
     }
+
+    private static Command CleanOrphans(Session session)
+    {
+        var only = new Option<uint?>("--fsid") { Description = "Only those on this filesystem." };
+        var command = new Command("clean_orphans", "Delete the copies that the report lists as orphans_n.") { only };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                KeyValuePair<string, string>[] options = parsed.GetValue(only) is { } fs ? [new("fsid", $"{fs}")] : [];
+                var count = await Reports
+                    .PagesAsync(session, "fsck", "clean_orphans", options, cancel)
+                    .CountAsync(cancel);
+                session.Out.WriteLine($"success: scheduled the deletion of {count} orphans");
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static IAsyncEnumerable<AdminRecord> FoundAsync(Session session, CancellationToken cancel) =>
+        HealthCommand.UnhealthyAsync(session, cancel).Concat(Reports.PagesAsync(session, "fsck", "strays", [], cancel));
 }

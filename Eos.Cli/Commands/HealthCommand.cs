@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
 using Eos.Cli;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -27,27 +26,11 @@ internal static class HealthCommand
     }
 
     /// <summary>The files that are not healthy, read page by page.</summary>
-    public static async IAsyncEnumerable<AdminRecord> UnhealthyAsync(
+    public static IAsyncEnumerable<AdminRecord> UnhealthyAsync(
         Session session,
-        [EnumeratorCancellation] CancellationToken cancel,
+        CancellationToken cancel,
         bool onlyIncomplete = false
-    )
-    {
-        KeyValuePair<string, string>[] only = onlyIncomplete ? [new("incomplete", "")] : [];
-        for (string? after = ""; after is not null; )
-        {
-            var page = await session.Client.AdministerAsync(
-                "health",
-                "files",
-                [],
-                [new("after", after), .. only],
-                cancel
-            );
-            foreach (var record in page.Records)
-                yield return record;
-            after = page.Lines.FirstOrDefault();
-        }
-    }
+    ) => Reports.PagesAsync(session, "health", "files", onlyIncomplete ? [new("incomplete", "")] : [], cancel);
 
     /// <summary>`tracker` and `space tracker`.</summary>
     public static Command Tracker(Session session) =>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Eos.Cli;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -18,7 +19,7 @@ internal static class InspectorCommand
         ("birthtime", "B", "By age."),
         ("birthvsaccesstime", "V", "By both."),
         ("size", "S", "By size."),
-        ("usage", "U", "Bytes on disk by user and group."),
+        ("usage", "U", "Bytes on disk and tape by user and group."),
         ("cost", "C", "Their cost since the files were created."),
     ];
 
@@ -29,18 +30,29 @@ internal static class InspectorCommand
         {
             Description = "List the files that have too few or too many copies now.",
         };
+        var exports = new Option<bool>("--export", "-e")
+        {
+            Description = "Write that list to FileInspector.TIME.list in the current directory.",
+        };
         var flags = Array.ConvertAll(Flags, flag => new Option<bool>($"--{flag.Name}", $"-{flag.Letter}")
         {
             Description = flag.About,
         });
-        var command = new Command("inspector", "Statistics of all files, from the last scan.") { space, prints };
+        var command = new Command("inspector", "Statistics of all files, from the last scan.")
+        {
+            space,
+            prints,
+            exports,
+        };
         Array.ForEach(flags, command.Add);
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
             {
+                if (parsed.GetValue(exports))
+                    return await ExportAsync(session, cancel);
                 if (parsed.GetValue(prints))
-                    return await PrintFilesAsync(session, cancel);
+                    return await PrintFilesAsync(session, session.Out, cancel);
 
                 var options = flags.Where(parsed.GetValue).ToDictionary(flag => flag.Name.TrimStart('-'), _ => "");
                 if (parsed.GetValue(space) is { } name)
@@ -56,14 +68,23 @@ internal static class InspectorCommand
         return command;
     }
 
-    private static async Task<int> PrintFilesAsync(Session session, CancellationToken cancel)
+    private static async Task<int> ExportAsync(Session session, CancellationToken cancel)
+    {
+        var path = System.IO.Path.GetFullPath($"FileInspector.{SystemClock.Instance.Now.Seconds}.list");
+        await using (var list = File.CreateText(path))
+            await PrintFilesAsync(session, list, cancel);
+        session.Out.WriteLine($"# file list exported to '{path}'");
+        return 0;
+    }
+
+    private static async Task<int> PrintFilesAsync(Session session, TextWriter output, CancellationToken cancel)
     {
         await foreach (var file in HealthCommand.UnhealthyAsync(session, cancel))
         {
             var places = int.Parse(file.ValueOf("nrep"), CultureInfo.InvariantCulture);
             var delta = places - int.Parse(file.ValueOf("nstripes"), CultureInfo.InvariantCulture);
             if (delta != 0)
-                session.Out.WriteLine(
+                output.WriteLine(
                     $"fxid:{file.ValueOf("fxid")} layoutid:{file.ValueOf("lid")} {(places == 0 ? "nolocation" : $"repdelta:{delta:+0;-0}")}"
                 );
         }

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Diagnostics;
 using Eos.Gateway;
+using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
@@ -9,18 +9,20 @@ namespace Eos.Cli.Commands;
 /// </summary>
 internal static class NsCheckCommand
 {
-    private const string OfTotals = ": says that its tree has ";
-    private const int MostHeld = 100;
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
-
     public static Command Build(Session session)
     {
+        var after = new Option<string>("--after")
+        {
+            Description = "Go on where an interrupted check has stopped.",
+            HelpName = "position",
+        };
         var command = new Command(
             "check",
-            "Compare all directories, indexes, quota and replicas. Exit code 1 if anything differs; run it again "
-                + "to see whether that stays."
-        );
+            "Compare all directories, indexes, quota and replicas. Exit code 1 if anything differs."
+        )
+        {
+            after,
+        };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
@@ -28,6 +30,7 @@ internal static class NsCheckCommand
                 var form = printing.Form(parsed, session);
                 var done = await CheckAsync(
                     session,
+                    parsed.GetValue(after) ?? "",
                     text =>
                         session.Out.WriteLine(
                             form == Form.Monitoring ? new Pairs().AddQuoted("difference", text).Line() : text
@@ -58,34 +61,42 @@ internal static class NsCheckCommand
         return health.All(record => record.ValueOf("files.lost") is "" or "0");
     }
 
-    /// <summary>Totals of trees are some seconds late: while only a few of those differ, it looks again.</summary>
+    /// <summary>Tells of totals that are on their way, and where to go on if it is interrupted.</summary>
     private static async Task<GatewayProtocol.TreeDone> CheckAsync(
         Session session,
+        string after,
         Action<string> print,
         CancellationToken cancel
     )
     {
-        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(Pause, cancel))
+        var unsettled = 0;
+        var example = "";
+        try
         {
-            var held = new List<string>();
-            var isFinal = false;
-            var done = await session.Client.CheckNamespaceAsync(
-                part =>
-                {
-                    held.AddRange(part.Faults.Select(fault => fault.Text));
-                    isFinal |=
-                        held.Count > MostHeld || !held.All(text => text.Contains(OfTotals, StringComparison.Ordinal));
-                    if (!isFinal)
-                        return;
-                    held.ForEach(print);
-                    held.Clear();
-                },
-                cancel
-            );
-            if (held.Count > 0 && clock.Elapsed < Patience)
-                continue;
-            held.ForEach(print);
+            var done = await session.Client.ResumeNamespaceCheckAsync(after, Take, cancel);
+            if (unsettled > 0)
+                session.Terminal.Error.WriteLine(
+                    $"info: the totals of {unsettled} directories are still on their way, such as {PlainText.Name(example)}"
+                );
             return done;
+        }
+        catch (Exception end)
+            when (after.Length > 0
+                && end is OperationCanceledException or EosException { Why: not (Errno.Invalid or Errno.NotPermitted) }
+            )
+        {
+            var quoted = after.Replace("'", @"'\''", StringComparison.Ordinal);
+            session.Terminal.Error.WriteLine($"info: to go on, run: eos ns check --after '{PlainText.Name(quoted)}'");
+            throw;
+        }
+
+        void Take(GatewayProtocol.TreePart part)
+        {
+            foreach (var fault in part.Faults)
+                print(fault.Text);
+            unsettled += part.Rows.Length;
+            example = part.Rows.IsEmpty ? example : part.Rows[0].Path;
+            after = part.At;
         }
     }
 }

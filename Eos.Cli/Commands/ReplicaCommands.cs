@@ -268,6 +268,8 @@ internal static class ReplicaCommands
     {
         foreach (var line in Lines(work))
             session.Out.WriteLine(line);
+        foreach (var job in work.Select(one => one.Job).OfType<string>().Distinct())
+            session.Out.WriteLine($"info: not done yet; 'eos service queue {job}' lists the job until it has ended");
     }
 
     private static IEnumerable<string> Lines(IEnumerable<ReplicaWork> work) =>

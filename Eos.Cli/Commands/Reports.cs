@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using Eos.Cli.Render;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -8,6 +9,24 @@ namespace Eos.Cli.Commands;
 /// <summary>How commands of administrators are sent, and how their reports are printed.</summary>
 internal static class Reports
 {
+    /// <summary>The records of a command whose one line is the option `after` for its next page.</summary>
+    public static async IAsyncEnumerable<AdminRecord> PagesAsync(
+        Session session,
+        string noun,
+        string verb,
+        KeyValuePair<string, string>[] options,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        for (string? after = ""; after is not null; )
+        {
+            var page = await session.Client.AdministerAsync(noun, verb, [], [new("after", after), .. options], cancel);
+            foreach (var record in page.Records)
+                yield return record;
+            after = page.Lines.FirstOrDefault();
+        }
+    }
+
     /// <summary>Makes `verb` a sub-command that sends `noun verb words… --options` and prints what comes.</summary>
     /// <param name="words">Arguments in order; each gives as many words as it was given.</param>
     /// <param name="flags">Options without a value; sent by their names without dashes.</param>

@@ -35,8 +35,15 @@ internal static class ServiceCommand
                 session,
                 "service",
                 "queue",
-                "List the jobs that commands have asked of converter, clone or repair.",
-                [new Argument<string>("service")]
+                "List the jobs that commands have asked of converter, clone, fsck or repair.",
+                [
+                    new Argument<string>("service"),
+                    new Argument<string>("fxid")
+                    {
+                        Arity = ArgumentArity.ZeroOrOne,
+                        Description = "Only those of this file.",
+                    },
+                ]
             ),
             Reports.Verb(
                 session,

@@ -8,9 +8,16 @@ public class OpenFilesSimulation
     public void Every_copy_of_every_file_has_what_was_answered_whatever_fails()
     {
         var commits = 0;
+        var services = new HashSet<string>();
         for (var seed = 1ul; seed <= 30; seed++)
-            commits += OpenFilesFilm.Show(seed).Model.Commits;
+        {
+            var film = OpenFilesFilm.Show(seed);
+            commits += film.Model.Commits;
+            services.UnionWith(film.World.Jobs.Keys);
+        }
+
         Assert.InRange(commits, 300, int.MaxValue);
+        Assert.Superset(new HashSet<string> { "RepairJob", "DrainJob", "ConverterJob" }, services);
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -45,6 +46,69 @@ public class UpdateOperationTests
         _eos.Must(h => new Rename(h, "/eos/dev/g", Path, true));
         Assert.IsType<FstProtocol.CommitRefused>(_eos.Commit(third, 6));
         Assert.Equal(3ul, Info().Content.Size);
+    }
+
+    [Fact]
+    public void An_open_that_meets_a_repair_is_tried_again()
+    {
+        _eos.Put(Path);
+        _eos.AddFilesystem(2);
+        var request = new OpenUpdate(_eos.HeadOfAnother(), Path);
+        _eos.Told.Clear();
+        using var steps = _eos.Walk(request).GetEnumerator();
+        while (!_eos.Told.Exists(told => told is Eos.Namespace.DirectoryProtocol.Lookup { Name: "f" }))
+            steps.MoveNext();
+
+        var file = Info();
+        var (size, sum) = (file.Content.Size, file.Content.Checksum);
+        var attach = new FstProtocol.AttachReplica(
+            Parent(),
+            _eos.Head().Op,
+            new(file.Id, file.Open),
+            new FsId(2),
+            size,
+            sum,
+            "f",
+            null
+        );
+        Assert.IsType<FstProtocol.Committed>(_eos.Tell(attach));
+        while (steps.Current is null)
+            steps.MoveNext();
+
+        Assert.IsType<Unknown>(steps.Current);
+        Assert.Equal(2, Assert.IsType<Redirect>(_eos.Do(request)).Locations.Length);
+    }
+
+    [Fact]
+    public void A_service_removes_no_file_that_is_being_written_or_was_written_since_it_looked()
+    {
+        _eos.Put(Path);
+        var judged = Info().Open;
+        var open = Open();
+        Assert.Equal(Errno.Busy, Assert.IsType<Refused>(Remove(judged)).Why);
+        _eos.Commit(open, 4);
+        Assert.Equal(Errno.Busy, Assert.IsType<Refused>(Remove(judged)).Why);
+        Assert.IsType<Done>(Remove(Info().Open));
+
+        IFinal Remove(OpenId unwritten) =>
+            _eos.Do(
+                new RemoveFileOperation(new RemoveFile(_eos.Head(), Path), RecycleBin.Keeper, _eos.Facts)
+                {
+                    Unwritten = unwritten,
+                }.RunAsync
+            );
+    }
+
+    [Fact]
+    public void Changes_of_a_removed_file_are_given_up_while_its_replicas_wait_to_be_deleted()
+    {
+        _eos.Put(Path);
+        var held = new FstProtocol.Held(Info().Id, new OpenId(_eos.Head().Op)) { IsUpdate = true };
+        var directory = Parent();
+        _eos.Must(h => new RemoveFile(h, Path));
+
+        var answer = _eos.Tell(new FstProtocol.WhoOwns(directory, _eos.Head().Op, new FsId(1), [held]));
+        Assert.Equal(FstProtocol.Ownership.GivenUp, Assert.Single(Assert.IsType<FstProtocol.Owned>(answer).Verdicts));
     }
 
     [Fact]

@@ -9,7 +9,6 @@ namespace Eos.Admin;
 internal static class SalvageRules
 {
     private const uint OwnerOnly = 0x180;
-    private const uint ChecksumBits = 0xf;
 
     /// <summary>The newest version of which enough lies there to read it; null: there is none.</summary>
     public static FileRecord? FindVersion(IEnumerable<(FsId Fs, ReplicaRecord Record)> found, Instant now) =>
@@ -43,7 +42,7 @@ internal static class SalvageRules
             : new Content(
                 record.Size * (ulong)record.Layout.Needed,
                 Checksum.None,
-                new LayoutId((record.Layout.Value & ~ChecksumBits) | (uint)ChecksumType.None),
+                record.Layout.With(ChecksumType.None),
                 places
             );
         return new FileRecord(

@@ -12,7 +12,7 @@ namespace Eos.Admin;
 /// <summary>`convert`: storing files in another layout, space or group.</summary>
 internal static class ConvertVerbs
 {
-    public const string Service = "converter";
+    private const string Service = RunnerProtocol.Converter;
 
     public static readonly AdminVerb[] All =
     [
@@ -42,8 +42,12 @@ internal static class ConvertVerbs
         var now = file.Content.Layout;
         if (file.Content.Locations.IsEmpty)
             return ("", new Refusal(Errno.NoDevice, "it has no bytes to store in another way"));
-        if (f.Word(4) is { Length: > 0 } name && !(ChecksumNames.TryParse(name, out var type) && type == now.Checksum))
-            return ("", new Refusal(Errno.NotSupported, $"its checksum stays {now.Checksum.Name()}"));
+        if (f.Word(4) is { Length: > 0 } name)
+        {
+            if (!ChecksumNames.TryParse(name, out var type) || !ChecksumStream.Knows(type))
+                return ("", new Refusal(Errno.Invalid, $"unknown checksum '{name}'"));
+            now = now.With(type);
+        }
 
         var home = file
             .Content.Locations.Select(fs => f.View.Filesystems.GetValueOrDefault(fs)?.Report.Identity.Space)

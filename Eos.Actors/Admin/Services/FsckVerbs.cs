@@ -1,21 +1,23 @@
 using Eos.Kernel;
+using Eos.Operations;
 using Eos.Views;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`fsck stat|config|repair`. Its report is made of the pages of `health files`.</summary>
+/// <summary>`fsck …`. Its report is made of the pages of `health files` and `fsck strays`.</summary>
 internal static class FsckVerbs
 {
-    /// <summary>The service whose queue takes single repairs.</summary>
-    public const string Repairer = "repair";
-
     public static readonly AdminVerb[] All =
     [
         new("fsck", "stat", AdminRight.Administrator, Describe),
         new("fsck", "config", AdminRight.Root, f => ServiceVerbs.Configure("fsck", $"{f.Word(0)}={f.Word(1)}")),
         new("fsck", "repair", AdminRight.Root, Repair),
+        new("fsck", "strays", AdminRight.Administrator, f =>
+            Run(facts => new StraysOperation(f, cleans: false, facts))
+        ),
+        new("fsck", "clean_orphans", AdminRight.Root, Clean),
     ];
 
     private static AdminVerdict Describe(AdminFacts f)
@@ -39,10 +41,15 @@ internal static class FsckVerbs
         ServiceKeys.IsOn(f.Instance, "repair.status")
             ? Run(facts => new SubmitOperation(
                 f,
-                Repairer,
+                RunnerProtocol.Repair,
                 $"fxid:{f.Word(0)}",
                 _ => ("verify and repair", null),
                 facts
             ))
             : Refuse(Errno.Invalid, "the repair is off: run 'service config repair status=on'");
+
+    private static AdminVerdict Clean(AdminFacts f) =>
+        ServiceKeys.IsOn(f.Instance, "fsck.collect")
+            ? Run(facts => new StraysOperation(f, cleans: true, facts))
+            : Refuse(Errno.Invalid, "fsck is off: run 'fsck config collect on'");
 }

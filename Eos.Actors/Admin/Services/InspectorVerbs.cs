@@ -42,14 +42,14 @@ internal static class InspectorVerbs
             .SelectMany(row => RecordsOf(row.Key.Section, row.Key.Row, row.ToDictionary()));
 
         IEnumerable<AdminRecord> RecordsOf(string section, string row, Dictionary<string, long> sums) =>
-            section switch
+            section.Split(':') switch
             {
-                "summary" => Shown("layouts", With(start.Add("tag", section), sums)),
-                "layout" => Shown("layouts", With(Describe(start, row), sums)),
-                "user" or "group" =>
+                ["summary"] => Shown("layouts", With(start.Add("tag", section), sums)),
+                ["layout"] => Shown("layouts", With(Describe(start, row), sums)),
+                [var kind, var medium] =>
                 [
-                    .. Shown("usage", Owner(section, row, "bytes").Add("bytes", (ulong)sums["bytes"])),
-                    .. Shown("cost", Cost(Owner(section, row, "cost"), sums[KilobyteDays])),
+                    .. Shown("usage", Owner(kind, row, $"bytes::{medium}").Add("bytes", (ulong)sums["bytes"])),
+                    .. Shown("cost", Cost(Owner(kind, row, $"cost::{medium}"), medium, sums[KilobyteDays])),
                 ],
                 _ => Shown(
                     section,
@@ -73,12 +73,12 @@ internal static class InspectorVerbs
             var name = id;
             if (uint.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
                 name = isUser ? f.Users.User(number) : f.Users.Group(number);
-            return start.Add("tag", $"{kind}::{what}::disk").Add($"{kind}name", name).Add(isUser ? "uid" : "gid", id);
+            return start.Add("tag", $"{kind}::{what}").Add($"{kind}name", name).Add(isUser ? "uid" : "gid", id);
         }
 
-        AdminRecord Cost(AdminRecord owner, long kilobyteDays)
+        AdminRecord Cost(AdminRecord owner, string medium, long kilobyteDays)
         {
-            var price = SpaceKeys.NumberOf(f.View.Configuration, space, "inspector.price.disk.tbyear");
+            var price = SpaceKeys.NumberOf(f.View.Configuration, space, $"inspector.price.{medium}.tbyear");
             var currency = Currencies[(int)SpaceKeys.NumberOf(f.View.Configuration, space, "inspector.price.currency")];
             var years = kilobyteDays / KilobyteDaysOfTerabyteYear;
             return owner.Add("cost", years * price).Add("price", price).Add("currency", currency).Add("tbyears", years);

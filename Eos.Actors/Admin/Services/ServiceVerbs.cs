@@ -53,7 +53,7 @@ internal static class ServiceVerbs
             .Add("text", note.Text);
 
     private static AdminVerdict Queue(AdminFacts f, bool clears) =>
-        f.Word(0) is ConvertVerbs.Service or FsCloneOperation.Service or FsckVerbs.Repairer
+        f.Word(0) is RunnerProtocol.Converter or RunnerProtocol.Clone or RunnerProtocol.Repair or RunnerProtocol.Fsck
             ? Run(facts => new QueueOperation(f, clears, facts))
             : Refuse(Errno.Invalid, $"'{f.Word(0)}' has no queue: converter, clone and repair have");
 

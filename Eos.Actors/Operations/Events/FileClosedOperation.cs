@@ -3,12 +3,14 @@ using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Scheduling;
+using Eos.Traffic;
 using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Causes the event of a close, in the name of the client that had the file open.</summary>
+/// <summary>Causes the event of a close in the name of its client, and the conversion that a policy wants.</summary>
 internal sealed class FileClosedOperation(
     WorkflowProtocol.FileClosed request,
     VirtualIdentity who,
@@ -19,14 +21,47 @@ internal sealed class FileClosedOperation(
     {
         if (!who.IsRoot || Opened is not { Client: { } client })
             return Refuse(Errno.NotPermitted, "only data servers tell of closed files");
-        if (client.Workflow.Length == 0)
+        if (client.Workflow.Length == 0 && !PolicyConversions.AreOn(Facts))
             return new Done(Op); // the audit log has it now
+
+        var answer = await WithFileAsync(request.File, async (real, found) =>
+        {
+            var file = ((FileEntry)found.Entry!).File;
+            await QueueConversionAsync(file);
+            return await FireAsync(client, real, found.Self, file) ?? (IFinal)new Done(Op);
+        });
+        return answer ?? new Done(Op);
+    }
+
+    private async Task<Refused?> FireAsync(
+        TransferClient client,
+        EosPath path,
+        DirectoryRecord directory,
+        FileRecord file
+    )
+    {
+        if (client.Workflow.Length == 0)
+            return null;
+
         var caller = new WorkflowCaller(Opened.Grant.Uid, Opened.Grant.Gid, client);
         var name = Opened.Operation == CapabilityOperation.Read ? WorkflowNames.CloseRead : WorkflowNames.CloseWrite;
-        var events = new WorkflowEvents(request.Head, caller, Facts, Context);
-        var answer = await WithFileAsync(request.File, async (real, found) =>
-            await events.FireAsync(name, real, found.Self, ((FileEntry)found.Entry!).File) ?? (IFinal)new Done(Op)
-        );
-        return answer ?? new Done(Op);
+        return await new WorkflowEvents(request.Head, caller, Facts, Context).FireAsync(name, path, directory, file);
+    }
+
+    /// <summary>Without a master the file stays as it is: the close does not fail for that.</summary>
+    private async Task QueueConversionAsync(FileRecord file)
+    {
+        var occasion = Opened switch
+        {
+            { Operation: CapabilityOperation.Read } => ConversionPolicy.Access,
+            { IsConversion: true } => ConversionPolicy.Injection,
+            { Updates: null } => ConversionPolicy.Creation,
+            _ => null,
+        };
+        if (occasion is null || PolicyConversions.Find(Facts, occasion, file.Content) is not { } wanted)
+            return;
+
+        var job = new StoredJob(file.Id, "", wanted.TextFor(file.Id), file.Open, Op);
+        await RunnerProtocol.QueueAsync(Context, RunnerProtocol.Converter, job, Facts.Settings.NodePatience);
     }
 }

@@ -23,6 +23,12 @@ internal abstract record FileSource
     /// <summary>Files of which a copy was found bad.</summary>
     public sealed record Findings : FileSource;
 
+    /// <summary>Copies on the disk of a filesystem that have no row in its index.</summary>
+    public sealed record Unindexed(FsId Fs) : FileSource;
+
+    /// <summary>Those of them that were found earlier.</summary>
+    public sealed record Strays : FileSource;
+
     /// <summary>Jobs that were asked of a service.</summary>
     public sealed record Queue(string Service) : FileSource;
 

@@ -35,6 +35,9 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
     /// <summary>What is wrong with the file's copies now; null: the job has not looked.</summary>
     public ImmutableArray<Finding>? Findings { get; init; }
 
+    /// <summary>What a copy without a row in the index is now; null: the job has not looked.</summary>
+    public Stray? Stray { get; init; }
+
     /// <summary>Whether a failure is likely to pass: the file is in use, or a server is away.</summary>
     public static bool MayPass(Errno why) =>
         why
@@ -66,6 +69,9 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
 internal sealed record SourceItem(FileId File, DirectoryId Directory, FileEntry? Entry)
 {
     public ImmutableArray<Finding> Findings { get; init; } = [];
+
+    /// <summary>Of a source of copies without a row: what is known of it.</summary>
+    public Stray? Stray { get; init; }
 
     /// <summary>Of a queue: what was asked for.</summary>
     public StoredJob? Job { get; init; }

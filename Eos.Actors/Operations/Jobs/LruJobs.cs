@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Scheduling;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -15,25 +16,39 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
     public static bool IsSpared(EosPath path, string instance) =>
         path.Names is ["eos", var name, "proc", ..] && name == instance || path.Names.Any(HiddenNames.IsVersions);
 
-    /// <summary>A file that was changed since it was judged stays.</summary>
+    /// <summary>A file stays that was changed since it was judged. EBUSY: it is being written.</summary>
     protected async Task<Refusal?> RemoveAsync(EosPath path, DirectoryId directory, FileRecord judged)
     {
         if (
-            await AskAsync(Lookup(directory, path.Name))
-            is not DirectoryProtocol.Found { Entry: FileEntry { File: var file } }
+            await AskAsync(Lookup(directory, path.Name)) is not DirectoryProtocol.Found { Entry: FileEntry entry } found
         )
             return null;
+
+        var file = entry.File;
         if (file.Id != judged.Id || file.Times.Changed != judged.Times.Changed)
             return null;
+        if (found.IsBeingWritten || await HasDraftAsync(new FoundFile(path, directory, entry)))
+            return new Refusal(Errno.Busy, $"{path}: it is being written");
 
         var answer = await WithOwnIdAsync(call =>
-            new RemoveFileOperation(
-                new RemoveFile(HeadOf(call), path.ToString()) { Only = file.Id },
-                Who,
-                Facts
-            ).RunAsync(Context)
+            new RemoveFileOperation(new RemoveFile(HeadOf(call), path.ToString()) { Only = file.Id }, Who, Facts)
+            {
+                Unwritten = file.Open,
+            }.RunAsync(Context)
         );
         return answer is Refused { Why: Errno.NoEntry or Errno.Stale } ? null : JobResult.Of(answer).Failure;
+    }
+
+    /// <summary>Until a writer in place commits, only its data server knows of it.</summary>
+    private async Task<bool> HasDraftAsync(FoundFile file)
+    {
+        foreach (var fs in file.Record.Content.Locations.Where(fs => Facts.Places.PresenceOf(fs) == Presence.Online))
+        {
+            if (await AskAnsweredLengthAsync(file, fs) > 0)
+                return true;
+        }
+
+        return false;
     }
 }
 
@@ -66,7 +81,10 @@ internal sealed class EmptyDirectoryJob(WalkedDirectory directory, JobStart star
                 Facts
             ).RunAsync(Context)
         );
-        return answer is Refused { Why: Errno.NoEntry or Errno.NotEmpty } ? new JobResult(Op, null) : answer;
+        return new JobResult(
+            Op,
+            answer is Refused { Why: Errno.NoEntry or Errno.NotEmpty } ? null : JobResult.Of(answer).Failure
+        );
     }
 }
 
@@ -118,9 +136,11 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     {
         foreach (var (path, directory, file) in oldest.OldestFirst.TakeWhile(_ => bytes > 0))
         {
-            if (await RemoveAsync(EosPath.Parse(path).Path!, directory, file) is { } failure)
+            var failure = await RemoveAsync(EosPath.Parse(path).Path!, directory, file);
+            if (failure is null)
+                bytes -= Usage.Measure(file).Physical;
+            else if (failure.Why != Errno.Busy)
                 return failure;
-            bytes -= Usage.Measure(file).Physical;
         }
 
         return null;

@@ -32,6 +32,9 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// <summary>False: the job only says what it has found.</summary>
     public bool Repairs { get; init; } = true;
 
+    /// <summary>If all replicas are bad, the namespace takes size and checksum of one.</summary>
+    public bool IsBestEffort { get; init; }
+
     /// <summary>A filesystem that the file has to leave.</summary>
     public FsId? Leaves { get; init; }
 
@@ -107,11 +110,41 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
                 return await ExamineAsync(found, staying, OrderKind.Verify);
             case RepairStep.Drop drop:
                 return await DropAsync(found, health, drop.Fs) is { } refusal ? Concluded(health, refusal) : null;
+            case RepairStep.Stuck when IsBestEffort && ChooseReference(content, health) is { } reference:
+                return Concluded(health, Believe(found, reference));
             case RepairStep.Stuck stuck:
                 return Concluded(health, WhyStuck(found, health, stuck.Why));
             default:
                 return Concluded(health, null);
         }
+    }
+
+    /// <summary>
+    /// One of the file's size, else the largest. Null: a replica is good, away or unread, or none has bytes.
+    /// </summary>
+    private FsId? ChooseReference(Content content, FileHealth health)
+    {
+        if (content.Layout.IsCoded || health.Bad.Length < content.Locations.Length || _examination != OrderKind.Verify)
+            return null;
+
+        return content
+            .Locations.Select(fs => _verdicts[fs].Found)
+            .Where(copy => copy.Length > 0)
+            .OrderByDescending(copy => (copy.Length == content.Size, copy.Length))
+            .FirstOrDefault()
+            ?.Fs;
+    }
+
+    /// <summary>The order has no answer. The next job finds that replica good, and makes the others from it.</summary>
+    private Refusal Believe(FoundFile found, FsId fs)
+    {
+        var capability = Capability(found.Path, found.Parent, found.Record, [fs]);
+        var corrects = FstProtocol.Correction.Size | FstProtocol.Correction.Checksum;
+        Context.Order([new FstProtocol.VerifyReplica(fs, capability, Whole: true) { Corrects = corrects }]);
+        return new Refusal(
+            Errno.TryAgain,
+            $"best effort: no replica is right; that on filesystem {fs} counts from now on"
+        );
     }
 
     private RepairQuestion QuestionOf(FoundFile found, FileHealth health)

@@ -20,6 +20,7 @@ namespace Eos.Operations;
 ///   passes     service, source       a <see cref="PassRecord"/>
 ///   jobs       service, file, slot   a <see cref="StoredJob"/>
 ///   findings   file, filesystem      what is wrong with that copy
+///   strays     file, filesystem      the category of a copy that the namespace does not name
 ///   absences   filesystem            since when it is away; 0: it is not
 /// </code>
 /// </summary>
@@ -29,6 +30,7 @@ internal static class ServiceRows
     public const string Passes = "passes";
     public const string Jobs = "jobs";
     public const string Findings = "findings";
+    public const string Strays = "strays";
     public const string Absences = "absences";
 
     /// <summary>More than one file has.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Eos.Api;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
@@ -14,6 +15,9 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
 {
     private const int PageSize = 256;
 
+    /// <summary>Records of a disk that fit into a message.</summary>
+    private const int DiskPage = 128;
+
     /// <summary>A page of a walk ends after so many directories, or so many files.</summary>
     private const int WalkDirectories = 64,
         WalkFiles = 1000;
@@ -23,6 +27,8 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         {
             FileSource.Rows rows => await ReadRowsAsync(rows),
             FileSource.Findings => await ReadFindingsAsync(),
+            FileSource.Unindexed disk => await ListDiskAsync(disk.Fs),
+            FileSource.Strays => await ReadStraysAsync(),
             FileSource.Queue queue => await ReadQueueAsync(queue.Service),
             FileSource.Walk walk => await WalkAsync(walk.Attribute),
             _ => new SourcePage(Op, [new SourceItem(default, default, null)], null),
@@ -91,6 +97,32 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             await Context.AskDirectoryAsync(new LookupFiles(spot.Directory, Facts.NewOp(), [file])) as FilesFound;
         return new SourceItem(file, spot.Directory, found?.Files.FirstOrDefault());
     }
+
+    private async Task<IFinal> ListDiskAsync(FsId fs)
+    {
+        var last = after.Length == 0 ? default : NamespaceIndex.FileOf(after);
+        var order = new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, last, "") { Limit = DiskPage };
+        if (await Context.OrderAsync([order], Facts.Settings.RequestDeadline / 2) is not [{ IsDone: true } list])
+            return new Unknown(Op, $"filesystem {fs} does not list its files");
+
+        var files = list.Listed.Select(record => record.File);
+        var unindexed = await IndexProbe.FindMissingAsync(Context, NamespaceIndex.Replicas, files, file =>
+            NamespaceIndex.Key(fs, file)
+        );
+        return new SourcePage(
+            Op,
+            [.. unindexed.Select(file => ItemOf(new Stray(file, fs, "")))],
+            list.Listed.Length == DiskPage ? NamespaceIndex.Key(fs, list.Listed[^1].File) : null
+        );
+    }
+
+    private async Task<SourcePage> ReadStraysAsync()
+    {
+        var page = await ScanAsync(ServiceRows.Strays, [], after);
+        return PageOf(page.Rows.Select(row => ItemOf(Stray.Read(row))), page);
+    }
+
+    private static SourceItem ItemOf(Stray stray) => new(stray.File, default, null) { Stray = stray };
 
     private async Task<SourcePage> ReadQueueAsync(string service)
     {

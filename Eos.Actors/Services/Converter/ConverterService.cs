@@ -1,13 +1,12 @@
-using Eos.Admin;
 using Eos.Operations;
 using Eos.Scheduling;
 
 namespace Eos.Services;
 
-/// <summary>Carries out the conversions that administrators have asked for. While it is off they wait.</summary>
+/// <summary>Carries out the conversions that commands and policies have asked for. While it is off they wait.</summary>
 internal sealed class ConverterService : IService
 {
-    public string Name => ConvertVerbs.Service;
+    public string Name => RunnerProtocol.Converter;
 
     public bool IsOn(ServiceFacts facts) => facts.IsOn("converter.status");
 

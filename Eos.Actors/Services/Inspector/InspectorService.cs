@@ -77,17 +77,22 @@ internal sealed class InspectorService : IService
             tally.Add($"{bin}/volume", size);
         }
 
-        var physical = PhysicalOf(file.Content);
-        var kilobyteDays = (long)Math.Round(physical / 1e3 * Math.Max(0, (facts.Now - file.Times.Born).TotalDays));
-        foreach (var (kind, id) in new[] { ("user", file.Owner.Uid), ("group", file.Owner.Gid) })
+        CountOwners(file, "disk", PhysicalOf(file.Content), facts.Now, tally);
+        if (file.IsOnTape())
+            CountOwners(file, "tape", size, facts.Now, tally);
+        return null;
+    }
+
+    private static void CountOwners(FileRecord file, string medium, long bytes, Instant now, Tally tally)
+    {
+        var kilobyteDays = (long)Math.Round(bytes / 1e3 * Math.Max(0, (now - file.Times.Born).TotalDays));
+        foreach (var (kind, id) in new[] { ($"user:{medium}", file.Owner.Uid), ($"group:{medium}", file.Owner.Gid) })
         {
             var owner =
                 tally.Counts.Count < MostSums || tally.Counts.ContainsKey($"{kind}/{id}/bytes") ? $"{id}" : "others";
-            tally.Add($"{kind}/{owner}/bytes", physical);
+            tally.Add($"{kind}/{owner}/bytes", bytes);
             tally.Add($"{kind}/{owner}/{InspectorVerbs.KilobyteDays}", kilobyteDays);
         }
-
-        return null;
     }
 
     private static void CountLayout(FileEntry entry, ViewState view, Tally tally)

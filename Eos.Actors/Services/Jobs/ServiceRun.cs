@@ -296,6 +296,8 @@ internal sealed class ServiceRun(
     {
         if (result.Findings is { } findings)
             host.Record(item, findings);
+        if (result.Stray is { } stray)
+            host.Store(ServiceRows.Strays, stray.Key, stray.Value);
 
         var failures = _ledger.Failures;
         var mayPass =

@@ -1,14 +1,11 @@
-using System.Globalization;
-using Eos.Admin;
-using Eos.Kernel;
 using Eos.Operations;
 
 namespace Eos.Services;
 
-/// <summary>Makes the copies that `fs clone` has asked for. A job's text is its source, its slot the target.</summary>
+/// <summary>Makes the copies of `fs clone`, and sees those through that outlast `file move` or `replicate`.</summary>
 internal sealed class CloneService : IService
 {
-    public string Name => FsCloneOperation.Service;
+    public string Name => RunnerProtocol.Clone;
 
     public bool IsOn(ServiceFacts facts) => true;
 
@@ -24,14 +21,7 @@ internal sealed class CloneService : IService
 
     private static Job Plan(SourceItem item)
     {
-        var source = new FsId(uint.Parse(item.Job!.Text, CultureInfo.InvariantCulture));
-        var target = new FsId(uint.Parse(item.Job.Slot, CultureInfo.InvariantCulture));
-        return new Job($"copy from filesystem {source} to {target}", start => new CopyJob(
-            item,
-            source,
-            target,
-            moves: false,
-            start
-        ));
+        var copy = QueuedCopy.Read(item.Job!);
+        return new Job(copy.Text, start => new CopyJob(item, copy.Source, copy.Target, copy.Moves, start));
     }
 }

@@ -1,16 +1,20 @@
+using System.Globalization;
 using Eos.Fst;
+using Eos.Kernel;
 using Eos.Operations;
+using Eos.Scheduling;
 using Eos.Views;
 
 namespace Eos.Services;
 
 /// <summary>
 /// Asks the filesystems of every file whether they have what the namespace says, and stores what differs as findings.
+/// It also lists all disks, for copies that the namespace does not name.
 /// With `repair` on it also mends them, and wrong numbers of copies without waiting for the grace time.
 /// </summary>
 internal sealed class FsckService : IService
 {
-    public string Name => "fsck";
+    public string Name => RunnerProtocol.Fsck;
 
     public bool BacksOff => true;
 
@@ -27,7 +31,7 @@ internal sealed class FsckService : IService
             $"findings:{category}",
             DegradedFiles.Damaged,
             category.Length > 0 ? facts.Settings.Interval : interval,
-            (item, _, _) => RepairService.Examine(item, Repairs(item, category))
+            (item, now, _) => RepairService.Examine(item, Repairs(item, category), now.IsOn("fsck.best-effort"))
         );
         if (category is "all" or Finding.CountTag)
             yield return new("degraded", FileSource.Degraded, facts.Settings.Interval, (item, now, _) =>
@@ -37,6 +41,32 @@ internal sealed class FsckService : IService
         {
             IsRemembered = true,
         };
+        foreach (var source in OfStrays(facts, interval, repairs: category is "all" or Finding.UnregisteredTag))
+            yield return source;
+    }
+
+    private IEnumerable<Source> OfStrays(ServiceFacts facts, TimeSpan interval, bool repairs)
+    {
+        yield return new("queue", new FileSource.Queue(Name), facts.Settings.Interval, (item, _, _) => Clean(item))
+        {
+            QuietInterval = RepairService.QuietInterval,
+        };
+        yield return new(repairs ? "strays:repair" : "strays", new FileSource.Strays(), interval, Examine);
+        foreach (var fs in facts.View.Filesystems.Keys.Where(fs => facts.Places.PresenceOf(fs) == Presence.Online))
+            yield return new($"disk:{fs}", new FileSource.Unindexed(fs), interval, Examine) { IsRemembered = true };
+
+        Job Examine(SourceItem item, ServiceFacts now, Tally tally) =>
+            new($"look at the copy on filesystem {item.Stray!.Fs}", start => new StrayJob(item, item.Stray.Fs, start)
+            {
+                Repairs = repairs,
+            });
+    }
+
+    /// <summary>The slot of such a job is the filesystem.</summary>
+    private static Job Clean(SourceItem item)
+    {
+        var fs = new FsId(uint.Parse(item.Job!.Slot, CultureInfo.InvariantCulture));
+        return new Job(item.Job.Text, start => new StrayJob(item, fs, start) { DeletesOrphan = true });
     }
 
     private static bool Repairs(SourceItem item, string category) =>

@@ -14,7 +14,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     /// <summary>A dead filesystem without files gets none: it is looked at seldom.</summary>
     public static readonly TimeSpan QuietInterval = TimeSpan.FromMinutes(5);
 
-    public string Name => "repair";
+    public string Name => RunnerProtocol.Repair;
 
     public bool BacksOff => true;
 
@@ -60,7 +60,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     }
 
     /// <summary>Reads all copies of a file of which one was found bad, and repairs them.</summary>
-    public static Job Examine(SourceItem item, bool repairs = true)
+    public static Job Examine(SourceItem item, bool repairs = true, bool isBestEffort = false)
     {
         var isInDoubt = item.Job is null && item.Findings.All(found => found.Fault == CopyFault.Offline);
         var kind = isInDoubt ? OrderKind.Look : OrderKind.Verify;
@@ -68,6 +68,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         {
             Examines = kind,
             Repairs = repairs,
+            IsBestEffort = isBestEffort,
         });
     }
 

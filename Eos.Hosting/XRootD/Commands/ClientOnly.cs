@@ -44,6 +44,7 @@ internal static class ClientOnly
                 "convert rule",
                 "file convert",
                 "fsck",
+                "fsck clean_orphans",
                 "fsck config",
                 "fsck repair",
                 "fsck report",

@@ -1,9 +1,10 @@
+using System.Security.Cryptography;
 using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Converter, fsck, LRU, inspector and the reports about files.</summary>
+/// <summary>Converter, inspector, and commands that wait for jobs.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(instance)
 {
@@ -49,80 +50,6 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task Fsck_reports_a_replica_that_has_grown_and_repairs_it_when_it_may()
-    {
-        var space = await NewSpaceAsync("replica", 0, 1);
-        var file = await space.PutAsync("f");
-        await RefusedAsync(Errno.Invalid, "only while it collects", "fsck config repair on");
-        await SetAsync("service config repair status=", "off", "on");
-        await File.AppendAllTextAsync(space.OnDisk(file.Content.Locations[0], file), "x");
-        await MustAsync("fsck config collect-interval-min 0.01");
-        await SetAsync("fsck config collect ", "on", "off");
-
-        await SaysAsync($"tag=\"d_mem_sz_diff\" count=1 fxid={file.Id}", "fsck report -i");
-        Assert.Contains("\nd_mem_sz_diff=1\n", await MustAsync("fsck stat -m"));
-        await MustAsync("fsck config repair on");
-        await SaysAsync("^$", "fsck report");
-        await space.WholeAsync();
-    }
-
-    [Fact]
-    public async Task A_repair_that_is_asked_for_reads_all_bytes()
-    {
-        var space = await NewSpaceAsync("replica", 0, 1);
-        var file = await space.PutAsync("f");
-        var right = await File.ReadAllBytesAsync(space.OnDisk(file.Content.Locations[1], file));
-        space.Damage(file.Content.Locations[1], file);
-
-        Assert.Contains("repair successful", await MustAsync($"fsck repair --fxid {file.Id}"));
-        Assert.Equal(right, await File.ReadAllBytesAsync(space.OnDisk(file.Content.Locations[1], file)));
-    }
-
-    [Fact]
-    public async Task Lru_removes_what_matches_whole_and_converts_by_rule()
-    {
-        var space = await NewSpaceAsync("plain", 0, 1);
-        await MustAsync($"mkdir {space.PathOf("empty")}");
-        await MustAsync($"attr set sys.lru.expire.empty=0s {space.PathOf("empty")}");
-        await RefusedAsync(
-            Errno.Invalid,
-            "REGEX:AGE",
-            $"attr set sys.lru.expire.match=log.*:1s,*.tmp:1s {space.Directory}"
-        );
-        await MustAsync($"attr set sys.lru.expire.match=log.*:0s,young:1h {space.Directory}");
-        await MustAsync($"convert rule {space.Directory} replica:2");
-        foreach (var name in (string[])["log1", "mylog1", "young"])
-            await space.PutAsync(name);
-        await StartLruAsync();
-
-        await SaysAsync("^mylog1\nyoung\n$", $"ls {space.Directory}");
-        await Eventually.Is(
-            () => space.RecordAsync("young"),
-            file => file.Content.Locations.Length == 2,
-            "it is converted"
-        );
-    }
-
-    [Fact]
-    public async Task Above_the_high_watermark_the_oldest_files_go_until_the_low_one()
-    {
-        var space = await NewSpaceAsync("plain", 0);
-        await MustAsync($"quota set -g 99 -v 50k -p {space.Directory}");
-        await MustAsync($"attr set sys.lru.lowwatermark=40 {space.Directory}");
-        await MustAsync($"attr set sys.lru.highwatermark=80 {space.Directory}");
-        await MustAsync($"attr set sys.accounting.vos=atlas,cms {space.Directory}");
-        await space.PutManyAsync(9);
-        await StartLruAsync();
-
-        await SaysAsync("^f5\nf6\nf7\nf8\n$", $"ls {space.Directory}");
-        await SaysAsync(
-            "(?s)\"totalsize\": 50000,\\s+\"usedsize\": 20000,\\s+\"numberoffiles\": 4.*\"cms\"",
-            "accounting report"
-        );
-        await MustAsync($"quota rmnode --really-want -p {space.Directory}");
-    }
-
-    [Fact]
     public async Task The_inspector_counts_a_dropped_replica_until_it_is_back()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
@@ -139,13 +66,81 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
             $"fxid:{file.Id} layoutid:{file.Content.Layout} repdelta:-1\n",
             await MustAsync("inspector -l -p")
         );
+        var exported = (await MustAsync("inspector -e")).Split('\'')[1];
+        Assert.StartsWith($"fxid:{file.Id} ", await File.ReadAllTextAsync(exported));
+        File.Delete(exported);
         await MustAsync($"file adjustreplica {space.PathOf("f")}");
         Assert.DoesNotContain("repdelta:-1", await SaysAsync("repdelta:0=1 ", "inspector -L"));
     }
 
-    private async Task StartLruAsync()
+    [Theory]
+    [InlineData("replica:2")]
+    [InlineData("rs:2+1")]
+    public async Task A_conversion_can_change_the_type_of_the_checksum(string layout)
     {
-        await MustAsync("space config default space.lru.interval=1");
-        await SetAsync("space config default space.lru=", "on", "off");
+        var space = await NewSpaceAsync("plain", 0, 1, 2);
+        await SetAsync("convert config set status=", "on", "off");
+        var file = await space.PutAsync("f");
+        var bytes = await File.ReadAllBytesAsync(space.OnDisk(file.Content.Locations[0], file));
+        var line = $"file convert --sync {space.PathOf("f")} {layout} {space.Name} scattered";
+
+        await RefusedAsync(Errno.Invalid, "unknown checksum", $"{line} md6");
+        await MustAsync($"{line} sha256");
+        var content = (await space.RecordAsync("f")).Content;
+        Assert.Equal(
+            new Checksum(ChecksumType.Sha256, Convert.ToHexStringLower(SHA256.HashData(bytes))),
+            content.Checksum
+        );
+        Assert.Equal(ChecksumType.Sha256, content.Layout.Checksum);
+        await space.WholeAsync();
+        await MustAsync($"fsck repair --fxid {file.Id}");
+    }
+
+    [Fact]
+    public async Task Policies_convert_files_when_they_are_created_and_when_they_are_read()
+    {
+        var space = await NewSpaceAsync("plain", 0, 1);
+        var other = await NewSpaceAsync("plain", 0);
+        var config = $"space config {space.Name} space.policy.conversion";
+        await RefusedAsync(Errno.Invalid, "LAYOUT@SPACE", $"{config}.creation=replica:2");
+        await RefusedAsync(Errno.Invalid, "<BYTES", $"{config}.creation.size=5");
+        await MustAsync($"{config}.creation=replica:2@{space.Name}");
+        await MustAsync($"{config}.creation.size=>4000");
+        await MustAsync($"{config}.access=plain@{other.Name}");
+        await SetAsync("convert config set status=", "on", "off");
+        await SetAsync("space config default space.policy.conversion=", "on", "off");
+
+        await space.PutAsync("small", 4000);
+        await Instance.Client.PutAsync(space.PathOf("large"), new MemoryStream(new byte[4001]));
+        await Eventually.Is(
+            () => space.RecordAsync("large"),
+            file => file.Content.Locations.Length == 2,
+            "it is converted"
+        );
+        Assert.Equal(1, (await space.RecordAsync("small")).Content.Layout.Stripes);
+
+        await space.ReadsRightAsync();
+        await Eventually.Is(
+            () => space.RecordAsync("small"),
+            file => file.Content.Locations.SequenceEqual(other.Filesystems),
+            "it has moved"
+        );
+    }
+
+    [Fact]
+    public async Task A_move_that_outlasts_its_command_is_a_job_with_a_name()
+    {
+        var space = await NewSpaceAsync("plain", 0, 1);
+        var file = await space.PutAsync("f");
+        var source = file.Content.Locations[0];
+        var target = space.Filesystems.Single(fs => fs != source);
+        Instance.VolumeOf(target).Writable.Reset();
+
+        var queue = $"service queue clone {file.Id}";
+        Assert.Contains($"'eos {queue}'", await MustAsync($"file move {space.PathOf("f")} {source} {target}"));
+        Assert.Contains($"move to filesystem {target} from {source}", await MustAsync(queue));
+        Instance.VolumeOf(target).Writable.Set();
+        await SaysAsync("^$", $"{queue} -m");
+        await space.WholeAsync(without: source);
     }
 }

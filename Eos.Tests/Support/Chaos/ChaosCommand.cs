@@ -12,7 +12,7 @@ internal static class ChaosCommand
                ./eos chaos --trees [ROUNDS [SEED]]           random commands while nodes are killed: does the namespace behave as its model?
                ./eos chaos --pause [SECONDS]                 SIGSTOP for long, then SIGCONT: how soon does the node serve again?
                ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
-               ./eos chaos --services [MINUTES [SEED]]       nodes are killed and disks lose copies: does all heal without a command?
+               ./eos chaos --services [MINUTES [SEED]]       nodes are killed, disks damaged and filled: does all heal without a command?
                ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks

@@ -1,77 +1,77 @@
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Tests.Support;
 
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>Writes, changes, renames and removes files in one tree, and remembers what was acknowledged.</summary>
-internal sealed class ChaosUser(EosClient client, string directory, Random chance)
+/// <param name="failed">Is told what was tried, and why it has failed.</param>
+internal sealed class ChaosUser(EosClient client, string directory, Random chance, Action<string, EosException> failed)
 {
     private const int MostFiles = 60;
 
     private int _names;
 
-    /// <summary>A file whose change has failed is left out: it may be either way.</summary>
     public Dictionary<string, byte[]> Files { get; } = [];
 
-    public int Acknowledged { get; private set; }
+    /// <summary>Files whose change has failed. They are left alone, and must be as before or as after it.</summary>
+    public List<(FileState Before, FileState After)> InDoubt { get; } = [];
 
-    public int Failed { get; private set; }
+    public int Acknowledged { get; private set; }
 
     public async Task WorkAsync(CancellationToken end)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
         while (!end.IsCancellationRequested && await pace.WaitForNextTickAsync(CancellationToken.None))
         {
+            var (kind, before, after, run) = Choose();
+            Files.Remove(before.Path);
             try
             {
-                await ChangeAsync();
+                await run();
                 Acknowledged++;
+                if (after.Bytes is not null)
+                    Files[after.Path] = after.Bytes;
             }
             catch (EosException failure)
             {
-                Console.WriteLine($"  a change has failed: {failure.Why}: {failure.Message}");
-                Failed++;
+                InDoubt.Add((before, after));
+                failed($"{kind} in {directory}", failure);
             }
         }
     }
 
-    private async Task ChangeAsync()
+    private (string Kind, FileState Before, FileState After, Func<Task> Run) Choose()
     {
         var fresh = $"{directory}{(chance.Next(2) == 0 ? "/sub" : "")}/f{++_names}";
         if (chance.Next(MostFiles) >= Files.Count)
         {
             var content = HttpFiles.Bytes(_names, chance.Next(1000, 600_000));
-            await client.PutAsync(fresh, new MemoryStream(content));
-            Files[fresh] = content;
-            return;
+            return ("upload", new(fresh, null), new(fresh, content), () =>
+                client.PutAsync(fresh, new MemoryStream(content))
+            );
         }
 
-        var path = Files.Keys.ElementAt(chance.Next(Files.Count));
-        Files.Remove(path, out var bytes);
-        switch (chance.Next(4))
-        {
-            case 0:
-                await client.RemoveAsync(path);
-                break;
-            case 1:
-                await client.RenameAsync(path, fresh);
-                Files[fresh] = bytes!;
-                break;
-            default:
-                Files[path] = await UpdateAsync(path, bytes!);
-                break;
-        }
-    }
-
-    private async Task<byte[]> UpdateAsync(string path, byte[] bytes)
-    {
+        var (path, bytes) = Files.ElementAt(chance.Next(Files.Count));
+        var before = new FileState(path, bytes);
         var at = chance.Next(bytes.Length - 500);
         var piece = HttpFiles.Bytes(_names, 500);
+        return chance.Next(4) switch
+        {
+            0 => ("removal", before, new(path, null), () => client.RemoveAsync(path)),
+            1 => ("rename", before, new(fresh, bytes), () => client.RenameAsync(path, fresh)),
+            _ => ("update", before, new(path, [.. bytes[..at], .. piece, .. bytes[(at + piece.Length)..]]), () =>
+                UpdateAsync(path, piece, at)
+            ),
+        };
+    }
+
+    private async Task UpdateAsync(string path, byte[] piece, int at)
+    {
         await using var file = client.Open(path);
         await file.WriteAsync(piece, at);
         await file.SyncAsync();
-        piece.CopyTo(bytes, at);
-        return bytes;
     }
+
+    /// <param name="Bytes">Null: there is no such file.</param>
+    internal sealed record FileState(string Path, byte[]? Bytes);
 }

@@ -1,29 +1,62 @@
-using System.Globalization;
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
-using Eos.Tests.Support;
 
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// `./eos chaos --services`: users write, change, rename and remove files while nodes are killed and disks lose or
-/// damage copies. Nobody gives a command. In the end every acknowledged file is right and has all its copies.
+/// `./eos chaos --services`: users write, change, rename and remove files while nodes and masters are killed, and disks
+/// are damaged, filled and emptied. Nobody gives a command. In the end every acknowledged file is right and has all its
+/// copies, and no change has failed while all was well.
 /// </summary>
-internal sealed class ServiceChaos(EosNodes nodes, EosClient client, Random chance)
+internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis disks, Random chance)
 {
+    private const string Calm = "no harm";
+
+    private static readonly string[] Layouts = ["replica", "raid6"];
+
     private static readonly string[] Settings =
     [
         "eos.fst.filesystems=3",
+        "eos.fst.headroom=0",
         "eos.services.grace=15s",
         "eos.services.interval=2s",
         "eos.services.review-interval=20s",
         "eos.namespace.stripe-interval=5s",
     ];
 
+    private static readonly string[] Configuration =
+    [
+        "fsck config collect-interval-min 0.2",
+        "fsck config collect on",
+        "fsck config repair on",
+        "convert config set status=on",
+        .. from key in new[] { "scaninterval=15", "scan_rain_interval=15", "balancer=on", "inspector=on", "lru=on" }
+        select $"space config default space.{key}",
+        .. Layouts.SelectMany(layout =>
+            new[]
+            {
+                $"mkdir /eos/dev/{layout}",
+                $"attr set default={layout} /eos/dev/{layout}",
+                $"mkdir /eos/dev/{layout}/sub",
+            }
+        ),
+    ];
+
+    private readonly ConcurrentDictionary<string, int> _failures = [];
+    private readonly SortedDictionary<string, int> _harms = [];
+    private volatile string _harm = Calm;
+
     public static async Task<int> RunAsync(TimeSpan time, int seed)
     {
+        if (!Environment.IsPrivilegedProcess)
+        {
+            await Console.Error.WriteLineAsync("error: it takes root to mount the disks that are filled");
+            return (int)Errno.NotPermitted;
+        }
+
         Console.WriteLine($"seed {seed}");
         await using var nodes = await EosNodes.StartedAsync(
             3,
@@ -34,48 +67,11 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, Random chan
             new GatewayProtocol.Claim(0, 0, "root", "localhost", "chaos"),
             TimeSpan.FromMinutes(1)
         );
-        string[] layouts = ["replica", "raid6"];
-        foreach (
-            var line in layouts
-                .SelectMany(layout =>
-                    new[]
-                    {
-                        $"mkdir /eos/dev/{layout}",
-                        $"attr set default={layout} /eos/dev/{layout}",
-                        $"mkdir /eos/dev/{layout}/sub",
-                    }
-                )
-                .Concat(["fsck config collect-interval-min 0.1", "fsck config collect on"])
-        )
+        using var disks = new DiskNemesis(client, new Random(seed - 1));
+        await disks.MountAsync(nodes);
+        foreach (var line in Configuration)
             Assert.Equal(0, (await nodes.CliAsync(line.Split(' '))).Code);
-
-        var users = layouts
-            .Select((layout, i) => new ChaosUser(client, $"/eos/dev/{layout}", new Random(seed + i + 1)))
-            .ToList();
-        using var end = new CancellationTokenSource(time);
-        var working = users.ConvertAll(user => user.WorkAsync(end.Token));
-        var chaos = new ServiceChaos(nodes, client, new Random(seed));
-        try
-        {
-            while (!end.IsCancellationRequested)
-                await chaos.HarmAsync();
-            await Task.WhenAll(working);
-            await chaos.SettlesAsync(users);
-        }
-        catch (TimeoutException unhealed)
-        {
-            Console.WriteLine($"FAULT: {unhealed.Message}");
-            Console.Write((await nodes.CliAsync("health", "files")).Output);
-            Console.Write((await nodes.CliAsync("service", "status", "repair")).Output);
-            return 1;
-        }
-
-        Console.Write((await nodes.CliAsync("service", "ls")).Output);
-        Console.WriteLine(
-            $"{users.Sum(user => user.Acknowledged)} changes acknowledged, {users.Sum(user => user.Failed)} failed; "
-                + $"all {users.Sum(user => user.Files.Count)} files are right and whole, and ns check is clean"
-        );
-        return 0;
+        return await new ServiceChaos(nodes, client, disks, new Random(seed)).RunAsync(time);
     }
 
     private static async Task LetPassAsync(int seconds)
@@ -84,104 +80,136 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, Random chan
         await timer.WaitForNextTickAsync();
     }
 
+    private async Task<int> RunAsync(TimeSpan time)
+    {
+        await HealsAsync();
+        var users = Array.ConvertAll(Layouts, layout => new ChaosUser(
+            client,
+            $"/eos/dev/{layout}",
+            new Random(chance.Next()),
+            NoteFailure
+        ));
+        using var end = new CancellationTokenSource(time);
+        var working = Array.ConvertAll(users, user => user.WorkAsync(end.Token));
+        try
+        {
+            while (!end.IsCancellationRequested)
+                await HarmAsync();
+            await Task.WhenAll(working);
+            await SettlesAsync(users);
+        }
+        catch (TimeoutException unhealed)
+        {
+            await end.CancelAsync();
+            await Task.WhenAll(working);
+            Console.WriteLine($"FAULT: {unhealed.Message}");
+            foreach (var line in (string[])["health files", "service status repair", "service status fsck", "fs ls"])
+                Console.Write((await nodes.CliAsync(line.Split(' '))).Output);
+            return 1;
+        }
+
+        Console.Write((await nodes.CliAsync("service", "ls")).Output);
+        Console.WriteLine($"harm done: {string.Join(", ", _harms.Select(harm => $"{harm.Value} x {harm.Key}"))}");
+        foreach (var (failure, count) in _failures.OrderBy(failure => failure.Key, StringComparer.Ordinal))
+            Console.WriteLine($"{count, 5} x {failure}");
+        Console.WriteLine(
+            $"{users.Sum(user => user.Acknowledged)} changes acknowledged, {_failures.Values.Sum()} failed; "
+                + $"all {users.Sum(user => user.Files.Count)} files are right and whole, and ns check is clean"
+        );
+        if (!_failures.Keys.Any(failure => failure.StartsWith(Calm, StringComparison.Ordinal)))
+            return 0;
+
+        Console.WriteLine("FAULT: changes have failed while all was well");
+        return 1;
+    }
+
+    private void NoteFailure(string what, EosException failure)
+    {
+        Console.WriteLine($"  {what} has failed: {failure.Why}: {failure.Message}");
+        var reason = Regex.Replace(failure.Message, @"/eos/\S+ ?|\b[0-9][0-9a-f]*\b", "_");
+        _failures.AddOrUpdate($"{_harm}: {what}: {failure.Why}: {reason}", 1, (_, count) => count + 1);
+    }
+
     /// <summary>One fault at a time: two together may destroy a file, whatever the services do.</summary>
     private async Task HarmAsync()
     {
         await LetPassAsync(chance.Next(2, 6));
-        var node = chance.Next(3);
-        if (chance.Next(2) == 0)
-        {
-            var seconds = chance.Next(2) == 0 ? 3 : 25;
-            Console.WriteLine($"kill -9 {nodes[node].Name} for {seconds} s");
-            await nodes[node].KillAsync();
-            await LetPassAsync(seconds);
-            await nodes.StartAsync(node);
-        }
-        else
-            await DamageAsync(
-                Directory.GetDirectories(Path.Combine(nodes[node].Data, "fst"))[chance.Next(3)],
-                empties: chance.Next(2) == 0
-            );
+        (string Name, Func<Task> Run)[] harms =
+        [
+            ("node killed", () => KillAsync(chance.Next(3))),
+            ("master killed", async () => await KillAsync(await FindMasterAsync())),
+            ("disk emptied", disks.EmptyAsync),
+            ("copies cut", disks.CutAsync),
+            ("bits flipped", disks.FlipAsync),
+            ("disk filled", () => disks.FillAsync(() => LetPassAsync(10))),
+        ];
+        var (name, run) = harms[chance.Next(harms.Length)];
+        Console.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {name}");
+        _harm = name;
+        _harms[name] = _harms.GetValueOrDefault(name) + 1;
+        await run();
+        await HealsAsync();
+        await LetPassAsync(2); // what began earlier ends
+        _harm = Calm;
+    }
 
+    private Task HealsAsync() =>
+        Eventually.Is(() => nodes.CliAsync("health"), said => said.Output == "health: OK\n", "the instance is healthy");
+
+    private Task<int> FindMasterAsync() =>
+        Eventually.Is(
+            async () =>
+            {
+                var master = await nodes.NsAsync(0, "ns.mgm.leader");
+                return nodes.Places.ToList().IndexOf(master);
+            },
+            node => node >= 0,
+            "there is a master"
+        );
+
+    /// <summary>For less than the grace time, or for more.</summary>
+    private async Task KillAsync(int node)
+    {
+        var seconds = chance.Next(2) == 0 ? 3 : 25;
+        Console.WriteLine($"  kill -9 {nodes[node].Name} for {seconds} s");
+        await nodes[node].KillAsync();
+        await LetPassAsync(seconds);
+        await nodes.StartAsync(node);
+    }
+
+    private async Task SettlesAsync(ChaosUser[] users)
+    {
+        var files = users.SelectMany(user => user.Files).Select(file => new ChaosUser.FileState(file.Key, file.Value));
+        foreach (
+            var (before, after) in files.Select(file => (file, file)).Concat(users.SelectMany(user => user.InDoubt))
+        )
+            await Eventually.Is(
+                async () => await IsWholeAsync(before) || await IsWholeAsync(after),
+                isWhole => isWhole,
+                $"{before.Path} has its bytes and all its copies"
+            );
+        await Eventually.Is(() => nodes.CliAsync("ns", "check"), check => check.Code == 0, "ns check is clean");
         await Eventually.Is(
-            () => nodes.CliAsync("health"),
-            said => said.Output == "health: OK\n",
-            "the instance is healthy again"
+            () => nodes.CliAsync("fsck", "report", "-i"),
+            report => report.Output == "",
+            "fsck is clean"
         );
     }
 
-    private async Task DamageAsync(string mount, bool empties)
+    private async Task<bool> IsWholeAsync(ChaosUser.FileState file)
     {
-        var copies = Directory
-            .EnumerateFiles(mount, "*", SearchOption.AllDirectories)
-            .Where(path => Regex.IsMatch(Path.GetFileName(path), "^[0-9a-f]{8,}$"))
-            .Where(_ => empties || chance.Next(4) == 0)
-            .ToList();
-        Console.WriteLine($"{(empties ? "remove" : "cut")} {copies.Count} copies in {mount}");
-        foreach (var path in copies)
-        {
-            try
-            {
-                using var copy = new FileStream(
-                    path,
-                    FileMode.Truncate,
-                    FileAccess.Write,
-                    FileShare.ReadWrite,
-                    1,
-                    empties ? FileOptions.DeleteOnClose : FileOptions.None
-                );
-            }
-            catch (IOException)
-            {
-                // a user has removed it, or its server has it open
-            }
-        }
-
-        var fs = new FsId(uint.Parse(Path.GetFileName(mount), CultureInfo.InvariantCulture));
-        foreach (var path in copies)
-            await Eventually.Is(() => IsMendedAsync(fs, path), mended => mended, $"{path} is made again");
-    }
-
-    private async Task<bool> IsMendedAsync(FsId fs, string path)
-    {
+        var read = new MemoryStream();
         try
         {
-            var info = (GatewayProtocol.FileInformation)await client.InfoAsync($"fxid:{Path.GetFileName(path)}");
-            return !info.File.Content.Locations.Contains(fs) || new FileInfo(path) is { Exists: true, Length: > 0 };
+            await client.GetAsync(file.Path, read);
         }
         catch (EosException gone) when (gone.Why == Errno.NoEntry)
         {
-            return true;
-        }
-    }
-
-    private async Task SettlesAsync(IEnumerable<ChaosUser> users)
-    {
-        foreach (var (path, bytes) in users.SelectMany(user => user.Files))
-        {
-            await Eventually.Is(
-                () => nodes.CliAsync("file", "check", path),
-                check => check.Code == 0,
-                $"{path} has all its copies"
-            );
-            await Eventually.Is(
-                () => ReadAsync(path),
-                read => read.AsSpan().SequenceEqual(bytes),
-                $"{path} has its bytes"
-            );
+            return file.Bytes is null;
         }
 
-        await Eventually.Is(
-            () => nodes.CliAsync("ns", "check"),
-            check => check.Code == 0,
-            "ns check finds no differences"
-        );
-    }
-
-    private async Task<byte[]> ReadAsync(string path)
-    {
-        var read = new MemoryStream();
-        await client.GetAsync(path, read);
-        return read.ToArray();
+        return file.Bytes is not null
+            && read.ToArray().SequenceEqual(file.Bytes)
+            && (await nodes.CliAsync("file", "check", file.Path)).Code == 0;
     }
 }

@@ -63,6 +63,15 @@ internal sealed class FileModel
     private void Accept(FstProtocol.CommitFile commit, DirectoryProtocol.OpenRecord open)
     {
         var name = $"{_folders[commit.Directory]}/{open.Name}";
+        if (open.Plan.Converts is { } source)
+        {
+            Assert.True(Files[name].Version == source, $"the conversion of {name} undoes a write");
+            Files[name].Version = commit.Open;
+            _versions[commit.Open] = Files[name].Bytes;
+            _world.Note($"{name} is converted, on {string.Join(',', commit.Locations)}");
+            return;
+        }
+
         Assert.True(_intents.TryGetValue(commit.Open, out var intent), $"{name} is committed for nobody");
         var (writer, from, to) = intent;
         var file = commit.IsUpdate ? Files[name] : Files[name] = new ModelFile(commit.File);
@@ -89,13 +98,19 @@ internal sealed class FileModel
 
         var good = places.Where(fs => Inspect(found, file, fs) is not null).ToList();
         foreach (var fs in places.Except(good))
-            Assert.True(fs == file.Damaged, $"filesystem {fs} has not the bytes of {name} that were answered");
+            Assert.True(
+                fs == file.Damaged,
+                $"filesystem {fs} has not the bytes of {name} ({found.Open}) that were answered, but: {NamesOf(found.Id, fs)}"
+            );
         if (good.Count == places.Length && file.Damaged is { } healed && _world[healed].Disk.HasStoredNames)
             file.Damaged = null;
         var copies = layout.IsCoded ? good.DistinctBy(fs => Inspect(found, file, fs)).Count() : good.Count;
         var least = OpenRules.LeastToUpdate(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
         Assert.True(copies >= least, $"{name} has {copies} good copies");
     }
+
+    private string NamesOf(FileId file, FsId fs) =>
+        string.Join(' ', _world[fs].Disk.Names.Keys.Where(path => path.Contains($"/{file}", StringComparison.Ordinal)));
 
     /// <summary>The number of the stripe, 0 for a replica; null: it is missing or has other bytes.</summary>
     private int? Inspect(FileRecord found, ModelFile file, FsId fs)

@@ -12,9 +12,12 @@ internal sealed class FileNemesis
     private readonly FileModel _model;
     private readonly Action[] _faults;
     private readonly double _often;
+    private readonly ServiceNemesis? _services;
 
-    public FileNemesis(SimServers world, FileModel model)
+    /// <param name="hasServices">False: commands repair the files.</param>
+    public FileNemesis(SimServers world, FileModel model, bool hasServices)
     {
+        _services = hasServices ? new ServiceNemesis(world, model) : null;
         _world = world;
         _model = model;
         Action[] all = [FailCalls, FailSyncs, Fill, Unmount, BreakLinks, Stall, () => Kill(false), () => Kill(true)];
@@ -39,7 +42,9 @@ internal sealed class FileNemesis
             node.Restart();
         if (Damages && _model.Files.Count > 0 && Chances.Of(0.1))
             Damage(Chances.Pick(_model.Files.Keys));
-        if (_model.Files.Count > 0 && Chances.Of(0.06))
+        if (_services?.Strike() == true)
+            NoteTrouble();
+        if (_services is null && _model.Files.Count > 0 && Chances.Of(0.06))
             Chances.Pick<Action<string>>([Adjust, Verify])(Chances.Pick(_model.Files.Keys));
         if (_faults.Length == 0 || !Chances.Of(_often))
             return;
@@ -59,6 +64,7 @@ internal sealed class FileNemesis
     public async Task RecoverAsync()
     {
         EndFaults();
+        _services?.EndDrain();
         foreach (var node in _world.Nodes)
         {
             node.Process.Volume.Fuse = 0;
@@ -67,13 +73,15 @@ internal sealed class FileNemesis
         }
         _world.Note("all is well for a while");
         await _world.Loop.PauseAsync(Recovery / 3);
-        foreach (var name in _model.Files.Keys)
-            Adjust(name); // as the services do
+        foreach (var name in _model.Files.Keys.Where(_ => _services is null))
+            Adjust(name);
         await _world.Loop.PauseAsync(Recovery * 2 / 3);
         IsCalm = true;
     }
 
-    /// <summary>Adjusting and verifying heal every file, and a restart leaves nothing else on the disks.</summary>
+    /// <summary>
+    /// Services or adjusting, and a scan, heal every file, and a restart leaves nothing else on the disks.
+    /// </summary>
     public async Task CheckHealsAsync()
     {
         foreach (var node in _world.Nodes)
@@ -82,10 +90,11 @@ internal sealed class FileNemesis
             node.Kill();
         }
         await RecoverAsync();
-        foreach (var repair in (Action<string>[])[Adjust, Verify])
+        foreach (var repair in (Action<string>[])[_services is null ? Adjust : _ => { }, Verify])
         {
             foreach (var name in _model.Files.Keys)
                 repair(name);
+            _services?.CleanOrphans();
             await _world.Loop.PauseAsync(Recovery / 3);
         }
         foreach (var node in _world.Nodes)
@@ -98,7 +107,7 @@ internal sealed class FileNemesis
             Assert.True(content.Locations.Length >= content.Layout.Stripes, $"{name} lacks a copy");
         }
         foreach (var node in _world.Nodes)
-            if (LeftoversOf(node).FirstOrDefault() is { } left)
+            if (string.Join(' ', LeftoversOf(node)) is { Length: > 0 } left)
                 Assert.Fail($"filesystem {node.Id} has {left} for ever");
     }
 

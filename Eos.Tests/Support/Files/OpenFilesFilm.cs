@@ -9,7 +9,8 @@ namespace Eos.Tests.Support.Files;
 
 /// <summary>
 /// One seeded run of clients that open, write, cut, read, sync, close, rename, remove and vanish, some at the same
-/// time, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step.
+/// time, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. With
+/// an even seed all services run.
 /// </summary>
 internal sealed class OpenFilesFilm
 {
@@ -32,7 +33,7 @@ internal sealed class OpenFilesFilm
         Chances = new Chances(seed);
         World = new SimServers(Chances, nodes: 5);
         Model = new FileModel(World, Folders.ToDictionary(MakeFolder));
-        _nemesis = new FileNemesis(World, Model);
+        _nemesis = new FileNemesis(World, Model, hasServices: seed % 2 == 0);
         _blocks = Chances.Pick([0, 0, 0, 0, 0, 0, 0, 2, 2, 6]);
         World.Loop.Lagging = Chances.Pick([0, 0.1, 0.5]);
     }

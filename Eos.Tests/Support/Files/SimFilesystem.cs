@@ -85,6 +85,20 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     public void End(TransferId transfer) => Handle(new End(transfer));
 
+    /// <summary>An order of a job, which waits for the result.</summary>
+    public void Take(ReplicaOrder order, Action<object> answer)
+    {
+        foreach (var effect in IsDead ? [] : FilesystemRules.Next(_state, order, Facts).Effects)
+        {
+            if (effect is FilesystemEffect.Reply refusal)
+                answer(refusal.Message);
+            else if (effect is FilesystemEffect.ToRestorer)
+                _restorer.Take(order, answer);
+            else if (DiskJob.For(effect, Disk, Facts, () => FstProtocol.FsSystem.None) is var job)
+                _lane.Run(job.Run, job.Failed, answer);
+        }
+    }
+
     /// <summary>Returns the reply, if there is one.</summary>
     public object? Handle(object input)
     {

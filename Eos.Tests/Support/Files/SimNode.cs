@@ -63,7 +63,7 @@ internal sealed class SimProcess
     public static readonly TimeSpan ResumeTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Its timeouts are of real time, so none may end.</summary>
-    private static readonly TransferSettings Settings = TransferSettings.From(
+    public static readonly TransferSettings Settings = TransferSettings.From(
         new Settings(Eos.Kernel.Settings.Reference, "eos.http")
     ) with
     {

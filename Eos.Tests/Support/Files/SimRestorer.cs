@@ -9,6 +9,24 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
 {
     private readonly Restorer _restorer = new(fs, new SimPeers(world, () => fs.IsDead));
     private readonly Dictionary<(FileId, RestoreTask), TaskCompletionSource> _running = [];
+    private readonly RestoreWork _work = new(
+        fs,
+        new SimPeers(world, () => fs.IsDead),
+        RestoreSettings.From(new Settings(Settings.Reference, "eos.fst.restore")),
+        SimProcess.Settings
+    );
+    private readonly Dictionary<OpId, Task<OrderResult>> _orders = [];
+
+    /// <summary>A repetition starts nothing twice.</summary>
+    public void Take(ReplicaOrder order, Action<object> answer) =>
+        world.Loop.Start(async () =>
+        {
+            if (!_orders.TryGetValue(order.Id, out var result))
+                _orders[order.Id] = result = RunAsync(order);
+            await result;
+            if (!fs.IsDead)
+                answer(await result);
+        });
 
     public void Take(object message)
     {
@@ -32,6 +50,12 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
             return;
         if (await Task.WhenAny(ended.Task, world.Loop.PauseAsync(patience)) != ended.Task)
             throw new EosException(Errno.TryAgain, $"filesystem {fs.Id} is repairing file {file}");
+    }
+
+    private async Task<OrderResult> RunAsync(ReplicaOrder order)
+    {
+        await world.Loop.LagAsync();
+        return (await _work.RunAsync(_work.JobOf(order)!)).ResultOf(order)!;
     }
 
     private ChainGrant GrantOf(string text)

@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Operations;
 using Eos.Tests.Support.Raft;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
@@ -47,6 +48,9 @@ internal sealed class SimServers
     /// <summary>What has happened, for whoever looks into a failure.</summary>
     public List<string> Story { get; } = [];
 
+    /// <summary>How many jobs of each service have written a copy.</summary>
+    public Dictionary<string, int> Jobs { get; } = [];
+
     /// <summary>The chance of each message, and of each piece of a transfer, to be lost.</summary>
     public double Losing { get; set; }
 
@@ -61,6 +65,13 @@ internal sealed class SimServers
     {
         Story.Add($"{Eos.Now.Nanoseconds / 1_000_000 % 100_000_000, 8} {line}");
         Assert.True(Story.Count < 5000, "something goes on without end");
+    }
+
+    public void NoteJob(string name, JobResult result)
+    {
+        if (result.Failure is null)
+            Jobs[name] = Jobs.GetValueOrDefault(name) + 1;
+        Note($"{name}: {result.Failure?.Text ?? "done"}");
     }
 
     /// <summary>Asks the gateway, whose orders go to the filesystems.</summary>
@@ -121,7 +132,7 @@ internal sealed class SimServers
             Send(() => answered(answer));
         });
 
-    private void Order(FstProtocol.IOrder order)
+    public void Order(FstProtocol.IOrder order)
     {
         var gate = this[order.Fs].Process.Gate;
         Send(() => gate.Handle(order));

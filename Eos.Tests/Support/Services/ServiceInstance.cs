@@ -177,7 +177,10 @@ public sealed class ServiceInstance : IAsyncLifetime
                 fs => _filesystems.TryGetValue(fs, out var own) && own.Node == number ? own.Filesystem.Gate : null,
                 () => _keys,
                 SystemClock.Instance
-            );
+            )
+            {
+                Gateway = () => Client,
+            };
             _servers.Add(
                 await HttpDoors.StartAsync(
                     DataPort.Settings,

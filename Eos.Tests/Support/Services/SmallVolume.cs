@@ -10,6 +10,11 @@ internal sealed class SmallVolume : IVolume
 
     private static readonly IVolume Real = LocalVolume.Instance;
 
+    private int _waiting;
+
+    /// <summary>Opens that are held up.</summary>
+    public int Waiting => _waiting;
+
     /// <summary>Files are opened for writing only while it is set.</summary>
     public ManualResetEventSlim Writable { get; } = new(true);
 
@@ -31,7 +36,12 @@ internal sealed class SmallVolume : IVolume
     public IVolumeFile Open(string path, FileMode mode, FileAccess access, bool isExclusive, FileOptions options)
     {
         if (access != FileAccess.Read)
+        {
+            Interlocked.Increment(ref _waiting);
             Writable.Wait(Eventually.Patience);
+            Interlocked.Decrement(ref _waiting);
+        }
+
         return Real.Open(path, mode, access, isExclusive, options);
     }
 

@@ -30,14 +30,14 @@ internal sealed class TestSpace(ServiceInstance eos, string name)
         return [.. added];
     }
 
-    /// <summary>Returns when the file has its name on all its disks.</summary>
+    /// <summary>Returns when the file has its name on all its disks. The record gets it after the bytes.</summary>
     public async Task<FileRecord> PutAsync(string file, int size = 5000)
     {
         _files[file] = HttpFiles.Bytes(_files.Count + 1, size);
         await eos.Client.PutAsync(PathOf(file), new MemoryStream(_files[file]));
         var record = await RecordAsync(file);
         await Eventually.True(
-            () => record.Content.Locations.All(fs => File.Exists(OnDisk(fs, record))),
+            () => record.Content.Locations.All(fs => File.Exists(OnDisk(fs, record) + ".rec")),
             "all copies are kept"
         );
         return record;

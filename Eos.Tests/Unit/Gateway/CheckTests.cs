@@ -146,6 +146,66 @@ public sealed class CheckTests
         Assert.Equal(["/eos/dev/d: says that its quota usage is 0:0=1,4,5, but it is 0:0=1,3,3"], Check());
     }
 
+    [Fact]
+    public void A_sum_that_is_on_its_way_is_no_difference()
+    {
+        _eos.Put("/eos/dev/d/f", size: 9);
+        Report(replicas: 6);
+
+        Assert.Empty(Check());
+        Assert.Equal(["/eos/dev/d"], _eos.Parts.SelectMany(part => part.Rows).Select(row => row.Path));
+    }
+
+    [Fact]
+    public void A_sum_that_nobody_is_going_to_report_is_wrong()
+    {
+        _eos.Put("/eos/dev/d/f", size: 9);
+        Report(replicas: 6);
+        _eos.Damage(IdOf("/eos/dev/d"), s => s with { Totals = s.Totals with { IsDue = false } });
+
+        Assert.StartsWith("/eos/dev/d: its parent counts 1 files, 0 directories, 3 bytes", Assert.Single(Check()));
+    }
+
+    [Fact]
+    public void What_changes_during_the_check_is_no_difference()
+    {
+        Report(replicas: 10_000);
+        var changes = 0;
+        _eos.Meanwhile = () =>
+        {
+            var meanwhile = _eos.Meanwhile;
+            _eos.Meanwhile = null;
+            _eos.Put($"/eos/dev/a/b/n{changes++ % 3}", size: (ulong)changes);
+            _eos.Meanwhile = meanwhile;
+        };
+
+        Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h))).Faults);
+        Assert.True(changes > 10);
+    }
+
+    [Fact]
+    public void From_each_of_its_positions_it_finds_what_was_not_told_before()
+    {
+        _eos.Configure("walk-pause = 10ms");
+        _eos.Meanwhile = () => _eos.Now += TimeSpan.FromMilliseconds(10);
+        A_row_without_an_entry_and_an_entry_without_a_row_are_named();
+        _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Counts = s.Counts with { Files = 7 } });
+        var all = Check().ToHashSet();
+        var parts = _eos.Parts.ToList();
+        Assert.Contains(parts, part => part.At.StartsWith("/eos/dev/a/", StringComparison.Ordinal));
+
+        for (var i = 0; i < parts.Count; i++)
+        {
+            _eos.Parts.Clear();
+            var rest = Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h) { After = parts[i].At }));
+            var told = parts.Take(i + 1).Concat(_eos.Parts).SelectMany(part => part.Faults);
+            Assert.Equal(all, told.Select(fault => fault.Text).ToHashSet());
+            Assert.Equal(4 - parts[i].Files, rest.Files);
+        }
+
+        Assert.Equal(Errno.Invalid, _eos.Refusal(h => new CheckNamespace(h) { After = "files:x" }));
+    }
+
     private static ImmutableSortedDictionary<string, string> Words(params (string Key, string Value)[] words) =>
         words.ToImmutableSortedDictionary(w => w.Key, w => w.Value, StringComparer.Ordinal);
 }

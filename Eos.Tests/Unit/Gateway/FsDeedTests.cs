@@ -62,7 +62,7 @@ public sealed class FsDeedTests
             Lines("fs clone 1 2")
         );
         var job = Assert.Single(queued);
-        Assert.Equal((File("/eos/dev/a").Id, "1", "2"), (job.File, job.Text, job.Slot));
+        Assert.Equal((File("/eos/dev/a").Id, "copy to filesystem 2 from 1", "2"), (job.File, job.Text, job.Slot));
         Lines("fs config 2 configstatus=ro");
         Assert.StartsWith(
             "error: /eos/dev/a: filesystem 2 takes nothing",

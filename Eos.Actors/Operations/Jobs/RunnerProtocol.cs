@@ -1,16 +1,21 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
 using Eos.Master;
-using Eos.Operations;
 using Eos.Wire;
 
-namespace Eos.Admin;
+namespace Eos.Operations;
 
 /// <summary>What commands tell the runner of services. All nodes are told, and only the master has one.</summary>
 internal static class RunnerProtocol
 {
     /// <summary>The runner's name among the services of the master.</summary>
     public const string Name = "jobs";
+
+    /// <summary>The services that have queues.</summary>
+    public const string Repair = "repair",
+        Clone = "clone",
+        Converter = "converter",
+        Fsck = "fsck";
 
     /// <summary>Changes the queue of a service. Answered <see cref="JobsChanged"/> when that is stored.</summary>
     public sealed record ChangeJobs(string Service, ImmutableArray<StoredJob> Added, ImmutableArray<StoredJob> Removed);
@@ -20,6 +25,20 @@ internal static class RunnerProtocol
     /// <summary>False: no master has answered in time. Sending it again is harmless.</summary>
     public static async Task<bool> SendAsync(IOperationContext context, ChangeJobs change, TimeSpan patience) =>
         !(await context.AskNodesAsync($"{MasterProtocol.Name}/*/{Name}", change, patience, _ => true)).IsEmpty;
+
+    /// <summary>Queues a job unless its slot has one. False: no master has answered, or there are no queues.</summary>
+    public static async Task<bool> QueueAsync(
+        IOperationContext context,
+        string service,
+        StoredJob job,
+        TimeSpan patience
+    ) =>
+        await context.ReadRowsAsync(ServiceRows.Jobs, ServiceRows.Key(service, job.File, job.Slot), default, 1)
+            is { } there
+        && (
+            there.Rows.Any(row => StoredJob.Shape.Decode(row.Value).Slot == job.Slot)
+            || await SendAsync(context, new ChangeJobs(service, [job], []), patience)
+        );
 }
 
 /// <summary>The bytes of <see cref="RunnerProtocol"/>.</summary>

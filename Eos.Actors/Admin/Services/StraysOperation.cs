@@ -1,0 +1,50 @@
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// One page of the copies that fsck has found and the namespace does not name, a record each. The one line is the value
+/// of `after` for the next page; the last page has none.
+/// </summary>
+/// <param name="cleans">Only orphans, of the filesystem `fsid` or of all, and their deletion is queued.</param>
+internal sealed class StraysOperation(AdminFacts asked, bool cleans, OperationFacts facts)
+    : Operation(asked.Request.Head, asked.Who, facts)
+{
+    private const int PageSize = 300;
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var hex = asked.Option("after");
+        if (hex.Length % 2 != 0 || !hex.All(char.IsAsciiHexDigit))
+            return Refuse(Errno.Invalid, $"'{hex}' is no position");
+
+        var page = await Context.ReadRowsAsync(ServiceRows.Strays, default, Convert.FromHexString(hex), PageSize);
+        var strays = page?.Rows.Select(Stray.Read).Where(stray => !cleans || IsCleaned(stray)).ToList() ?? [];
+        if (cleans && strays.Count > 0 && !await QueueAsync(strays))
+            return new Unknown(Op, "the master has not answered");
+
+        var records = strays.Select(stray =>
+            AdminRecord.Empty.Add("fxid", stray.File.ToString()).Add("faults", $"{stray.Fs}:{stray.Tag}")
+        );
+        return new Report(Op, [.. records], page?.More == true ? [Convert.ToHexString(page.Rows[^1].Key.Span)] : []);
+    }
+
+    private bool IsCleaned(Stray stray) =>
+        stray.Tag == Finding.OrphanTag && (!asked.Has("fsid") || asked.Option("fsid") == stray.Fs.ToString());
+
+    private Task<bool> QueueAsync(List<Stray> orphans)
+    {
+        var jobs = orphans.Select(stray => new StoredJob(
+            stray.File,
+            stray.Fs.ToString(),
+            $"delete the orphan on filesystem {stray.Fs}",
+            default,
+            Op
+        ));
+        var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Fsck, [.. jobs], []);
+        return RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience);
+    }
+}

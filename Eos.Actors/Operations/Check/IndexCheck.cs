@@ -1,0 +1,182 @@
+using System.Buffers.Binary;
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Compares entries with their rows, and rows with their entries. A directory stores both in one step, so what differs
+/// is wrong if the first of the two is the same before and after the look at the other.
+/// </summary>
+internal sealed class IndexCheck(IOperationContext context, TreeReport report, OperationFacts facts)
+{
+    /// <summary>Those in which every row stands for something in a directory.</summary>
+    public static readonly string[] Indexes =
+    [
+        NamespaceIndex.Files,
+        NamespaceIndex.Directories,
+        NamespaceIndex.Replicas,
+        NamespaceIndex.Incomplete,
+    ];
+
+    private const int PageSize = 1000;
+    private const int MostWaiting = 20_000;
+
+    private readonly Dictionary<string, RowSums> _walked = Indexes.ToDictionary(index => index, _ => new RowSums());
+    private readonly List<(Row Row, NamespaceIndex.Spot Entry)> _waiting = [];
+
+    public bool IsFull => _waiting.Count >= MostWaiting;
+
+    public void Add(DirectoryId directory, DirectoryEntry entry)
+    {
+        foreach (var row in RowsOf(directory, entry))
+        {
+            _walked[row.Index].Add(row.Key, row.Value);
+            _waiting.Add((row, new NamespaceIndex.Spot(directory, entry.Name)));
+        }
+    }
+
+    /// <summary>Names the entries that were added and lack a row.</summary>
+    public async Task CompareEntriesAsync()
+    {
+        foreach (var ofIndex in _waiting.GroupBy(waiting => waiting.Row.Index))
+        {
+            var suspects = await IndexProbe.FindMissingAsync(
+                context,
+                ofIndex.Key,
+                ofIndex,
+                waiting => waiting.Row.Key,
+                (waiting, found) => found.Value.Span.SequenceEqual(waiting.Row.Value)
+            );
+            foreach (var (row, entry) in suspects)
+            {
+                if (await HasEntryAsync(row, entry) && !await IsStoredAsync(row) && await HasEntryAsync(row, entry))
+                    report.Fail("/", Errno.BadMessage, $"{row}: has no row in the index");
+            }
+        }
+
+        _waiting.Clear();
+    }
+
+    /// <summary>Names the rows that lack an entry. Those whose sums the walk has met need no question.</summary>
+    /// <param name="after">The key after which an earlier run has stopped.</param>
+    public async Task CompareRowsAsync(string index, byte[] after)
+    {
+        var read = new RowSums();
+        await ScanAsync(index, default, rows =>
+        {
+            rows.ForEach(row => read.Add(row.Key, row.Value));
+            return Task.CompletedTask;
+        });
+        var doubted = _walked[index].Differences(read);
+        if (doubted.Count == 0)
+            return;
+
+        await ScanAsync(index, after, async rows =>
+        {
+            foreach (var row in await FindLoneAsync(rows.FindAll(row => doubted.Contains(RowSums.BucketOf(row.Key)))))
+            {
+                if (await IsStoredAsync(row) && await FindLoneAsync([row]) is [_] && await IsStoredAsync(row))
+                    report.Fail("/", Errno.BadMessage, $"{row}: is a row of the index and no entry");
+            }
+
+            report.At = rows.Count == 0 ? report.At : new CheckPosition(index, rows[^1].Key).ToString();
+        });
+    }
+
+    /// <summary>Rows of these indexes, by filesystem.</summary>
+    public async Task<Dictionary<FsId, ulong>> CountByFilesystemAsync(params string[] indexes)
+    {
+        var counts = new Dictionary<FsId, ulong>();
+        foreach (var index in indexes)
+            await ScanAsync(index, default, rows =>
+            {
+                foreach (var fs in rows.Select(row => NamespaceIndex.FsOf(row.Key)))
+                    counts[fs] = counts.GetValueOrDefault(fs) + 1;
+                return Task.CompletedTask;
+            });
+        return counts;
+    }
+
+    private static IEnumerable<Row> RowsOf(DirectoryId directory, DirectoryEntry entry) =>
+        from row in IndexRules.RowsOf(directory, entry)
+        where Indexes.Contains(row.Index)
+        select new Row(row.Index, row.Key, row.Value);
+
+    private async Task ScanAsync(string index, ReadOnlyMemory<byte> after, Func<List<Row>, Task> take)
+    {
+        while (await context.ReadRowsAsync(index, default, after, PageSize) is { } page)
+        {
+            var rows = page.Rows.Select(row => new Row(index, row.Key.ToArray(), row.Value.ToArray()));
+            await take([.. rows.Where(row => !row.IsDetached)]);
+            await report.SendIfDueAsync();
+            if (!page.More)
+                return;
+
+            after = page.Rows[^1].Key;
+        }
+    }
+
+    private async Task<bool> IsStoredAsync(Row row) =>
+        await context.ReadRowsAsync(row.Index, row.Key, default, 1) is { Rows: [var found] }
+        && found.Value.Span.SequenceEqual(row.Value);
+
+    private async Task<bool> HasEntryAsync(Row row, NamespaceIndex.Spot spot) =>
+        await context.AskDirectoryAsync(new DirectoryProtocol.Lookup(spot.Directory, facts.NewOp(), spot.Name, null))
+            is DirectoryProtocol.Found { Entry: { } entry }
+        && RowsOf(spot.Directory, entry).Any(row.IsSame);
+
+    /// <summary>The rows of one index that their directories have no entry for.</summary>
+    private async Task<List<Row>> FindLoneAsync(List<Row> rows)
+    {
+        var questions = rows.GroupBy(row => NamespaceIndex.DirectoryOf(row.Value))
+            .SelectMany(ofDirectory => ofDirectory.Chunk(ofDirectory.First().IsOfFile ? LookupFiles.Most : 1));
+        var lone = new List<Row>();
+        foreach (var some in questions.Chunk(facts.Settings.WalkWidth))
+        {
+            foreach (var answer in Array.ConvertAll(some, FindLoneInDirectoryAsync))
+                lone.AddRange(await answer);
+        }
+
+        return lone;
+    }
+
+    private async Task<IEnumerable<Row>> FindLoneInDirectoryAsync(Row[] rows)
+    {
+        if (!rows[0].IsOfFile)
+            return await HasEntryAsync(rows[0], NamespaceIndex.SpotOf(rows[0].Value)) ? [] : rows;
+
+        var directory = NamespaceIndex.DirectoryOf(rows[0].Value);
+        var files = rows.Select(row => new FileId(BinaryPrimitives.ReadUInt64BigEndian(row.Key.AsSpan(^8))));
+        var reply = await context.AskDirectoryAsync(new LookupFiles(directory, facts.NewOp(), [.. files]));
+        var due = (reply as FilesFound)?.Files.SelectMany(entry => RowsOf(directory, entry)).ToList() ?? [];
+        return rows.Where(row => !due.Exists(row.IsSame));
+    }
+
+    private sealed record Row(string Index, byte[] Key, byte[] Value)
+    {
+        public bool IsOfFile => Index != NamespaceIndex.Directories;
+
+        /// <summary>A removed file whose replicas wait to be deleted has a row and no entry.</summary>
+        public bool IsDetached => Index == NamespaceIndex.Files && NamespaceIndex.SpotOf(Value).Name.Length == 0;
+
+        public bool IsSame(Row other) =>
+            Index == other.Index && Key.SequenceEqual(other.Key) && Value.SequenceEqual(other.Value);
+
+        public override string ToString() => NamespaceIndex.Describe(Index, Key, Value);
+    }
+}
+
+/// <summary>Where a check is after its walk: `INDEX:KEY`. During the walk it is at a path.</summary>
+internal sealed record CheckPosition(string Index, byte[] After)
+{
+    public static CheckPosition? Parse(string text) =>
+        text.Split(':') is [var index, var hex]
+        && IndexCheck.Indexes.Contains(index)
+        && hex.Length % 2 == 0
+        && hex.All(char.IsAsciiHexDigit)
+            ? new CheckPosition(index, Convert.FromHexString(hex))
+            : null;
+
+    public override string ToString() => $"{Index}:{Convert.ToHexStringLower(After)}";
+}

@@ -1,0 +1,59 @@
+using Eos.Kv;
+
+namespace Eos.Operations;
+
+/// <summary>Finds rows of an index by their keys. Keys that lie near each other share one reading.</summary>
+internal static class IndexProbe
+{
+    private const int PageSize = 256;
+
+    private static readonly Comparer<ReadOnlyMemory<byte>> Order = Comparer<ReadOnlyMemory<byte>>.Create(
+        (a, b) => a.Span.SequenceCompareTo(b.Span)
+    );
+
+    /// <summary>
+    /// The things whose keys have no row, or one that does not fit. None if the instance keeps no rows.
+    /// </summary>
+    /// <param name="keyOf">All keys of the index have this length.</param>
+    public static async Task<List<T>> FindMissingAsync<T>(
+        IOperationContext context,
+        string index,
+        IEnumerable<T> things,
+        Func<T, byte[]> keyOf,
+        Func<T, KvRow, bool>? fits = null
+    )
+    {
+        var left = new Queue<(ReadOnlyMemory<byte> Key, T Thing)>(
+            things.Select(thing => (Key: (ReadOnlyMemory<byte>)keyOf(thing), thing)).OrderBy(next => next.Key, Order)
+        );
+        var missing = new List<T>();
+        while (
+            left.TryPeek(out var first)
+            && await context.ReadRowsAsync(index, default, Before(first.Key), left.Count == 1 ? 1 : PageSize)
+                is { } page
+        )
+        {
+            var keys = page.Rows.Select(row => row.Key).ToList();
+            while (left.TryPeek(out var next) && (!page.More || Order.Compare(next.Key, keys[^1]) <= 0))
+            {
+                var at = keys.BinarySearch(left.Dequeue().Key, Order);
+                if (at < 0 || fits?.Invoke(next.Thing, page.Rows[at]) == false)
+                    missing.Add(next.Thing);
+            }
+        }
+
+        return missing;
+    }
+
+    private static byte[] Before(ReadOnlyMemory<byte> key)
+    {
+        var before = key.ToArray();
+        var last = before.AsSpan().LastIndexOfAnyExcept((byte)0);
+        if (last < 0)
+            return [];
+
+        before[last]--;
+        before.AsSpan(last + 1).Fill(byte.MaxValue);
+        return before;
+    }
+}

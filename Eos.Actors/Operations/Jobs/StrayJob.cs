@@ -1,0 +1,119 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Finds out what a copy without a row in the index is. Its file takes it if it lacks one, and has it deleted if all
+/// its own copies are read and found right.
+/// </summary>
+internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOperation(item, start)
+{
+    /// <summary>False: an unregistered copy is only named.</summary>
+    public bool Repairs { get; init; }
+
+    /// <summary>An administrator wants it deleted if it has no file.</summary>
+    public bool DeletesOrphan { get; init; }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        if (Places.PresenceOf(fs) != Presence.Online)
+            return Facts.View().Filesystems.ContainsKey(fs)
+                ? Ended(new Refusal(Errno.NetworkUnreachable, $"filesystem {fs} is offline"))
+                : Concluded("");
+
+        // copies come and go: only one that lies there between two looks at the index is astray
+        if (await IsIndexedAsync())
+            return Concluded("");
+
+        var order = new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, new(Item.File.Value - 1), "") { Limit = 1 };
+        var list = (await Context.OrderAsync([order]))[0];
+        if (!list.IsDone)
+            return Ended(FailureOf(list));
+        if (list.Listed is not [var record] || record.File != Item.File || await IsIndexedAsync())
+            return Concluded("");
+        if (await FindAsync() is not { } found)
+            return await ConcludeOrphanAsync(record);
+        if (!Repairs)
+            return Concluded(Finding.UnregisteredTag);
+
+        var failure = await RepairAsync(found, record);
+        return Concluded(failure is null ? "" : Finding.UnregisteredTag, failure);
+    }
+
+    private JobResult Concluded(string tag, Refusal? failure = null) =>
+        Ended(failure) with
+        {
+            Stray = new Stray(Item.File, fs, tag),
+        };
+
+    private async Task<bool> IsIndexedAsync() =>
+        await HasRowAsync(NamespaceIndex.Replicas) || await HasRowAsync(NamespaceIndex.Unlinked);
+
+    private async Task<bool> HasRowAsync(string index) =>
+        await Context.ReadRowsAsync(index, NamespaceIndex.Key(fs, Item.File), default, 1) is not { Rows: [] };
+
+    private async Task<JobResult> ConcludeOrphanAsync(ReplicaRecord record)
+    {
+        if (await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(Item.File)) is { Name.Length: > 0 })
+            return Ended(new Refusal(Errno.TryAgain, "the file is being renamed"));
+
+        if (!DeletesOrphan)
+            return Concluded(Finding.OrphanTag);
+
+        // the order has no answer: the job is done when a later try misses the copy
+        Context.Order([new FstProtocol.DropReplicas(fs, record.Directory, [Item.File])]);
+        return Concluded(Finding.OrphanTag, new Refusal(Errno.TryAgain, $"filesystem {fs} is deleting it"));
+    }
+
+    private async Task<Refusal?> RepairAsync(FoundFile found, ReplicaRecord record)
+    {
+        var content = found.Record.Content;
+        var isSame = record.Open == found.Record.Open;
+        if (!isSame && record.Generation > content.Generation)
+            return new Refusal(Errno.Exists, $"filesystem {fs} has newer bytes than the namespace: see 'ns salvage'");
+
+        var health = Places.Judge(content);
+        if (isSame && content.Locations.Length < content.Layout.Stripes)
+        {
+            var sources = SourcesOf(health, null).DefaultIfEmpty(fs);
+            var condition = new PlaceCondition(content.Locations, RepairYield);
+            return await RunOrderAsync(OrderFor(fs, OrderKind.Copy, found, sources) with { Condition = condition }, 0);
+        }
+
+        return await WhyNotWholeAsync(found, health) ?? await DropAsync(found);
+    }
+
+    private async Task<Refusal?> WhyNotWholeAsync(FoundFile found, FileHealth health)
+    {
+        var lacking = new Refusal(Errno.InputOutput, $"the copy on filesystem {fs} stays: the file lacks good copies");
+        if (health.State != FileState.Healthy)
+            return lacking;
+
+        var places = found.Record.Content.Locations;
+        var results = await Context.OrderAsync([
+            .. places.Select(place => OrderFor(place, OrderKind.Verify, found, places)),
+        ]);
+        return results.All(result => result.IsGood) ? null : lacking;
+    }
+
+    private async Task<Refusal?> DropAsync(FoundFile found)
+    {
+        var file = found.Record;
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.DropReplica(
+            found.Parent,
+            call,
+            found.Entry.Name,
+            fs
+        )
+        {
+            Keeping = new(file.Id, file.Open, file.Content.Generation, file.Content.Locations),
+            IsUnregistered = true,
+        });
+        return reply is DirectoryProtocol.Done ? null : RefusalOf(reply, found.Entry.Name);
+    }
+}

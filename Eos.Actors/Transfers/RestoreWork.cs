@@ -1,0 +1,176 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>Does one job of a filesystem's restorer, and says how it has ended.</summary>
+internal sealed class RestoreWork(
+    IFilesystemGate gate,
+    IPeers peers,
+    RestoreSettings settings,
+    TransferSettings transfers
+)
+{
+    private readonly Restorer _restorer = new(gate, peers);
+    private readonly FileConverter _converter = new(gate, peers, transfers);
+    private readonly OpSource _ops = OpSource.Fresh();
+
+    /// <summary>Null: a capability can't be read.</summary>
+    public RestoreJob? JobOf(RestoreTask task, string source, string target = "")
+    {
+        if (SignedCapability.Peek(source) is not { Places.IsEmpty: false } from)
+            return null;
+
+        var job = new RestoreJob(task, new ChainGrant(from, source, from.Locations.IndexOf(gate.Id)), null);
+        if (task != RestoreTask.Convert)
+            return job;
+        return SignedCapability.Peek(target) is { } to ? job with { Target = new ChainGrant(to, target, 0) } : null;
+    }
+
+    public RestoreJob? JobOf(ReplicaOrder order) =>
+        JobOf(TaskOf(order), order.Capability, order.Target) is { } job
+            ? job with
+            {
+                Order = order,
+                Replaces = order.Replaces,
+                Ordinal = (int)order.Ordinal,
+            }
+            : null;
+
+    public async Task<RestoreEnd> RunAsync(RestoreJob job)
+    {
+        var verdict = default(CopyVerdict);
+        try
+        {
+            job.Cancel.ThrowIfCancellationRequested();
+            if (job.Target is { } target)
+            {
+                await _converter.ConvertAsync(job.Grant, target, job.Cancel);
+                return new RestoreEnd(job, RestoreOutcome.Made);
+            }
+
+            if (job.Task == RestoreTask.Correct)
+                return new RestoreEnd(job, RestoreOutcome.Corrected)
+                {
+                    Correction = await _restorer.CorrectAsync(job, _ops.Next()),
+                };
+
+            verdict = await _restorer.JudgeAsync(
+                job.Grant.Capability,
+                job.Task != RestoreTask.Look,
+                job.Rate,
+                job.Cancel
+            );
+            var began = Throttle.Now;
+            var outcome = await MendAsync(job, verdict.Kind);
+            if (job.Grant.Capability.IsBackground)
+                await gate.Meter.Throttle.YieldAsync(began, CancellationToken.None);
+            return new RestoreEnd(job, outcome) { Verdict = verdict };
+        }
+        catch (Exception) when (job.Cancel.IsCancellationRequested)
+        {
+            return new RestoreEnd(job, RestoreOutcome.GivenUp);
+        }
+        catch (EosException failure)
+        {
+            return new RestoreEnd(job, OutcomeOf(job, failure.Why))
+            {
+                Verdict = verdict,
+                Failure = new Refusal(failure.Why, failure.Message),
+            };
+        }
+        catch (DiskFault failure)
+        {
+            return new RestoreEnd(job, RestoreOutcome.Failed)
+            {
+                Verdict = verdict,
+                Failure = new Refusal(failure.Why, failure.Message),
+            };
+        }
+        catch (PeerFault failure)
+        {
+            return new RestoreEnd(job, RestoreOutcome.Failed)
+            {
+                Verdict = verdict,
+                Failure = new Refusal(failure.Why, failure.Message),
+            };
+        }
+    }
+
+    private static RestoreTask TaskOf(ReplicaOrder order) =>
+        order.Kind switch
+        {
+            OrderKind.Copy => RestoreTask.Attach,
+            OrderKind.Repair => RestoreTask.Heal,
+            OrderKind.Convert => RestoreTask.Convert,
+            OrderKind.Verify => RestoreTask.Verify,
+            _ => RestoreTask.Look,
+        };
+
+    private async Task<RestoreOutcome> MendAsync(RestoreJob job, ReplicaFault? fault)
+    {
+        switch (job.Task)
+        {
+            case RestoreTask.Look or RestoreTask.Verify:
+                return RestoreOutcome.Seen;
+            case RestoreTask.Heal when fault is null:
+                return RestoreOutcome.Good;
+            case RestoreTask.Attach when fault is null && !job.IsStripe:
+                await _restorer.AttachAsync(job);
+                return RestoreOutcome.Made;
+            default:
+                await _restorer.MakeAsync(job, fault);
+                return RestoreOutcome.Made;
+        }
+    }
+
+    /// <summary>A service hears every refusal at once, and decides by itself when to try again.</summary>
+    private RestoreOutcome OutcomeOf(RestoreJob job, Errno why) =>
+        why switch
+        {
+            _ when job.Order?.Lease > TimeSpan.Zero => RestoreOutcome.Failed,
+            Errno.NoEntry when job.Task == RestoreTask.Heal => RestoreOutcome.Good, // the directory has no such file
+            Errno.Exists when job.IsStripe => RestoreOutcome.Good, // somebody else has made the last missing one
+            Errno.Busy or Errno.TryAgain when job.Target is null && job.Tries < settings.Tries => RestoreOutcome.NotNow,
+            _ => RestoreOutcome.Failed,
+        };
+}
+
+internal enum RestoreOutcome
+{
+    Seen = 1,
+    Good = 2,
+    Made = 3,
+    Failed = 4,
+    NotNow = 5,
+    Corrected = 6,
+    GivenUp = 7,
+}
+
+internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
+{
+    public CopyVerdict Verdict { get; init; }
+
+    public Refusal? Failure { get; init; }
+
+    public FstProtocol.CorrectFile? Correction { get; init; }
+
+    /// <summary>Null: it was given up.</summary>
+    public OrderResult? ResultOf(ReplicaOrder order) =>
+        this switch
+        {
+            { Outcome: RestoreOutcome.GivenUp } => null,
+            { Outcome: not RestoreOutcome.Good, Failure: { } failure } => OrderResult.Of(
+                order,
+                failure.Why,
+                failure.Text
+            ),
+            { Outcome: RestoreOutcome.Seen } => OrderResult.Of(order) with
+            {
+                Fault = Verdict.Fault,
+                Stripe = Verdict.Stripe,
+                Length = Verdict.Length,
+            },
+            _ => OrderResult.Of(order),
+        };
+}

@@ -1,0 +1,139 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>What fsck reports, and what it repairs.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Fact]
+    public async Task Fsck_reports_a_replica_that_has_grown_and_repairs_it_when_it_may()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var file = await space.PutAsync("f");
+        await RefusedAsync(Errno.Invalid, "only while it collects", "fsck config repair on");
+        await SetAsync("service config repair status=", "off", "on");
+        await File.AppendAllTextAsync(space.OnDisk(file.Content.Locations[0], file), "x");
+        await CollectAsync();
+
+        await SaysAsync($"tag=\"d_mem_sz_diff\" count=1 fxid={file.Id}", "fsck report -i");
+        Assert.Contains("\nd_mem_sz_diff=1\n", await MustAsync("fsck stat -m"));
+        await MustAsync("fsck config repair on");
+        await SaysAsync("^$", "fsck report");
+        await space.WholeAsync();
+    }
+
+    [Fact]
+    public async Task A_repair_that_is_asked_for_reads_all_bytes()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var file = await space.PutAsync("f");
+        var right = await File.ReadAllBytesAsync(space.OnDisk(file.Content.Locations[1], file));
+        space.Damage(file.Content.Locations[1], file);
+
+        Assert.Contains("repair successful", await MustAsync($"fsck repair --fxid {file.Id}"));
+        Assert.Equal(right, await File.ReadAllBytesAsync(space.OnDisk(file.Content.Locations[1], file)));
+    }
+
+    [Fact]
+    public async Task An_unregistered_copy_is_taken_if_its_file_lacks_one_and_deleted_if_not()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        await SetAsync("service config repair status=", "off", "on");
+        var lacking = await space.PutAsync("lacking");
+        var whole = await space.PutAsync("whole");
+        await MustAsync($"file drop -f {space.PathOf("lacking")} {lacking.Content.Locations[0]}");
+        var surplus = CopyAside(space, whole);
+        await CollectAsync();
+
+        await SaysAsync($"tag=\"unreg_n\" count=2 fxid={lacking.Id},{whole.Id}", "fsck report -i");
+        await SetAsync("fsck config repair-category ", "unreg_n", "all");
+        await MustAsync("fsck config repair on");
+        await SaysAsync("^$", "fsck report --error unreg_n");
+        Assert.Equal(lacking.Content.Locations.Order(), (await space.RecordAsync("lacking")).Content.Locations.Order());
+        await Eventually.True(() => !File.Exists(surplus), "the surplus copy is deleted");
+        await space.WholeAsync();
+    }
+
+    [Fact]
+    public async Task An_unregistered_copy_stays_while_a_registered_one_is_bad()
+    {
+        var space = await NewSpaceAsync("plain", 0, 1);
+        var file = await space.PutAsync("f");
+        var only = CopyAside(space, file);
+        space.Damage(file.Content.Locations[0], file);
+        await CollectAsync();
+        await MustAsync("fsck config repair on");
+
+        await SaysAsync("stays: the file lacks good copies", "service status fsck");
+        Assert.True(File.Exists(only));
+    }
+
+    [Fact]
+    public async Task An_orphan_is_listed_until_a_command_deletes_it()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        var file = await space.PutAsync("f");
+        var path = space.OnDisk(space.Filesystems[0], file);
+        var saved = new[] { path, path + ".rec" }.ToDictionary(name => name, File.ReadAllBytes);
+        await MustAsync($"rm {space.PathOf("f")}");
+        await Eventually.Is(
+            () => Instance.RunAsync($"fileinfo fxid:{file.Id}"),
+            said => said.Code != 0,
+            "it is deleted"
+        );
+        foreach (var (name, bytes) in saved)
+            await File.WriteAllBytesAsync(name, bytes);
+        await CollectAsync();
+        await MustAsync("fsck config repair on");
+
+        await SaysAsync($"fsid={space.Filesystems[0]} tag=\"orphans_n\" count=1 fxid={file.Id}", "fsck report -a -i");
+        Assert.Contains("of 0 orphans", await MustAsync("fsck clean_orphans --fsid 9999"));
+        Assert.True(File.Exists(path));
+        Assert.Contains("of 1 orphans", await MustAsync("fsck clean_orphans"));
+        await SaysAsync("^$", "fsck report --error orphans_n");
+        Assert.False(File.Exists(path));
+    }
+
+    [Fact]
+    public async Task Only_with_best_effort_a_file_without_a_right_replica_takes_the_largest()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var file = await space.PutAsync("f");
+        var paths = file.Content.Locations.Select(fs => space.OnDisk(fs, file)).ToList();
+        var bytes = await File.ReadAllBytesAsync(paths[0]);
+        await File.WriteAllBytesAsync(paths[0], bytes[..1000]);
+        await File.WriteAllBytesAsync(paths[1], bytes[..3000]);
+        await CollectAsync();
+        await MustAsync("fsck config repair on");
+        await SaysAsync($"lost .*{space.PathOf("f")}", "health files");
+        await RefusedAsync(Errno.InputOutput, "", $"fsck repair --fxid {file.Id}");
+        Assert.Equal(5000ul, (await space.RecordAsync("f")).Content.Size);
+
+        await SetAsync("fsck config best-effort ", "on", "off");
+        await SaysAsync("^$", "fsck report");
+        var read = new MemoryStream();
+        await Instance.Client.GetAsync(space.PathOf("f"), read);
+        Assert.Equal(bytes[..3000], read.ToArray());
+        Assert.Equal(bytes[..3000], await File.ReadAllBytesAsync(paths[0]));
+    }
+
+    /// <summary>Puts a copy of a file on the filesystem that has none.</summary>
+    private static string CopyAside(TestSpace space, FileRecord file)
+    {
+        var from = space.OnDisk(file.Content.Locations[0], file);
+        var to = space.OnDisk(space.Filesystems.Except(file.Content.Locations).Single(), file);
+        Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+        File.Copy(from, to);
+        File.Copy(from + ".rec", to + ".rec");
+        return to;
+    }
+
+    private async Task CollectAsync()
+    {
+        await MustAsync("fsck config collect-interval-min 0.01");
+        await SetAsync("fsck config collect ", "on", "off");
+    }
+}

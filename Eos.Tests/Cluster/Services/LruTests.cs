@@ -1,0 +1,120 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>What the LRU service removes and converts, and what it leaves.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Fact]
+    public async Task Lru_removes_what_matches_whole_and_converts_by_rule()
+    {
+        var space = await NewSpaceAsync("plain", 0, 1);
+        await MustAsync($"mkdir {space.PathOf("empty")}");
+        await MustAsync($"attr set sys.lru.expire.empty=0s {space.PathOf("empty")}");
+        await RefusedAsync(
+            Errno.Invalid,
+            "REGEX:AGE",
+            $"attr set sys.lru.expire.match=log.*:1s,*.tmp:1s {space.Directory}"
+        );
+        await MustAsync($"attr set sys.lru.expire.match=log.*:0s,young:1h {space.Directory}");
+        await MustAsync($"convert rule {space.Directory} replica:2");
+        foreach (var name in (string[])["log1", "mylog1", "young"])
+            await space.PutAsync(name);
+        await StartLruAsync();
+
+        await SaysAsync("^mylog1\nyoung\n$", $"ls {space.Directory}");
+        await Eventually.Is(
+            () => space.RecordAsync("young"),
+            file => file.Content.Locations.Length == 2,
+            "it is converted"
+        );
+    }
+
+    [Fact]
+    public async Task Above_the_high_watermark_the_oldest_files_go_until_the_low_one()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await MustAsync($"quota set -g 99 -v 50k -p {space.Directory}");
+        await MustAsync($"attr set sys.lru.lowwatermark=40 {space.Directory}");
+        await MustAsync($"attr set sys.lru.highwatermark=80 {space.Directory}");
+        await MustAsync($"attr set sys.accounting.vos=atlas,cms {space.Directory}");
+        await space.PutManyAsync(9);
+        await StartLruAsync();
+
+        await SaysAsync("^f5\nf6\nf7\nf8\n$", $"ls {space.Directory}");
+        await SaysAsync(
+            "(?s)\"totalsize\": 50000,\\s+\"usedsize\": 20000,\\s+\"numberoffiles\": 4.*\"cms\"",
+            "accounting report"
+        );
+        await MustAsync($"quota rmnode --really-want -p {space.Directory}");
+    }
+
+    [Fact]
+    public async Task Versions_do_not_count_for_the_watermarks_in_any_later_walk()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await MustAsync($"quota set -g 99 -v 50k -p {space.Directory}");
+        await MustAsync($"attr set sys.versioning=9 {space.Directory}");
+        await MustAsync($"attr set sys.lru.lowwatermark=20 {space.Directory}");
+        await MustAsync($"attr set sys.lru.highwatermark=30 {space.Directory}");
+        await space.PutManyAsync(3);
+        for (var i = 0; i < 5; i++)
+            await space.PutAsync("kept");
+        await StartLruAsync();
+
+        await SaysAsync("^f2\nkept\n$", $"ls {space.Directory}");
+        await AwaitWalkAsync();
+        Assert.Equal("f2\nkept\n", await MustAsync($"ls {space.Directory}"));
+        await MustAsync($"quota rmnode --really-want -p {space.Directory}");
+    }
+
+    [Fact]
+    public async Task A_file_that_is_being_written_stays()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await space.PutAsync("f");
+        var volume = Instance.VolumeOf(space.Filesystems[0]);
+        volume.Writable.Reset();
+        await using var file = Instance.Client.Open(space.PathOf("f"));
+        var writing = WriteAsync();
+        await Eventually.True(() => volume.Waiting > 0, "the update has begun");
+        await MustAsync($"attr set sys.lru.expire.match=f:0s {space.Directory}");
+        await StartLruAsync();
+
+        await SaysAsync($"{space.PathOf("f")}: it is being written", "service status lru");
+        await MustAsync("space config default space.lru=off");
+        await SaysAsync("service=lru state=off .*running=0", "service ls -m");
+        volume.Writable.Set();
+        await writing;
+        Assert.Equal(5003ul, (await space.RecordAsync("f")).Content.Size);
+
+        async Task WriteAsync()
+        {
+            await file.WriteAsync(new byte[3], 5000);
+            await file.SyncAsync();
+        }
+    }
+
+    /// <summary>Returns when a walk that began after the call has ended.</summary>
+    private async Task AwaitWalkAsync()
+    {
+        for (var i = 0; i < 2; i++)
+        {
+            await MustAsync("mkdir /eos/dev/marker");
+            await MustAsync("attr set sys.lru.expire.empty=0s /eos/dev/marker");
+            await Eventually.Is(
+                () => Instance.RunAsync("stat /eos/dev/marker"),
+                said => said.Code != 0,
+                "a walk comes by"
+            );
+        }
+    }
+
+    private async Task StartLruAsync()
+    {
+        await MustAsync("space config default space.lru.interval=1");
+        await SetAsync("space config default space.lru=", "on", "off");
+    }
+}

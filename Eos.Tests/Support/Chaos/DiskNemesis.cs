@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>Harms the disks of running nodes behind their backs, and waits until the harm is mended.</summary>
+internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
+{
+    private const int Megabytes = 200;
+
+    /// <summary>So many bytes show whether a flipped bit is still there.</summary>
+    private const int Window = 16;
+
+    private readonly List<(FsId Fs, TinyMount Mount)> _disks = [];
+
+    /// <summary>Gives each filesystem of the nodes a small disk of its own. Mounting takes root.</summary>
+    public async Task MountAsync(EosNodes nodes)
+    {
+        foreach (var node in nodes.All)
+            await node.KillAsync();
+        foreach (var folder in nodes.All.SelectMany(node => Directory.GetDirectories(Path.Combine(node.Data, "fst"))))
+        {
+            var mount = new TinyMount(Megabytes);
+            _disks.Add((new FsId(uint.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture)), mount));
+            TinyMount.Must(TinyMount.Run("cp", "-a", $"{folder}/.", mount.Path));
+            Directory.Delete(folder, recursive: true);
+            Directory.CreateSymbolicLink(folder, mount.Path);
+        }
+
+        await nodes.StartAsync([.. Enumerable.Range(0, nodes.All.Count)]);
+    }
+
+    public async Task FillAsync(Func<Task> meanwhile)
+    {
+        var filler = _disks[chance.Next(_disks.Count)].Mount.Fill();
+        await meanwhile();
+        File.Delete(filler);
+    }
+
+    public Task EmptyAsync() => HarmAsync(oneOf: 1, path =>
+        {
+            File.Delete(path);
+            return () => File.Exists(path);
+        });
+
+    public Task CutAsync() => HarmAsync(oneOf: 4, path =>
+        {
+            new FileStream(path, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose();
+            return () => new FileInfo(path) is { Exists: true, Length: > 0 };
+        });
+
+    public Task FlipAsync() => HarmAsync(oneOf: 4, path =>
+        {
+            using var copy = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            var at = chance.Next((int)RandomAccess.GetLength(copy) - Window);
+            var damaged = new byte[Window];
+            RandomAccess.Read(copy, damaged, at);
+            damaged[0] ^= (byte)(1 << chance.Next(8));
+            RandomAccess.Write(copy, damaged.AsSpan(0, 1), at);
+            return () => !File.ReadAllBytes(path).AsSpan(at).StartsWith(damaged);
+        });
+
+    public void Dispose() => _disks.ForEach(disk => disk.Mount.Dispose());
+
+    /// <param name="harm">Harms one copy, and says how to see that it is mended.</param>
+    private async Task HarmAsync(int oneOf, Func<string, Func<bool>> harm)
+    {
+        var (fs, mount) = _disks[chance.Next(_disks.Count)];
+        var harmed = new Dictionary<string, Func<bool>>();
+        foreach (var path in mount.Files().Select(name => Path.Combine(mount.Path, name)))
+        {
+            try
+            {
+                if (Regex.IsMatch(path, "/[0-9a-f]{8}/[0-9a-f]{8,}$") && chance.Next(oneOf) == 0)
+                    harmed[path] = harm(path);
+            }
+            catch (IOException)
+            {
+                // a user has removed it, or its server has it open
+            }
+        }
+
+        Console.WriteLine($"  {harmed.Count} copies on filesystem {fs}");
+        foreach (var (path, isMended) in harmed)
+            await Eventually.Is(
+                async () => !await IsPlaceAsync(fs, path) || isMended(),
+                done => done,
+                $"{path} is made again"
+            );
+    }
+
+    private async Task<bool> IsPlaceAsync(FsId fs, string path)
+    {
+        try
+        {
+            var info = (GatewayProtocol.FileInformation)await client.InfoAsync($"fxid:{Path.GetFileName(path)}");
+            return info.File.Content.Locations.Contains(fs);
+        }
+        catch (EosException gone) when (gone.Why == Errno.NoEntry)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Gateway;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Master;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>What a gateway's worker is to one job: questions and orders lag, get lost and are repeated.</summary>
+internal sealed class SimJobContext(SimServers world) : IOperationContext
+{
+    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
+
+    /// <summary>The job hears nothing more. What it has ordered goes on.</summary>
+    public bool IsAbandoned { get; set; }
+
+    public int OpenQuestions { get; private set; }
+
+    public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
+    {
+        OpenQuestions++;
+        var reply = await RepeatAsync(
+            answered => world.TellDirectory(message, answered),
+            answer => answer is not DirectoryProtocol.Unknown
+        );
+        OpenQuestions--;
+        return (DirectoryProtocol.IReply)reply;
+    }
+
+    async Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
+        ImmutableArray<ReplicaOrder> orders,
+        TimeSpan? patience
+    ) => [.. await Task.WhenAll(orders.Select(OrderAsync).ToList())];
+
+    public void Order(ImmutableArray<FstProtocol.IOrder> orders) => orders.ToList().ForEach(world.Order);
+
+    public void TellDirectory(IForDirectory message) => world.TellDirectory(message, _ => { });
+
+    public Task<SystemProtocol.IndexRows?> ReadRowsAsync(
+        string index,
+        ReadOnlyMemory<byte> prefix,
+        ReadOnlyMemory<byte> after,
+        int limit
+    ) => Task.FromResult(world.Eos.Do(context => context.ReadRowsAsync(index, prefix, after, limit)));
+
+    public Task NextAnswerAsync() => world.Loop.PauseAsync(TimeSpan.FromMilliseconds(20));
+
+    public Task<MasterProtocol.IReply> AskMasterAsync(MasterProtocol.IRequest request) => throw NotOfJobs();
+
+    public Task<InstanceProtocol.IReply> AskInstanceAsync(InstanceProtocol.IRequest request) => throw NotOfJobs();
+
+    public Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order) => throw NotOfJobs();
+
+    public Task<ImmutableArray<INodeReply>> AskNodesAsync(
+        string actor,
+        object message,
+        TimeSpan patience,
+        Func<INodeReply, bool>? isEnough = null,
+        bool onlyHere = false
+    ) => throw NotOfJobs();
+
+    public Task<GatewaySignals.Counts> ReadCountsAsync(GatewaySignals.ReadCounts request) => throw NotOfJobs();
+
+    public Task<ulong> NextNumberAsync(IdProtocol.Counter counter) => throw NotOfJobs();
+
+    public Task<IdProtocol.Reserved> ReserveNumbersAsync(IdProtocol.Reserve request) => throw NotOfJobs();
+
+    public Task<ImmutableArray<FsId>> FindRefusingAsync(ImmutableArray<ReplicaPlace> places) => throw NotOfJobs();
+
+    public Task SendPartAsync(TreePart part) => throw NotOfJobs();
+
+    private static NotSupportedException NotOfJobs() => new("no job of the simulation asks for this");
+
+    private async Task<OrderResult> OrderAsync(ReplicaOrder order) =>
+        (OrderResult)
+            await RepeatAsync(
+                answered =>
+                {
+                    if (world[order.Fs].Process.IsDead)
+                        answered(OrderResult.Of(order, Errno.NetworkUnreachable, "it is offline"));
+                    else
+                        world.Send(() =>
+                            world[order.Fs].Process.Gate.Take(order, result => world.Send(() => answered(result)))
+                        );
+                },
+                _ => true
+            );
+
+    private async Task<object> RepeatAsync(Action<Action<object>> send, Func<object, bool> isFinal)
+    {
+        var final = new TaskCompletionSource<object>();
+        while (!IsAbandoned && !final.Task.IsCompleted)
+        {
+            send(answer => _ = isFinal(answer) && final.TrySetResult(answer));
+            await Task.WhenAny(final.Task, world.Loop.PauseAsync(Retry));
+        }
+
+        return await (IsAbandoned ? new TaskCompletionSource<object>() : final).Task;
+    }
+}
