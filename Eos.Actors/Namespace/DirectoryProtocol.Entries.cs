@@ -93,8 +93,7 @@ public static partial class DirectoryProtocol
     /// <summary>A symbolic link or an empty file, in place of what had the name.</summary>
     public sealed record FileMade(Stamp Stamp, string Name, FileRecord File) : IDoneEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
-            directory.WithEntry(new FileEntry(Name, File)).ModifiedAt(Stamp.At);
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithFile(Name, File).ModifiedAt(Stamp.At);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }

@@ -132,6 +132,12 @@ public sealed partial record DirectoryState
         };
     }
 
+    /// <summary>A file that has the name already keeps its copies; those of another one wait to be deleted.</summary>
+    internal DirectoryState WithFile(string name, FileRecord file) =>
+        Entries.Find(name) is FileEntry same && same.File.Id == file.Id
+            ? WithRecord(same, file)
+            : WithEntry(new FileEntry(name, file));
+
     internal DirectoryState WithRenamed(EntryRenamed x)
     {
         if (Entries.Find(x.From) is not { } entry)

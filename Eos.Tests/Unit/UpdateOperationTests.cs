@@ -112,6 +112,19 @@ public class UpdateOperationTests
     }
 
     [Fact]
+    public void A_file_that_takes_the_version_found_on_its_disks_has_nothing_deleted()
+    {
+        _eos.Put(Path);
+        var file = Info();
+        var found = file with { Open = new OpenId(_eos.Head().Op) };
+        var call = new Eos.Namespace.DirectoryProtocol.Call(_eos.HeadOfAnother().Op, 0, Eos.Identity.Caller.Root);
+
+        _eos.Tell(new Eos.Namespace.TakeVersion(Parent(), call, "f", file.Open, found));
+        Assert.Equal(found.Open, Info().Open);
+        Assert.Empty(_eos.State(Parent()).Unlinked);
+    }
+
+    [Fact]
     public void Who_syncs_and_goes_on_has_an_open_of_what_was_synced()
     {
         _eos.Put(Path);
