@@ -46,6 +46,7 @@ public static class Manifests
         .. InstanceWire.Manifests,
         .. LogWire.Manifests,
         .. UpkeepWire.Manifests,
+        .. NodeAdminProtocol.Manifests,
         .. RunnerWire.Manifests,
         .. TrafficProtocol.Manifests,
     ];

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
@@ -20,6 +22,26 @@ internal static class Connection
             },
             null
         );
+
+    /// <summary>Who has named no instance, on a machine where none listens, would wait for nothing.</summary>
+    /// <exception cref="EosException">ENONET.</exception>
+    public static void RequireInstance(GlobalOptions options)
+    {
+        if (options is not { Sockets.Count: 0, KeyFile: null, Endpoints: [GlobalOptions.DefaultEndpoint] })
+            return;
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Connect(IPEndPoint.Parse(GlobalOptions.DefaultEndpoint));
+        }
+        catch (SocketException)
+        {
+            throw new EosException(
+                Errno.NoNetwork,
+                "no instance runs on this machine: start one with 'eos up', or name one with --mgm or EOS_MGM_URL"
+            );
+        }
+    }
 
     /// <param name="notices">Gets a line whenever a command waits for something that is not its work.</param>
     public static EosClient Open(GlobalOptions options, Action<string> notices)

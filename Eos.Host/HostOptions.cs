@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Configuration;
 
 namespace Eos.Host;
@@ -19,20 +20,13 @@ public sealed record HostOptions(
     IReadOnlyList<string> Overrides
 )
 {
-    public const string Usage = """
-        usage: Eos.Host --data DIR [--name NAME] [--roles qdb,mgm,fst] [--member HOST:PORT]…
-                        [--config FILE] [--set KEY=VALUE]…
+    public const string Usage = $"""
+        usage: Eos.Host --data DIR [options]
                Eos.Host restore --from DIR --data DIR --member HOST:PORT --set eos.qdb.cluster=ID
                         [--config FILE] [--set KEY=VALUE]…
 
-        Runs one node.
-          --data DIR        folder for everything that the node stores; one process at a time may use it
-          --name NAME       name of the node; default: the name of the folder
-          --roles LIST      any of qdb (metadata store), mgm (names), fst (contents of files); default: all
-          --member ADDRESS  a member of the metadata store, this node included; once for each member, the same on
-                            every node; without it the node has a store of its own
-          --config FILE     HOCON file with settings
-          --set KEY=VALUE   one setting, which wins over the file; any number of times
+        Runs one node, as eos server does.
+        {Explained}
 
         restore creates a new metadata store with one member, and ends. The data folder must not have a member.
           --from DIR        a checkpoint, or the folder of a member whose group has lost its majority for good
@@ -41,58 +35,105 @@ public sealed record HostOptions(
                             a new id for the store; all its nodes need this setting from then on
         """;
 
-    private static readonly string[] KnownRoles = ["qdb", "mgm", "fst"];
+    internal const string Explained = """
+          --data DIR        folder for everything that the node stores; one process at a time may use it
+          --host NAME       name or address by which other machines reach the node; default: none does, and with
+                            --join the address of this machine
+          --disk PATH       an empty folder on a disk for the contents of files; any number of times; default: the
+                            data folder
+          --join TOKEN      join an instance, with the token that its last node or eos node token has printed
+          --rejoin TOKEN    the same for a node that has run before; its metadata are put aside, its disks stay
+          --name NAME       name of the node; default: that of --host, else that of the folder
+          --roles LIST      any of qdb (metadata store), mgm (names), fst (contents of files); default: all
+          --member ADDRESS  without tokens: a member of the metadata store, this node included; once for each member,
+                            the same on every node
+          --config FILE     HOCON file with settings
+          --set KEY=VALUE   one setting, which wins over the file; any number of times
+          --init            only store host, disks and the join in the data folder, which later starts need not repeat
+          --check           only test settings, ports, disks, clock and limits; change nothing
+          --no-token        print no join token at the first start
+        """;
+
+    private static readonly string[] KnownRoles = [EosNode.Qdb, EosNode.Mgm, EosNode.Fst];
+
+    internal string? Host { get; init; }
+
+    internal ImmutableArray<string> Disks { get; init; } = [];
+
+    internal JoinToken? Token { get; init; }
+
+    /// <summary>The token counts although the node has run before.</summary>
+    internal bool Rejoins { get; init; }
+
+    internal bool HasName { get; init; }
+
+    internal bool HasRoles { get; init; }
+
+    internal bool OnlyInits { get; init; }
+
+    internal bool OnlyChecks { get; init; }
+
+    /// <summary>When it serves, it prints a token for the next node.</summary>
+    internal bool PrintsToken { get; init; }
 
     /// <exception cref="ConfigurationException">The command line is wrong; the text says how.</exception>
+    /// <exception cref="Kernel.EosException">The join token is none.</exception>
     public static HostOptions Parse(IReadOnlyList<string> args)
     {
-        string? data = null,
-            name = null,
-            config = null;
-        var roles = KnownRoles;
-        List<string> members = [],
-            overrides = [];
-        for (var i = 0; i < args.Count; i += 2)
+        var options = new HostOptions("", "", KnownRoles, [], null, []) { PrintsToken = true };
+        for (var i = 0; i < args.Count; i++)
         {
-            if (i + 1 == args.Count)
-                throw new ConfigurationException($"{args[i]} needs a value");
-            var value = args[i + 1];
-            switch (args[i])
+            var option = args[i];
+            options = option switch
             {
-                case "--data":
-                    data = Path.GetFullPath(value);
-                    break;
-                case "--name":
-                    name = value;
-                    break;
-                case "--roles":
-                    roles = value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-                    break;
-                case "--member":
-                    members.Add(value);
-                    break;
-                case "--config":
-                    config = value;
-                    break;
-                case "--set":
-                    overrides.Add(
-                        value.Contains('=')
-                            ? value
-                            : throw new ConfigurationException($"--set needs KEY=VALUE, not '{value}'")
-                    );
-                    break;
-                default:
-                    throw new ConfigurationException($"there is no option {args[i]}");
-            }
+                "--init" => options with { OnlyInits = true },
+                "--check" => options with { OnlyChecks = true },
+                "--no-token" => options with { PrintsToken = false },
+                "--data" => options with { Data = DiskPaths.Normalize(Value()) },
+                "--name" => options with { Name = Value(), HasName = true },
+                "--host" => options with { Host = HostOf(Value()) },
+                "--disk" => options with { Disks = options.Disks.Add(DiskPaths.Normalize(Value())) },
+                "--join" or "--rejoin" => options with
+                {
+                    Token = JoinToken.Parse(Value()),
+                    Rejoins = option == "--rejoin",
+                },
+                "--roles" => options with { Roles = RolesOf(Value()), HasRoles = true },
+                "--member" => options with { Members = [.. options.Members, Value()] },
+                "--config" => options with { ConfigFile = Value() },
+                "--set" => options with { Overrides = [.. options.Overrides, PairOf(Value())] },
+                _ => throw new ConfigurationException($"there is no option {option}"),
+            };
+
+            string Value() =>
+                ++i < args.Count && args[i].Length > 0
+                    ? args[i]
+                    : throw new ConfigurationException($"{option} needs a value");
         }
-        if (data is null)
+        if (options.Data.Length == 0)
             throw new ConfigurationException("--data is missing");
+        if (options.Token is not null && options.Members.Count > 0)
+            throw new ConfigurationException("--join brings the members: leave --member out");
+        return options.HasName ? options : options with { Name = Path.GetFileName(options.Data) };
+    }
+
+    private static string HostOf(string text) =>
+        Uri.CheckHostName(text) == UriHostNameType.Unknown || text is "0.0.0.0" or "::"
+            ? throw new ConfigurationException($"--host takes a name or an address of this machine, not '{text}'")
+            : text;
+
+    private static string PairOf(string text) =>
+        text.IndexOf('=') > 0 ? text : throw new ConfigurationException($"--set needs KEY=VALUE, not '{text}'");
+
+    private static string[] RolesOf(string text)
+    {
+        var roles = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (roles.Length == 0)
             throw new ConfigurationException("a node needs a role");
-        if (roles.FirstOrDefault(r => !KnownRoles.Contains(r)) is { } unknown)
-            throw new ConfigurationException(
+        return roles.FirstOrDefault(role => !KnownRoles.Contains(role)) is { } unknown
+            ? throw new ConfigurationException(
                 $"there is no role '{unknown}'; roles are {string.Join(", ", KnownRoles)}"
-            );
-        return new HostOptions(data, name ?? Path.GetFileName(data), roles, members, config, overrides);
+            )
+            : roles;
     }
 }

@@ -64,7 +64,9 @@ internal sealed class Incarnation(
     private RespDoor? _redis;
     private HttpDoors? _doors;
     private volatile SocketDoor? _socket;
-    private volatile FrozenDictionary<FsId, EosFilesystem> _filesystems = FrozenDictionary<FsId, EosFilesystem>.Empty;
+    private volatile NodeDisks? _disks;
+    private volatile NodeAdmin? _admin;
+    private QdbMember.Started? _started;
     private volatile EosClient? _client;
     private volatile EosClient? _forFiles;
     private volatile bool _mayCommit;
@@ -117,24 +119,15 @@ internal sealed class Incarnation(
                 _doors!.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
                 _socket = SocketDoor.Open(system, _doors.Clients, socket, folder.Socket);
             }
+            var root = _forFiles = DataServerLink.Connect(system, eos, Http.GatewayTimeout);
             if (_roles.Contains(EosNode.Fst))
-            {
-                _forFiles = DataServerLink.Connect(system, eos, Http.GatewayTimeout);
-                _filesystems = NodeFilesystems.Start(
-                    system,
-                    eos,
-                    settings,
-                    options.Name,
-                    folder,
-                    Ports.Fst,
-                    Ports.RootFst
-                );
-            }
+                await StartDisksAsync(eos, root);
             if (eos.Gateway is not null)
-                await NodeFilesystems.ServingAsync(system, eos, _filesystems, _ended.Token);
+                await NodeFilesystems.ServingAsync(system, eos, Filesystems, _ended.Token);
             _mayCommit = true;
-            if (_filesystems.Count > 0)
+            if (Filesystems.Count > 0)
                 await _doors!.WaitForRecoveryAsync(_ended.Token);
+            await StartAdminAsync(root);
             _ended.Token.ThrowIfCancellationRequested();
             _isServing = true;
             Become(Standing);
@@ -183,9 +176,9 @@ internal sealed class Incarnation(
         if (_isMaster is { } isMaster)
             parts.Add(new("master", isMaster() ? "here" : "elsewhere"));
         parts.AddRange(
-            _filesystems
-                .Keys.Order()
-                .Select(id => KeyValuePair.Create($"filesystem {id}", _filesystems[id].Gate.Meter.State))
+            Filesystems
+                .OrderBy(fs => fs.Key)
+                .Select(fs => KeyValuePair.Create($"filesystem {fs.Key}", fs.Value.Gate.Meter.State))
         );
         parts.AddRange(_eos?.Clocks.Now ?? []);
         if (_eos is { } eos)
@@ -198,7 +191,10 @@ internal sealed class Incarnation(
     private CapabilityKeys Keys => _roster?.Signing.Keys ?? throw Starting();
 
     /// <summary>Until the filesystems are there, a capability for them would look like one for another node.</summary>
-    private CapabilityKeys DataKeys => _filesystems.Count > 0 ? Keys : throw Starting();
+    private CapabilityKeys DataKeys => Filesystems.Count > 0 ? Keys : throw Starting();
+
+    private IReadOnlyDictionary<FsId, EosFilesystem> Filesystems =>
+        _disks?.Running ?? FrozenDictionary<FsId, EosFilesystem>.Empty;
 
     private EosClient Client => _client ?? throw Starting();
 
@@ -209,9 +205,9 @@ internal sealed class Incarnation(
         if (_roles.Contains(EosNode.Qdb))
             _redis = await RespDoor.OpenAsync(system);
         var data = _roles.Contains(EosNode.Fst)
-            ? new DataParts(id => _filesystems.GetValueOrDefault(id)?.Gate, () => DataKeys, SystemClock.Instance)
+            ? new DataParts(id => Filesystems.GetValueOrDefault(id)?.Gate, () => DataKeys, SystemClock.Instance)
             {
-                Filesystems = () => _mayCommit ? _filesystems.Values.Select(filesystem => filesystem.Gate) : [],
+                Filesystems = () => _mayCommit ? Filesystems.Values.Select(filesystem => filesystem.Gate) : [],
                 Gateway = () => _forFiles ?? throw Starting(),
                 Ring = KeyRing.Find(system),
             }
@@ -231,6 +227,7 @@ internal sealed class Incarnation(
             root,
             CommandService.RunAsync
         );
+        _doors.Join = http => JoinPage.AnswerAsync(http, _admin?.Invitations);
         if (_doors.TlsPort != 0)
             system.Log.Info("the namespace is served by HTTPS at port {0}", _doors.TlsPort);
         Ports = new NodePorts(_cluster.SelfAddress.Port ?? 0, _doors.MgmPort, _doors.FstPort, _redis?.Port ?? 0)
@@ -258,7 +255,7 @@ internal sealed class Incarnation(
             system.Log.Warning("{0}", isolation);
         if (!_roles.Contains(EosNode.Qdb))
         {
-            _group.Serve(null, members);
+            _group.Serve(null, members.Union(NodeRecord.Read(folder.Path).Members.Select(m => new MemberId(m))));
             return new EosGroup(ActorRefs.Nobody, [.. members.Select(m => m.Value)]);
         }
         var card = new RaftNodeProtocol.PeerCard(
@@ -266,7 +263,7 @@ internal sealed class Incarnation(
             NodeVersion.Server
         );
         // The data folder is this process's: only an earlier incarnation can have the log.
-        var started = await QdbMember.StartAsync(
+        var started = _started = await QdbMember.StartAsync(
             system,
             folder.Qdb,
             card,
@@ -275,8 +272,28 @@ internal sealed class Incarnation(
         );
         _redis!.Serve(started.Member, started.Machine, started.Folder);
         return new EosGroup(started.Member, started.Members) { Compact = started.Compact };
+    }
 
-        string Place(int port) => port == 0 ? "" : $"{settings.Host}:{port}";
+    private string Place(int port) => port == 0 ? "" : $"{settings.Host}:{port}";
+
+    private Task StartDisksAsync(EosHandles eos, EosClient root)
+    {
+        var inFolder = NodeFilesystems.Start(system, eos, settings, options.Name, folder, Ports.Fst, Ports.RootFst);
+        var template = NodeFilesystems.TemplateOf(settings, Ports.Fst, Ports.RootFst);
+        _disks = new NodeDisks(system, eos, folder, template, root, inFolder);
+        return _disks.StartAsync(_ended.Token);
+    }
+
+    private async Task StartAdminAsync(EosClient root)
+    {
+        var admin = new NodeAdmin(
+            new(system, folder, _roster!, Place(Ports.Mgm), _started, root, _disks),
+            _ended.Token
+        );
+        admin.Start();
+        _admin = admin;
+        if (options.PrintsToken && Ports.Mgm != 0)
+            Console.WriteLine($"the next node joins with:  eos server --data DIR --join {await admin.InviteAsync()}");
     }
 
     /// <returns>The number of shards in the cluster.</returns>

@@ -7,12 +7,12 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>
-/// The settings of a node, the strongest first: --set, --config, what follows from folder and roles, the keys, what Eos
-/// ships.
+/// The settings of a node, the strongest first: --set, --config, what its folder remembers, what follows from folder
+/// and roles, the keys, what Eos ships.
 /// </summary>
 public static class NodeConfig
 {
-    private const string HostKey = "eos.node.host";
+    internal const string HostKey = "eos.node.host";
 
     /// <summary>A node that has a name for others listens for them.</summary>
     private static readonly Config Open = ConfigurationFactory.ParseString(
@@ -23,7 +23,7 @@ public static class NodeConfig
 
     public static Config Build(HostOptions options, DataFolder folder)
     {
-        var given = Given(options);
+        var given = Remembered(options);
         var settings = HostSettings.From(new Settings(given.SafeWithFallback(Settings.Reference), "eos.node"));
         var bind = new Settings(given.SafeWithFallback(Settings.Reference), "eos.http").Text("bind");
         var own = given
@@ -44,11 +44,16 @@ public static class NodeConfig
     /// <summary>What stands on the command line and in the file that it names.</summary>
     public static Config Given(HostOptions options)
     {
-        var given = options.Overrides.Aggregate(Config.Empty, (all, pair) => all.SafeWithFallback(Pair(pair)));
+        var pairs = options.Host is { } host ? options.Overrides.Prepend($"{HostKey}={host}") : options.Overrides;
+        var given = pairs.Aggregate(Config.Empty, (all, pair) => all.SafeWithFallback(Pair(pair)));
         return options.ConfigFile is { } file
-            ? given.SafeWithFallback(ConfigurationFactory.ParseString(Text(file)))
+            ? given.SafeWithFallback(SettingsFile.Read(file, Environment.GetEnvironmentVariable))
             : given;
     }
+
+    /// <summary>The same with what the data folder remembers behind it.</summary>
+    internal static Config Remembered(HostOptions options) =>
+        Given(options).SafeWithFallback(NodeRecord.Read(options.Data).ToConfig());
 
     /// <summary>
     /// Says that members of the group can't reach this node, and which setting opens it; null: they can.
@@ -73,7 +78,7 @@ public static class NodeConfig
     /// <exception cref="EosException">A member of the group runs one.</exception>
     public static async Task RefuseEarlierVersionsAsync(HostOptions options)
     {
-        var given = Given(options);
+        var given = Remembered(options);
         var members = options.Members.Concat(new Settings(given, "eos.qdb").Texts("members")).Distinct();
         var keys = given.SafeWithFallback(NodeKeytab.ReadIfUsable(options.Data));
         var earlier = await EarlierVersion.FindAsync(keys, members);
@@ -85,25 +90,23 @@ public static class NodeConfig
         );
     }
 
-    private static string Text(string file)
+    /// <summary>A list is written as in a file, or as words with commas between.</summary>
+    internal static Config Pair(string pair)
     {
-        try
-        {
-            return File.ReadAllText(file);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new ConfigurationException($"the configuration file can't be read: {e.Message}", e);
-        }
+        var (key, value) = (pair[..pair.IndexOf('=')].Trim(), pair[(pair.IndexOf('=') + 1)..]);
+        var items = value
+            .Trim()
+            .Trim('[', ']')
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var text = SettingKeys.IsList(key)
+            ? $"[{string.Join(", ", items.Select(item => Quoted(item.Trim('"'))))}]"
+            : Quoted(value);
+        return key.Split('.').All(part => part.Length > 0 && part.All(c => char.IsLetterOrDigit(c) || c is '-' or '_'))
+            ? ConfigurationFactory.ParseString($"{key} = {text}")
+            : throw new ConfigurationException($"--set: '{key}' is no key");
     }
 
-    private static Config Pair(string pair)
-    {
-        var equals = pair.IndexOf('=');
-        return ConfigurationFactory.ParseString($"{pair[..equals]} = {Quoted(pair[(equals + 1)..])}");
-    }
-
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+    private static string Quoted(string text) => SettingsFile.Quote(text);
 
     private static Config Derived(HostOptions options, HostSettings settings, DataFolder folder)
     {

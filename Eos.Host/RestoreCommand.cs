@@ -27,6 +27,25 @@ public static class RestoreCommand
             throw new ConfigurationException(
                 "restore needs one --member: the remoting address of the node that will run on the data folder"
             );
+        return await RunAsync(from, options, member, replaces: false);
+    }
+
+    /// <summary>For a node that has run, under the address that it had. Its member's files are put aside.</summary>
+    /// <exception cref="EosException">It can't be done.</exception>
+    internal static Task<string> ReplaceAsync(string from, string data, string cluster)
+    {
+        var record = NodeRecord.Read(data);
+        var member =
+            record.Settings.GetValueOrDefault(NodeConfig.HostKey) is { } host && FolderFiles.LastPlace(data) is null
+                ? $"{host}:{record.Settings.GetValueOrDefault(NodeSetup.PortKey, "2552")}"
+                : FolderFiles.LastPlace(data)
+                    ?? throw new EosException(Errno.Invalid, $"the node in {data} has no address yet");
+        var options = new HostOptions(data, "", [], [member], null, [$"{NodeSetup.ClusterKey}={cluster}"]);
+        return RunAsync(from, options, member, replaces: true);
+    }
+
+    private static async Task<string> RunAsync(string from, HostOptions options, string member, bool replaces)
+    {
         var config = NodeConfig
             .Given(options)
             .SafeWithFallback(ConfigurationFactory.ParseString($"eos.qdb.members = [\"{member}\"]"))
@@ -35,9 +54,12 @@ public static class RestoreCommand
         using var former = TakeOf(from, options.Data);
         using var folder = DataFolder.Take(options.Data);
         var place = Path.Combine(folder.Qdb, settings.Qdb.Group);
+        var beside = folder.Qdb + StableStorage.NewSuffix;
+        if (replaces && Directory.Exists(beside))
+            Directory.Delete(beside, recursive: true); // of a restore that was interrupted
         var order = new GroupRestore.Order(
             from,
-            place,
+            replaces ? Path.Combine(beside, settings.Qdb.Group) : place,
             $"{settings.Qdb.Cluster}/{settings.Qdb.Group}",
             settings.Qdb.Members[0]
         );
@@ -46,13 +68,33 @@ public static class RestoreCommand
             StateSettings.From(new Settings(config, "eos.qdb.state")),
             settings.Log
         );
+        var isRemembered = replaces || NodeRecord.Read(folder.Path).Settings.ContainsKey(NodeSetup.ClusterKey);
+        if (isRemembered)
+            NodeRecord.Change(folder.Path, record =>
+                record with
+                {
+                    Token = null,
+                    Members = [],
+                    Roles = record.Roles.IsEmpty ? [] : [.. record.Roles.Union([EosNode.Qdb])],
+                    Settings = record.Settings.SetItem(NodeSetup.ClusterKey, settings.Qdb.Cluster),
+                }
+            );
+        if (replaces)
+        {
+            FolderFiles.PutMemberAside(folder);
+            Directory.Move(beside, folder.Qdb);
+            StableStorage.FlushFolder(folder.Path);
+        }
+        var next = replaces
+            ? "start this node, and let each other one come back by 'eos server --rejoin'"
+            : $"every node of it needs eos.qdb.cluster = {settings.Qdb.Cluster}";
         return $"""
             restored the group {order.Cluster} of {order.Member} in {place}
             with {restored.Rows} rows, digest {restored.Digest}, as after entry {restored.At.Index} of term {restored.At.Term} of the group {restored.Cluster} ({string.Join(
                 ", ",
                 restored.Members.All
             )})
-            every node of it needs eos.qdb.cluster = {settings.Qdb.Cluster}; no node of the former group may serve any more
+            {next}; no node of the former group may serve any more
             """;
     }
 

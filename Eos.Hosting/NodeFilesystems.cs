@@ -36,23 +36,31 @@ internal static class NodeFilesystems
             var path = folder.Filesystem(id);
             var disk = new FolderDisk(path);
             var uuid = FindUuid(disk) ?? Guid.NewGuid().ToString("d");
-            var group = $"{settings.Space}.{settings.Group}";
-            var identity = new FstProtocol.FsIdentity(
-                new FsId(id),
-                uuid,
-                settings.Host,
-                dataPort,
-                path,
-                settings.Space,
-                group,
-                settings.Geotag
-            )
+            var identity = TemplateOf(settings, dataPort, rootPort) with
             {
-                RootPort = rootPort,
+                Id = new FsId(id),
+                Uuid = uuid,
+                Path = path,
             };
             return EosNode.StartFilesystem(system, eos, identity, FstProtocol.ConfigStatus.ReadWrite, disk);
         }
     }
+
+    /// <summary>What all filesystems of a node have in common.</summary>
+    public static FstProtocol.FsIdentity TemplateOf(HostSettings settings, int dataPort, int rootPort) =>
+        new(
+            default,
+            "",
+            settings.Host,
+            dataPort,
+            "",
+            settings.Space,
+            $"{settings.Space}.{settings.Group}",
+            settings.Geotag
+        )
+        {
+            RootPort = rootPort,
+        };
 
     /// <summary>A disk that fails does not keep its node from starting: its filesystem says what is wrong.</summary>
     private static string? FindUuid(FolderDisk disk)

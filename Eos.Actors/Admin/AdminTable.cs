@@ -25,6 +25,8 @@ public static class AdminTable
         KeyVerbs.All,
         UpgradeVerbs.All,
         FsVerbs.All,
+        DiskVerbs.All,
+        NodeAdminVerbs.All,
         FileVerbs.All,
         NsVerbs.All,
         RecycleVerbs.All,

@@ -31,13 +31,18 @@ internal static class FsVerbs
         new("fs", "dropdeletion", AdminRight.Root, DropDeletions),
     ];
 
-    private const uint MostFilesystems = 65534;
+    public const uint MostFilesystems = 65534;
 
     /// <summary>
     /// `fs add [-m id] uuid host[:port] mount [space|group] [status]`. A number belongs to its uuid for ever.
+    /// `fs add node path` is for the node.
     /// </summary>
     private static AdminVerdict Add(AdminFacts f)
     {
+        if (f.Request.Arguments.Length == 2)
+            return f.Has("m") || !f.Word(1).StartsWith('/')
+                ? Refuse(Errno.Invalid, "fs add takes a node and an absolute path, or a uuid, a host and such a path")
+                : NodeAdminVerbs.PassOn(f, Errno.NoEntry, $"no node '{f.Word(0)}' with the role fst has answered");
         var uuid = f.Word(0);
         var host = f.Word(1);
         var mount = f.Word(2);
@@ -180,20 +185,7 @@ internal static class FsVerbs
         if (fs.Report.Usage.Replicas > 0 && DrainStatus.Of(fs.Configured).State != DrainStatus.Drained)
             return Refuse(Errno.Invalid, $"filesystem {identity.Id} has {fs.Report.Usage.Replicas} files");
         return Change(
-            now =>
-                now.Section(FsConfiguration.Section)
-                    .Keys.Where(k => k.StartsWith(FsConfiguration.KeyOf(identity.Id, ""), StringComparison.Ordinal))
-                    .Aggregate(Revision.None, (r, k) => r.And(FsConfiguration.Section, k, null))
-                    .And(
-                        FsConfiguration.Section,
-                        FsConfiguration.KeyOf(identity.Id, FsConfiguration.UuidKey),
-                        identity.Uuid
-                    )
-                    .And(
-                        FsConfiguration.Section,
-                        FsConfiguration.KeyOf(identity.Id, FsConfiguration.UnregisteredKey),
-                        "1"
-                    ),
+            now => Revision.None.Unregistered(identity, ConfiguredFilesystems.Find(now, identity.Id)),
             $"success: unregistered {QueuePath(identity)} from the FsView"
         );
     }

@@ -18,7 +18,7 @@ public static class AdminWire
         r => new AdminPair(r.Text(1), r.Text(2), r.Flag(3))
     );
 
-    private static readonly Shape<AdminRecord> Record = new(
+    internal static readonly Shape<AdminRecord> Record = new(
         "admin-record",
         (v, w) => w.Parts(1, Pair, v.Pairs),
         r => new AdminRecord(r.Parts(1, Pair))

@@ -18,6 +18,9 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
         TotalKey = "local.drain.total",
         FailedKey = "local.drain.failed";
 
+    /// <summary>Set: the filesystem is removed when it is drained.</summary>
+    internal const string RetiresKey = "local.drain.retires";
+
     internal const string NoDrain = "nodrain",
         Prepare = "prepare",
         Waiting = "waiting",
@@ -27,7 +30,7 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
         HasFailed = "failed",
         Drained = "drained";
 
-    internal static readonly string[] Keys = [StateKey, StartedKey, TotalKey, FailedKey];
+    internal static readonly string[] Keys = [StateKey, StartedKey, TotalKey, FailedKey, RetiresKey];
 
     /// <summary>Files are being moved.</summary>
     public bool IsRunning => State is Draining or Stalling;

@@ -16,7 +16,7 @@ public sealed record FilesystemSettings
         SweepSettings sweep
     )
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(filesystems, 1);
+        ArgumentOutOfRangeException.ThrowIfNegative(filesystems);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(filesystems, 1000);
         ArgumentOutOfRangeException.ThrowIfLessThan(reportInterval, TimeSpan.FromMilliseconds(100));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(reportInterval, TimeSpan.FromMinutes(1));

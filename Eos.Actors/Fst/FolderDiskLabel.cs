@@ -48,13 +48,13 @@ public sealed partial class FolderDisk
                     Errno.NoDevice,
                     $"{Root} has no label, but filesystem {id} was labelled before; "
                         + "it seems to be not mounted any more. "
-                        + $"If the disk was replaced by an empty one: 'eos fs boot {id} --replaced'"
+                        + $"If the disk was replaced by an empty one: 'eos fs replace {id}'"
                 );
             if (Volume.List(Root).Any(entry => !NotContent.Contains(entry.Name)))
                 throw new DiskFault(
                     Errno.NotEmpty,
                     $"{Root} is not empty and has no complete label ({IdLabel}, {UuidLabel}); an empty folder is "
-                        + "needed, or write the label by hand"
+                        + "needed"
                 );
             WriteLabel(uuid, wantedId);
             _folders.Clear();

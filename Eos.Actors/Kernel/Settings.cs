@@ -83,7 +83,13 @@ public sealed class Settings
             return read(path);
         }
         catch (Exception e)
-            when (e is FormatException or OverflowException or InvalidCastException or ArgumentException)
+            when (e
+                    is FormatException
+                        or OverflowException
+                        or InvalidCastException
+                        or ArgumentException
+                        or NotSupportedException
+            )
         {
             throw new ConfigurationException($"{path} is not readable: {e.Message}", e);
         }

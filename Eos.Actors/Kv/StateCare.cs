@@ -57,6 +57,15 @@ internal static class StateCare
         );
     }
 
+    /// <summary>The same of a copy that nobody else has open.</summary>
+    public static StateVerdict VerifyCopy(string file, StateSettings settings)
+    {
+        using var db = StateDatabase.OpenAlone(file, settings, settings.PageCacheBytes);
+        var mark = StateMark.Load(db);
+        var digest = mark.Machine.Digest;
+        return new StateVerdict(mark.Info(), digest.ToString(), digest.Rows, Trouble(db, mark, () => false));
+    }
+
     /// <summary>What is wrong with the rows; null: they are those that the mark tells of.</summary>
     public static string? Trouble(SqliteFile db, StateMark mark, Func<bool> isClosing)
     {

@@ -68,7 +68,8 @@ internal static class KeyFile
         }
     }
 
-    private static void Write(string path, string text, bool overwrite)
+    /// <summary>For its owner only, and on stable storage.</summary>
+    public static void Write(string path, string text, bool overwrite)
     {
         var part = $"{path}.{Environment.ProcessId}.part";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };

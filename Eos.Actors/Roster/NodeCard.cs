@@ -35,6 +35,11 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
 
     public string Place => Node.Place;
 
+    /// <summary>Whether a word is the node's name, one of its addresses, or its host.</summary>
+    public bool IsMeantBy(string word) =>
+        word.Length > 0
+        && (word == Name || word == Place || word == DataPlace || word == Place[..Place.LastIndexOf(':')]);
+
     /// <summary>`key=value` with blanks between, so that other versions can add keys and skip them.</summary>
     public override string ToString()
     {

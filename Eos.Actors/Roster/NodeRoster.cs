@@ -24,6 +24,8 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
     private int _format = file.Read();
     private string _problem = "";
 
+    public NodeCard Self => self;
+
     /// <summary>The roster at the last look.</summary>
     public RosterState Last => _last ?? throw NotJoined();
 

@@ -79,6 +79,13 @@ public static class FsKeys
     internal static Revision WithoutDrain(this Revision revision, FsId fs) =>
         DrainStatus.Keys.Aggregate(revision, (some, key) => some.With(fs, key, null));
 
+    /// <summary>Without all its keys but the uuid, whose number it stays.</summary>
+    internal static Revision Unregistered(this Revision revision, FstProtocol.FsIdentity fs, FsConfiguration keys) =>
+        keys
+            .Values.Keys.Aggregate(revision, (some, key) => some.With(fs.Id, key, null))
+            .With(fs.Id, FsConfiguration.UuidKey, fs.Uuid)
+            .With(fs.Id, FsConfiguration.UnregisteredKey, 1);
+
     internal static Revision With(this Revision revision, FsId fs, string key, object? value) =>
         revision.And(
             FsConfiguration.Section,

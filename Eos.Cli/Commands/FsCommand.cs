@@ -15,11 +15,14 @@ internal static class FsCommand
                 session,
                 "fs",
                 "add",
-                "Register a filesystem by its uuid.",
+                "Add a disk to a node: fs add NODE PATH. Or register a filesystem by its uuid, as in EOS.",
                 [
-                    new Argument<string>("uuid"),
-                    new Argument<string>("host[:port]"),
-                    new Argument<string>("mount"),
+                    new Argument<string>("node|uuid") { Description = "The name or host of a node, or a uuid." },
+                    new Argument<string>("path|host[:port]")
+                    {
+                        Description = "An empty folder on the node's disk; after a uuid, the node.",
+                    },
+                    new Argument<string?>("mount") { Arity = ArgumentArity.ZeroOrOne },
                     new Argument<string?>("space|group") { Arity = ArgumentArity.ZeroOrOne },
                     new Argument<string?>("status") { Arity = ArgumentArity.ZeroOrOne },
                 ],
@@ -33,6 +36,15 @@ internal static class FsCommand
                 [Which, new Argument<string>("key=value")]
             ),
             FsDeedCommands.Boot(session),
+            FsReplaceCommand.Build(session),
+            Reports.Verb(
+                session,
+                "fs",
+                "retire",
+                "Move all files off a filesystem, and then remove it.",
+                [Which],
+                [new Option<bool>("--dead") { Description = "Read nothing from it, although it is online." }]
+            ),
             Reports.Verb(session, "fs", "rm", "Remove a filesystem; its status must be empty.", [Which]),
             Reports.Verb(
                 session,

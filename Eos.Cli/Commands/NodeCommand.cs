@@ -44,6 +44,14 @@ internal static class NodeCommand
             RosterCommands.Drain(session),
             RosterCommands.Resume(session),
             RosterCommands.Forget(session),
+            Reports.Verb(session, "node", "token", "Print a token with which one more node can join."),
+            Reports.Verb(
+                session,
+                "node",
+                "replace",
+                "Give up a lost node with its disks, and print a token for its successor.",
+                [new Argument<string>("node") { Description = "The name, host or address of the lost node." }]
+            ),
             Reports.Verb(session, "node", "rm", "Remove a node without filesystems.", [Name]),
             Reports.Verb(
                 session,

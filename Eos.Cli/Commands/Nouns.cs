@@ -43,6 +43,8 @@ internal static class Nouns
         new("accounting", AccountingCommand.Build),
         new("recycle", RecycleCommand.Build),
         new("ns", NsCommand.Build),
+        new("qdb", QdbCommand.Build),
+        new("backup", BackupCommand.Build),
         new("io", IoCommand.Build),
         new("quota", QuotaCommand.Build),
         new("config", ConfigCommand.Build),

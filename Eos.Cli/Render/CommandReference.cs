@@ -81,7 +81,8 @@ internal static class CommandReference
         );
     }
 
-    private static string ValueOf(Option option) =>
+    /// <summary>What follows the name of an option.</summary>
+    public static string ValueOf(Option option) =>
         option.Arity.MaximumNumberOfValues == 0 || option.ValueType == typeof(bool)
             ? ""
             : $" <{option.HelpName ?? "value"}>";

@@ -10,8 +10,7 @@ internal static class NotThereYet
     private static readonly Dictionary<string, string> Commands = new(StringComparer.Ordinal)
     {
         ["archive"] = "",
-        ["backup"] = "'cp -r' copies trees",
-        ["daemon"] = "nodes are started by ./eos up, or by systemd",
+        ["daemon"] = "'eos server' runs a node",
         ["devices"] = "'fs ls' and 'fs status' say how filesystems are",
         ["fuse"] = "",
         ["fusex"] = "",

@@ -57,6 +57,9 @@ public sealed class HttpDoors : IAsyncDisposable
     /// <summary>Serves the command line of users at the namespace ports; null until the node has a gateway.</summary>
     internal ClientConversations? Clients { get; set; }
 
+    /// <summary>Answers `/join`; null: nodes do not join here.</summary>
+    internal RequestDelegate? Join { get; set; }
+
     /// <summary>Opens the ports.</summary>
     /// <exception cref="IOException">A port of HTTP is taken.</exception>
     /// <exception cref="EosException">EBUSY: a port of `root://` that was chosen is taken.</exception>
@@ -159,6 +162,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 "/health" => HealthPage.AnswerAsync(http, health()),
                 "/metrics" => MetricsAsync(http),
                 SocketFrames.HttpPath => users.RunAsync(http),
+                "/join" when Join is { } join => join(http),
                 var path when TapeDoor.Serves(path) => tape.RunAsync(http, path),
                 "/eos" => door.RunAsync(http, "/eos"),
                 var path when path.StartsWith("/eos/", StringComparison.Ordinal) => door.RunAsync(http, path),

@@ -25,6 +25,18 @@ public class DeployTests
         Assert.Equal("/etc/eos/host1.p12", config.GetString("akka.remote.dot-netty.tcp.ssl.certificate.path"));
     }
 
+    [Theory]
+    [InlineData("deploy/eos.conf")]
+    [InlineData("deploy/node1.conf")]
+    public void The_settings_have_no_mistake_with_their_examples_turned_on(string file)
+    {
+        using var folder = new TemporaryFolder();
+        File.WriteAllText(folder.Of("eos.conf"), File.ReadAllText(RepositoryFile.Path(file)).Replace("# eos.", "eos."));
+        Assert.Empty(
+            SettingsCheck.Mistakes(HostOptions.Parse(["--data", folder.Path, "--config", folder.Of("eos.conf")]))
+        );
+    }
+
     [Fact]
     public void The_unit_starts_a_node_with_options_that_it_has()
     {

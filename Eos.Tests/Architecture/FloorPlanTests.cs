@@ -55,7 +55,17 @@ public class FloorPlanTests
         "Eos.Cli/Shell",
         "Eos.Cli",
         // the node, which also runs commands
+        "Eos.Host/Setup",
+        "Eos.Host/Members",
+        "Eos.Host/Joining",
+        "Eos.Host/Disks",
+        "Eos.Host/Backups",
         "Eos.Host",
+        // the one program
+        "Eos.Program/Local",
+        "Eos.Program/Demo",
+        "Eos.Program/Manual",
+        "Eos.Program",
     ];
 
     /// <summary>
@@ -69,7 +79,7 @@ public class FloorPlanTests
     ];
 
     private static readonly Lazy<IReadOnlyList<RoomUse>> Uses = new(() =>
-        new Rooms("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli").Uses
+        new Rooms("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Program").Uses
     );
 
     [Fact]
@@ -77,7 +87,7 @@ public class FloorPlanTests
         Assert.Equal(
             Order.Order(StringComparer.Ordinal),
             SourceTree
-                .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli")
+                .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Program")
                 .Select(file => Rooms.RoomOf(file.Path))
                 .Distinct()
                 .Order(StringComparer.Ordinal)

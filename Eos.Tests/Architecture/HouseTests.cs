@@ -6,7 +6,15 @@ namespace Eos.Tests.Architecture;
 
 public class HouseTests
 {
-    private static readonly string[] Product = ["Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Benchmarks"];
+    private static readonly string[] Product =
+    [
+        "Eos.Actors",
+        "Eos.Hosting",
+        "Eos.Host",
+        "Eos.Cli",
+        "Eos.Program",
+        "Eos.Benchmarks",
+    ];
 
     [Fact]
     public void The_actor_library_carries_its_reference_configuration()

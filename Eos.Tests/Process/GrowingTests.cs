@@ -32,7 +32,7 @@ public sealed class GrowingTests : IAsyncLifetime
     {
         foreach (var line in Examples.Of("README.md", "Store a file and read it back"))
             await SucceedsAsync(line);
-        foreach (var line in Examples.Of(FirstDay, "One machine").Where(line => !line.StartsWith("./eos down")))
+        foreach (var line in Examples.Of(FirstDay, "One machine").Where(line => !line.StartsWith("eos down")))
             await SucceedsAsync(line);
 
         var grown = await SucceedsAsync("./eos up --nodes 3");
@@ -58,7 +58,7 @@ public sealed class GrowingTests : IAsyncLifetime
     private async Task<string> SucceedsAsync(string line)
     {
         var outcome = await _script.RunAsync(line);
-        if (outcome.Code != 0 && line.StartsWith("./eos ns check", StringComparison.Ordinal))
+        if (outcome.Code != 0 && line.StartsWith("eos ns check", StringComparison.Ordinal))
             await Eventually.Is(async () => outcome = await _script.RunAsync(line), found => found.Code == 0, line);
         Assert.True(outcome.Code == 0, $"{line}: {outcome.Code}\n{outcome.Output}{outcome.Error}");
         return outcome.Output;

@@ -2,13 +2,10 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`./eos` beside nodes that do nothing but say how far they are.</summary>
+/// <summary>How `./eos` and the commands for local instances treat their words.</summary>
 public sealed class StartScriptTests : IDisposable
 {
-    private const int Patience = 6;
-    private const string Serves = "says up; while sleep 1; do :; done";
-
-    private readonly StartScript _script = new() { ["EOS_UP_TIMEOUT"] = $"{Patience}" };
+    private readonly StartScript _script = StartScript.OfThisBuild();
 
     public void Dispose()
     {
@@ -17,35 +14,30 @@ public sealed class StartScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_comes_further_is_waited_for_longer_than_the_timeout()
+    public async Task A_client_says_how_to_start_an_instance_when_there_is_none_and_when_it_is_stopped()
     {
-        Node($"for i in $(seq {Patience + 2}); do says waiting-for-group \"applied=$i/100\"; sleep 1; done; {Serves}");
-        var up = await _script.RunAsync("./eos up --data data");
-        Assert.Equal((0, ""), (up.Code, up.Code == 0 ? "" : up.Error));
-    }
+        var none = await _script.RunAsync("./eos --timeout 3 ls /eos");
+        Assert.Equal(64, none.Code);
+        Assert.Contains("'eos up'", none.Error, StringComparison.Ordinal);
 
-    [Fact]
-    public async Task A_node_that_does_not_is_reported_after_the_timeout_also_when_it_begins_again_and_again()
-    {
-        Node("while sleep 0.5; do says starting; sleep 0.5; says waiting-for-group applied=5/100; done");
         var up = await _script.RunAsync("./eos up --data data");
-        Assert.Equal(1, up.Code);
-        Assert.Contains("node1 did not come up", up.Error, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task What_up_says_to_try_next_has_the_ports_of_the_instance()
-    {
-        Node(Serves);
-        var up = await _script.RunAsync("./eos up --data data");
-        Assert.Contains("    curl http://127.0.0.1:12345/health\n", up.Output, StringComparison.Ordinal);
+        var http = NodeStatus.Read(_script.Of("data/node1/node.status"))!.Http;
+        Assert.Contains($"    curl http://{http}/health\n", up.Output, StringComparison.Ordinal);
         Assert.Contains("    ./eos down\n", up.Output, StringComparison.Ordinal);
+        Assert.Equal(0, (await _script.RunAsync("./eos down")).Code);
+
+        var stopped = await _script.RunAsync("./eos --timeout 1 ls /eos");
+        Assert.Equal(64, stopped.Code);
+        Assert.Contains(
+            $"is stopped: start it with './eos up --data {_script.Of("data")}'",
+            stopped.Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task What_a_command_does_not_know_is_refused_in_one_line_and_the_instance_runs_on()
     {
-        Node(Serves);
         Assert.Equal(0, (await _script.RunAsync("./eos up --data data")).Code);
         string[] lines =
         [
@@ -60,6 +52,7 @@ public sealed class StartScriptTests : IDisposable
             "up --node 3",
             "demo nonsense",
             "build nonsense",
+            "package nonsense",
             "restore --nonsense",
             "restore data",
             "restore --cluster",
@@ -85,36 +78,33 @@ public sealed class StartScriptTests : IDisposable
     [Fact]
     public async Task Every_command_explains_itself_and_does_nothing_else()
     {
-        Node(Serves);
-        Assert.Equal(0, (await _script.RunAsync("./eos up --data data")).Code);
         foreach (
             var command in (string[])
-                ["up", "status", "down", "restore", "demo", "build", "test", "chaos", "bench", "setup"]
+                [
+                    "server",
+                    "package",
+                    "up",
+                    "status",
+                    "down",
+                    "restore",
+                    "demo",
+                    "build",
+                    "test",
+                    "chaos",
+                    "bench",
+                    "setup",
+                ]
         )
-        foreach (var help in (string[])["--help", "-h", "--data data --help"])
+        foreach (var help in (string[])["--help", "--data data -h"])
         {
             var (code, output, _) = await _script.RunAsync($"./eos {command} {help}");
             Assert.Equal(0, code);
             Assert.StartsWith($"./eos {command}", output, StringComparison.Ordinal);
             Assert.Single(output.Split('\n'), line => line.StartsWith("./eos ", StringComparison.Ordinal));
         }
-        var all = await _script.RunAsync("./eos --help");
+        var all = await _script.RunAsync("./eos build && ./eos --help");
         foreach (var command in (string[])["up", "down", "status", "demo"])
             Assert.Contains($"\n./eos {command}", "\n" + all.Output, StringComparison.Ordinal);
-        Assert.Contains(
-            "state=up",
-            (await _script.RunAsync("./eos status --data data")).Output,
-            StringComparison.Ordinal
-        );
+        Assert.False(Directory.Exists(_script.Of("data")));
     }
-
-    private void Node(string life) =>
-        _script.Program(
-            "artifacts/host/Eos.Host",
-            $$"""
-            says() { echo "node1 state=$1 remoting=- http=127.0.0.1:12345 $2" >"$folder/part"; mv "$folder/part" "$folder/node.status"; }
-            folder=$2
-            {{life}}
-            """
-        );
 }

@@ -3,8 +3,7 @@ using System.Diagnostics;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A copy of `./eos` in a folder of its own, with the programs of this build behind it in place of published ones, or
-/// with others that only play them.
+/// A copy of `./eos` in a folder of its own, with the program of this build behind it in place of a published one.
 /// </summary>
 internal sealed class StartScript : IDisposable
 {
@@ -19,16 +18,17 @@ internal sealed class StartScript : IDisposable
         ["TMPDIR"] = null,
     };
 
-    public StartScript()
+    private StartScript()
     {
         File.Copy(RepositoryFile.Path("eos"), _folder.Of("eos"));
+        Program("bin/eos", $"exec '{_folder.Of("eos")}' \"$@\"");
         Program("bin/dotnet", "exit 0"); // the build has nothing to do
         _environment["PATH"] = $"{_folder.Of("bin")}:{Environment.GetEnvironmentVariable("PATH")}";
         _environment["TMPDIR"] = _folder.Of("tmp");
         Directory.CreateDirectory(_folder.Of("tmp"));
     }
 
-    /// <summary>With the node and the client of this build.</summary>
+    /// <summary>With the program of this build.</summary>
     public static StartScript OfThisBuild()
     {
         var script = new StartScript();
@@ -37,12 +37,8 @@ internal sealed class StartScript : IDisposable
             .Select(folder => Path.Combine(folder, "dotnet"))
             .First(File.Exists);
         script.Program(
-            "artifacts/host/Eos.Host",
-            $"exec '{dotnet}' '{Path.Combine(AppContext.BaseDirectory, "Eos.Host.dll")}' \"$@\""
-        );
-        script.Program(
-            "artifacts/cli/eos-cli",
-            $"exec '{dotnet}' '{Path.Combine(AppContext.BaseDirectory, "eos-cli.dll")}' \"$@\""
+            "artifacts/host/eos",
+            $"exec '{dotnet}' '{Path.Combine(AppContext.BaseDirectory, "eos.dll")}' \"$@\""
         );
         return script;
     }
@@ -54,7 +50,7 @@ internal sealed class StartScript : IDisposable
 
     public string Of(string path) => _folder.Of(path);
 
-    public void Program(string path, string text)
+    private void Program(string path, string text)
     {
         var file = Of(path);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);

@@ -26,10 +26,7 @@ internal static class RestartVerbs
         new(roster =>
         {
             var word = f.Word(0);
-            var meant = roster.Cards.Where(card =>
-                word.Length > 0 && (card.Name == word || card.Place == word || card.DataPlace == word)
-            );
-            return meant.ToList() switch
+            return roster.Cards.Where(card => card.IsMeantBy(word)).ToList() switch
             {
                 [var card] => decide(f, roster, card),
                 [] => Refuse(Errno.NoEntry, $"there is no node '{word}'; the nodes are {NamesOf(roster.Cards)}"),

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -21,7 +22,7 @@ internal enum HealthLevel
 }
 
 /// <summary>One thing that is wrong.</summary>
-/// <param name="Section">`files`, `nodes`, `drain` or `placement`.</param>
+/// <param name="Section">`files`, `nodes`, `drain`, `placement` or `backup`.</param>
 internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice);
 
 /// <summary>What is wrong with the instance, and what to do. Never leaves the process.</summary>
@@ -94,7 +95,13 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         var absent = await ReadAbsentAsync(Context, places);
         var problems = HealthRules
             .Problems(report, places, absent)
-            .Concat(Facts.Roster() is { } roster ? RosterHealth.Problems(roster) : []);
+            .Concat(Facts.Roster() is { } roster ? RosterHealth.Problems(roster) : [])
+            .ToList();
+        if (
+            await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix))
+            is InstanceProtocol.Rows rows
+        )
+            problems.AddRange(BackupNote.Problems([.. BackupNote.Read(rows.Values)], Facts.Now));
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }
 }

@@ -72,7 +72,7 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "nodes",
                 $"{Named("filesystem", away[true])} broken: {first}",
-                "Mend the mount, or give the disk up: 'eos fs config ID configstatus=draindead'."
+                "Mend the mount, or mount an empty disk and run 'eos fs replace ID', or run 'eos fs retire ID'."
             );
         }
 

@@ -143,9 +143,11 @@ internal abstract class DrainService : IService
             progress.EmptySince is { } since
             && (facts.FilesOn(id) == 0 || facts.Now - since >= QuietIntervals * facts.Settings.Interval)
         )
-            return revision
-                .With(id, FsConfiguration.StatusKey, "empty")
-                .With(id, DrainStatus.StateKey, DrainStatus.Drained);
+            return fs.Configured[DrainStatus.RetiresKey].Length > 0
+                ? revision.Unregistered(fs.Report.Identity, fs.Configured)
+                : revision
+                    .With(id, FsConfiguration.StatusKey, "empty")
+                    .With(id, DrainStatus.StateKey, DrainStatus.Drained);
         if (progress.FailedPasses > Retries(fs.Report.Identity.Space, facts).Count)
             return revision
                 .With(id, DrainStatus.StateKey, DrainStatus.HasFailed)

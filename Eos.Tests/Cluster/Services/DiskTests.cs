@@ -36,7 +36,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
         var fs = space.Filesystems[0];
         Directory.Move(Instance.DiskOf(fs).Root, Instance.DiskOf(fs).Root + ".dead");
         Directory.CreateDirectory(Instance.DiskOf(fs).Root);
-        await SaysAsync($"eos fs boot {fs} --replaced", "health");
+        await SaysAsync($"eos fs replace {fs}", "health");
 
         await MustAsync($"fs boot {fs} --replaced");
         await space.WholeAsync();

@@ -9,8 +9,10 @@ namespace Eos.Tests.Unit.Cli;
 /// <summary>What the documentation shows can be typed.</summary>
 public sealed partial class ExampleTests
 {
-    private static readonly string[] OfTheScript =
+    private static readonly string[] NotOfTheClient =
     [
+        "server",
+        "package",
         "up",
         "status",
         "down",
@@ -40,7 +42,7 @@ public sealed partial class ExampleTests
             .ToList();
         Assert.True(examples.Count > 30, $"{examples.Count} examples were found");
         var wrong = examples
-            .Where(e => !OfTheScript.Contains(e.Words.FirstOrDefault()))
+            .Where(e => !NotOfTheClient.Contains(e.Words.FirstOrDefault()))
             .Select(e => $"{e.Line}: {ProblemOf(e.Words)}")
             .Where(IsProblem)
             .ToList();
@@ -55,7 +57,7 @@ public sealed partial class ExampleTests
         var wrong =
             from call in calls
             let words = call.Line.Split(' ')[1..]
-            where !words[0].StartsWith('-')
+            where !words[0].StartsWith('-') && !NotOfTheClient.Contains(words[0])
             from noun in words[0].Split('|')
             from problem in ProblemsOf(noun, words[1..])
             select $"{call.File}: {call.Line}: {problem}";

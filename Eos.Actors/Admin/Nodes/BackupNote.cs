@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Eos.Instance;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>What the group knows of the backups of one node: a row below <see cref="Prefix"/>.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="Folder">Of the last good backup; empty: there is none.</param>
+/// <param name="Made">When that was made, in seconds since 1970.</param>
+/// <param name="Trouble">Why the last attempt has failed; empty: it has not.</param>
+/// <param name="Interval">Seconds between the backups of the node's schedule; 0: it has none.</param>
+internal sealed record BackupNote(string Node, string Folder, long Made, string Trouble, long Interval)
+{
+    public const string Prefix = "backup/";
+
+    public static IEnumerable<BackupNote> Read(ImmutableSortedDictionary<string, string> rows) =>
+        rows.Values.Select(Parse);
+
+    public static BackupNote Parse(string row) => JsonSerializer.Deserialize<BackupNote>(row)!;
+
+    /// <summary>The age of the newest good backup, and each failure. Nothing where no backup was ever tried.</summary>
+    public static IEnumerable<HealthProblem> Problems(IReadOnlyCollection<BackupNote> notes, Instant now)
+    {
+        var newest = notes.Where(note => note.Folder.Length > 0).MaxBy(note => note.Made);
+        if (newest is not null)
+        {
+            var age = now.Seconds - newest.Made;
+            var text = $"the last good backup is {Span(age)} old";
+            var interval = notes.Select(note => note.Interval).Where(seconds => seconds > 0).DefaultIfEmpty().Min();
+            yield return interval > 0 && age > 2 * interval
+                ? new(
+                    HealthLevel.Warning,
+                    "backup",
+                    $"{text}, and one is due every {Span(interval)}",
+                    "Run 'eos backup'."
+                )
+                : new(HealthLevel.Ok, "backup", text, $"It is {newest.Folder} on {newest.Node}.");
+        }
+
+        foreach (var note in notes.Where(note => note.Trouble.Length > 0))
+            yield return new(
+                HealthLevel.Warning,
+                "backup",
+                $"the last backup on {note.Node} has failed: {note.Trouble}",
+                $"Remove the cause, and run 'eos backup --node {note.Node}'."
+            );
+    }
+
+    public string ToRow() => JsonSerializer.Serialize(this);
+
+    public AdminRecord ToRecord(Instant now)
+    {
+        var made = Instant.Epoch + TimeSpan.FromSeconds(Made);
+        return AdminRecord
+            .Empty.Add("node", Node)
+            .Add("folder", Folder)
+            .Add("time", Folder.Length > 0 ? InstanceRows.Date(made, "yyyy-MM-dd'T'HH:mm:ss'Z'") : "")
+            .Add("age", Folder.Length > 0 ? (ulong)Math.Max(0, now.Seconds - Made) : 0)
+            .Add("failure", Trouble);
+    }
+
+    private static string Span(long seconds) =>
+        seconds switch
+        {
+            < 120 => $"{Math.Max(0, seconds)} s",
+            < 2 * 3600 => $"{seconds / 60} min",
+            < 48 * 3600 => $"{seconds / 3600} h",
+            _ => $"{seconds / 86400} days",
+        };
+}

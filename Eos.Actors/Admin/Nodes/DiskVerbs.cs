@@ -1,0 +1,113 @@
+using System.Globalization;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>How disks that are named by path come and go.</summary>
+internal static class DiskVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        new("fs", "retire", AdminRight.Root, Retire),
+        new("fs", "number", AdminRight.Root, f => Run(facts => new NumberOperation(f, facts))),
+    ];
+
+    /// <summary>A drain at whose end the filesystem is removed. One that does not serve is not waited for.</summary>
+    private static AdminVerdict Retire(AdminFacts f)
+    {
+        if (FsVerbs.Find(f) is not { } fs)
+            return FsVerbs.Unknown(f);
+        var id = fs.Report.Identity.Id;
+        var isOnline = ViewRules.Serves(fs, f.Now, f.Settings.OfflineAfter);
+        var status = isOnline && !f.Has("dead") ? "drain" : "draindead";
+        return Change(
+            _ => FsKeys.Set(fs, FsConfiguration.StatusKey, status).With(id, DrainStatus.RetiresKey, 1),
+            $"success: filesystem {id} is set to {status}, and is removed when its files are elsewhere"
+        );
+    }
+
+    /// <summary>
+    /// `fs number UUID HOST:PORT PATH GROUP [-m ID]`, which nodes send for a disk that is new to them. With `-m` the
+    /// disk has a label, which must be one of this instance. The answer is a record with `id`.
+    /// </summary>
+    private sealed class NumberOperation(AdminFacts asked, OperationFacts facts)
+        : Operation(asked.Request.Head, asked.Who, facts)
+    {
+        private string Uuid => asked.Word(0);
+
+        protected override async Task<IFinal> RunAsync()
+        {
+            if (!ConfiguredThings.IsName(Uuid) || !asked.Word(2).StartsWith('/') || asked.Word(3).Length == 0)
+                return Refuse(Errno.Invalid, "fs number takes a uuid, a node, an absolute path and a group");
+            var absent = await HealthOperation.ReadAbsentAsync(Context, Facts.Places);
+            HashSet<FsId> taken = [.. absent, .. asked.View.Reported.Keys];
+            var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, now => Revise(now, taken)));
+            return reply switch
+            {
+                InstanceProtocol.Changed { State: var state } when NumberIn(state) is { } id => new Report(
+                    Op,
+                    [AdminRecord.Empty.Add("id", id.Value).Add("version", state.Version)],
+                    []
+                ),
+                InstanceProtocol.NotChanged not => Refuse(not.Refusal),
+                _ => new Unknown(Op, "the group does not answer"),
+            };
+        }
+
+        private FsId? NumberIn(InstanceState state) =>
+            ConfiguredFilesystems
+                .All(state)
+                .Where(fs => fs.Value[FsConfiguration.UuidKey] == Uuid)
+                .Select(fs => (FsId?)fs.Key)
+                .FirstOrDefault();
+
+        private Revision Revise(InstanceState now, HashSet<FsId> taken)
+        {
+            var configured = ConfiguredFilesystems.All(now);
+            var known = NumberIn(now);
+            if (asked.Has("m"))
+                return Labelled(now, known);
+            var free = Enumerable
+                .Range(1, (int)FsVerbs.MostFilesystems)
+                .Select(number => (FsId?)new FsId((uint)number))
+                .FirstOrDefault(id => !configured.ContainsKey(id!.Value) && !taken.Contains(id.Value));
+            return (known ?? free) is { } number
+                ? Register(now, number)
+                : Revision.Refuse(Errno.NoSpace, "all numbers of filesystems are taken");
+        }
+
+        private Revision Labelled(InstanceState now, FsId? known)
+        {
+            var isNumber = uint.TryParse(asked.Option("m"), CultureInfo.InvariantCulture, out var number);
+            var id = new FsId(number);
+            var reported = asked.View.Reported.GetValueOrDefault(id)?.Report.Identity;
+            if (!isNumber || (known != id && reported?.Uuid != Uuid))
+                return Revision.Refuse(
+                    Errno.Exists,
+                    $"{asked.Word(2)} is labelled as filesystem {id} of another instance; a new disk must be empty"
+                );
+            if (Facts.Places.PresenceOf(id) == Presence.Online && reported is { } there && there.Node != asked.Word(1))
+                return Revision.Refuse(Errno.Busy, $"filesystem {id} is online at {there.Node}:{there.Path}");
+            return Register(now, id);
+        }
+
+        private Revision Register(InstanceState now, FsId id)
+        {
+            var group = ConfiguredFilesystems.Find(now, id)[FsConfiguration.GroupKey];
+            return Revision
+                .None.With(id, FsConfiguration.UuidKey, Uuid)
+                .With(id, FsConfiguration.HostKey, asked.Word(1))
+                .With(id, FsConfiguration.PathKey, asked.Word(2))
+                .With(id, FsConfiguration.GroupKey, group.Length > 0 ? group : asked.Word(3))
+                .With(id, FsConfiguration.UnregisteredKey, null);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Admin.NodeAdminProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`qdb`, `backup`, `node token|replace`: what is passed on by <see cref="NodeAdminProtocol"/>.</summary>
+internal static class NodeAdminVerbs
+{
+    private const string NoLeader = "the leader of the metadata store has not answered",
+        NoMember = "no such node with the role qdb has answered",
+        NoHost = "the nodes of this instance are part of an application, which adds and replaces them";
+
+    public static readonly AdminVerb[] All =
+    [
+        new("qdb", "ls", AdminRight.Administrator, f => PassOn(f, Errno.TryAgain, NoLeader)),
+        .. from verb in new[] { "add", "promote", "demote", "rm" }
+        select new AdminVerb("qdb", verb, AdminRight.Root, f => PassOn(f, Errno.TryAgain, NoLeader)),
+        new("qdb", "lead", AdminRight.Root, f => PassOn(f, Errno.NoEntry, NoMember)),
+        new("node", "token", AdminRight.Root, f => PassOn(f, Errno.NotSupported, NoHost)),
+        new("node", "replace", AdminRight.Root, f => PassOn(f, Errno.NotSupported, NoHost)),
+        new("backup", "", AdminRight.Root, f => PassOn(f, Errno.NoEntry, NoMember)),
+        new("backup", "verify", AdminRight.Root, f => PassOn(f, Errno.NoEntry, NoMember)),
+        new("backup", "ls", AdminRight.Administrator, f =>
+            AdminVerdict.Look(BackupNote.Prefix, rows =>
+                AdminVerdict.Rows(BackupNote.Read(rows).Select(note => note.ToRecord(f.Now)))
+            )
+        ),
+    ];
+
+    /// <param name="why">With <paramref name="text"/> the refusal when no node is the one that is meant.</param>
+    public static AdminVerdict PassOn(AdminFacts f, Errno why, string text) =>
+        AdminVerdict.Run(facts => new PassOnOperation(f, new Refusal(why, text), facts));
+
+    private sealed class PassOnOperation(AdminFacts asked, Refusal unanswered, OperationFacts facts)
+        : Operation(asked.Request.Head, asked.Who, facts)
+    {
+        /// <summary>Twice this is less than the usual deadline of a request.</summary>
+        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(9);
+
+        protected override async Task<IFinal> RunAsync() =>
+            (await AskAsync(isFirst: true) ?? await AskAsync(isFirst: false)) switch
+            {
+                Answer answer => new Report(Op, answer.Records, answer.Lines),
+                NodeAdminProtocol.Failed failed => Refuse(failed.Why, failed.Text),
+                _ => Refuse(unanswered),
+            };
+
+        private async Task<INodeReply?> AskAsync(bool isFirst)
+        {
+            var request = asked.Request;
+            var order = new Order(request.Noun, request.Verb, request.Arguments, request.Options, isFirst);
+            var replies = await Context.AskNodesAsync(Name, order, Patience, reply => reply is not NotMine, isFirst);
+            return replies.FirstOrDefault(reply => reply is not NotMine);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.CommandLine;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`backup …`: checkpoints of the metadata.</summary>
+internal static class BackupCommand
+{
+    public static Command Build(Session session)
+    {
+        var command = new Command("backup", "Back up the metadata, verify the backup, and remove the oldest.")
+        {
+            Reports.Verb(session, "backup", "ls", "List the last good backup of each node, and its last failure."),
+            Job(session, new Command("verify", "Read all backups of a node in a folder again."), "verify"),
+        };
+        command.Add(
+            new Option<int>("--keep") { Description = "How many stay; default: eos.backup.keep.", HelpName = "N" }
+        );
+        return Job(session, command, "");
+    }
+
+    /// <summary>Asks again for as long as the node says that the job runs.</summary>
+    private static Command Job(Session session, Command command, string verb)
+    {
+        var folder = new Option<string>("--folder")
+        {
+            Description = "A folder on the node's machine; default: eos.backup.folder.",
+            HelpName = "path",
+        };
+        var node = new Option<string>("--node")
+        {
+            Description = "The node; default: the one that is asked, or without the role qdb the leader.",
+            HelpName = "name",
+        };
+        command.Add(folder);
+        command.Add(node);
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                string[] words = parsed.GetValue(folder) is { Length: > 0 } path ? [Path.GetFullPath(path)] : [];
+                var options = new Dictionary<string, string>
+                {
+                    ["job"] = $"{Guid.NewGuid():n}",
+                    ["node"] = parsed.GetValue(node) ?? "",
+                };
+                if (verb.Length == 0 && parsed.GetResult("--keep") is { Tokens: [var keep] })
+                    options["keep"] = keep.Value;
+                while (true)
+                {
+                    var report = await session.Client.AdministerAsync("backup", verb, words, options, cancel);
+                    if (report.Records is [var only] && only.ValueOf("running") is { Length: > 0 } place)
+                    {
+                        options["node"] = place;
+                        continue;
+                    }
+                    Reports.Print(session, form, report with { Lines = report.Lines.RemoveAll(Reports.IsFailure) });
+                    return Reports.Complain(session, report) == 0 ? 0 : (int)Errno.InputOutput;
+                }
+            }
+        );
+        return command;
+    }
+}

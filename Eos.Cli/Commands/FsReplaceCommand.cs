@@ -1,0 +1,100 @@
+using System.CommandLine;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`fs replace`: an empty disk takes the place of another.</summary>
+internal static class FsReplaceCommand
+{
+    private const int Looks = 100;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    public static Command Build(Session session)
+    {
+        var id = new Argument<uint>("fsid");
+        var path = new Argument<string?>("path")
+        {
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = "Where the new disk is mounted on the same node; default: where the old one was.",
+        };
+        var command = new Command(
+            "replace",
+            "Put an empty disk in the place of a filesystem, which gets its files again."
+        )
+        {
+            id,
+            path,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var old = await FindAsync(session, new FsId(parsed.GetValue(id)), cancel);
+                if (parsed.GetValue(path)?.TrimEnd('/') is { } other && other != old.Report.Identity.Path)
+                    await MoveAsync(session, old, other, cancel);
+                else
+                    await RelabelAsync(session, old, cancel);
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static async Task MoveAsync(Session session, FsView old, string path, CancellationToken cancel)
+    {
+        var added = await session.Client.AdministerAsync("fs", "add", [old.Report.Identity.Node, path], null, cancel);
+        Reports.Print(session, Form.Human, added);
+        var id = added.Records[0].ValueOf("id");
+        if (
+            (await FindAsync(session, new FsId(uint.Parse(id)), cancel)).Report.Identity.Group
+            != old.Report.Identity.Group
+        )
+            await session.Client.AdministerAsync(
+                "fs",
+                "mv",
+                [id, old.Report.Identity.Group],
+                [new("force", "")],
+                cancel
+            );
+        Reports.Print(
+            session,
+            Form.Human,
+            await session.Client.AdministerAsync("fs", "retire", [$"{old.Id}"], null, cancel)
+        );
+    }
+
+    /// <summary>A filesystem that was given up meanwhile takes files again.</summary>
+    private static async Task RelabelAsync(Session session, FsView old, CancellationToken cancel)
+    {
+        await session.Client.AdministerAsync("fs", "boot", [$"{old.Id}"], [new("replaced", "")], cancel);
+        using var timer = new PeriodicTimer(Pause);
+        var now = old;
+        for (var looks = 0; looks < Looks && await timer.WaitForNextTickAsync(cancel); looks++)
+        {
+            now = await FindAsync(session, old.Id, cancel);
+            if (now is { Active: Activity.Online, Report.Health.Boot: FstProtocol.BootStatus.Booted })
+            {
+                if (now.Report.Status < FstProtocol.ConfigStatus.ReadOnly)
+                    await session.Client.AdministerAsync(
+                        "fs",
+                        "config",
+                        [$"{old.Id}", "configstatus=rw"],
+                        null,
+                        cancel
+                    );
+                session.Out.WriteLine($"success: filesystem {old.Id} is online, and its files are being copied again");
+                return;
+            }
+            if (now.Report.Health.Error == Errno.NotEmpty)
+                break;
+        }
+        throw now.Report.Health is { Error: not Errno.None } health
+            ? new EosException(health.Error, health.Text)
+            : new EosException(Errno.NoNetwork, $"the node of filesystem {old.Id} does not answer");
+    }
+
+    private static async Task<FsView> FindAsync(Session session, FsId id, CancellationToken cancel) =>
+        (await session.Client.FilesystemsAsync(cancel)).Rows.FirstOrDefault(fs => fs.Id == id)
+        ?? throw new EosException(Errno.NoEntry, $"there is no filesystem '{id}'");
+}

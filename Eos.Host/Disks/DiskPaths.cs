@@ -1,0 +1,72 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Host;
+
+/// <summary>What a folder must be like to become a disk of a node.</summary>
+internal static class DiskPaths
+{
+    public static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+
+    /// <summary>What its label says; null: it has none, or can't be read.</summary>
+    public static (FsId Id, string Uuid)? LabelOf(string path)
+    {
+        try
+        {
+            return new FolderDisk(path).ReadLabel() is ({ } id, { } uuid) ? (id, uuid) : null;
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Changes nothing.</summary>
+    /// <param name="others">The other disks of the node.</param>
+    /// <exception cref="EosException">It can't become a disk.</exception>
+    public static void Check(string path, IEnumerable<string> others)
+    {
+        if (others.FirstOrDefault(other => IsBelow(path, other) || IsBelow(other, path)) is { } nested)
+            throw new EosException(Errno.Invalid, $"of the disks {path} and {nested} one lies within the other");
+        if (File.Exists(path))
+            throw new EosException(Errno.NotADirectory, $"the disk {path} is no folder: name where it is mounted");
+        var there = Directory.Exists(path) ? path : Path.GetDirectoryName(path)!;
+        if (!Directory.Exists(there))
+            throw new EosException(Errno.NoEntry, $"there is no folder {there} for the disk {path}: is it mounted?");
+        CheckWritable(there);
+        if (there != path || LabelOf(path) is not null)
+            return;
+        if (Directory.EnumerateFileSystemEntries(path).Any(entry => Path.GetFileName(entry) != "lost+found"))
+            throw new EosException(Errno.NotEmpty, $"the disk {path} is not empty: name an empty folder on it");
+    }
+
+    /// <summary>Writes, syncs and removes a file.</summary>
+    /// <exception cref="EosException">That fails.</exception>
+    public static void CheckWritable(string folder)
+    {
+        var probe = Path.Combine(folder, $".eosprobe.{Environment.ProcessId}");
+        try
+        {
+            using var file = File.OpenHandle(
+                probe,
+                FileMode.Create,
+                FileAccess.Write,
+                options: FileOptions.DeleteOnClose
+            );
+            RandomAccess.Write(file, "probe"u8, 0);
+            StableStorage.FlushFile(file, probe);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            throw new EosException(Errno.AccessDenied, $"user {Environment.UserName} may not write in {folder}");
+        }
+        catch (IOException e)
+        {
+            var why = Enum.IsDefined((Errno)e.HResult) ? (Errno)e.HResult : Errno.InputOutput;
+            throw new EosException(why, $"{folder} can't be written: {e.Message}");
+        }
+    }
+
+    private static bool IsBelow(string path, string above) =>
+        path.StartsWith(above + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+}

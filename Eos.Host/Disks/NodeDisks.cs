@@ -1,0 +1,208 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Akka.Actor;
+using Akka.Event;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Kernel;
+
+namespace Eos.Host;
+
+/// <summary>
+/// The filesystems of a running node: those in its data folder, and the disks that were named by path, which come and
+/// go while it runs. The instance numbers a new disk, and the node remembers it, so that an empty mount point is never
+/// taken for a new one.
+/// </summary>
+/// <param name="template">What all filesystems of the node have in common.</param>
+/// <param name="root">Reaches a gateway as root.</param>
+internal sealed class NodeDisks(
+    ActorSystem system,
+    EosHandles eos,
+    DataFolder folder,
+    FstProtocol.FsIdentity template,
+    EosClient root,
+    IReadOnlyDictionary<FsId, EosFilesystem> inFolder
+)
+{
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+
+    private readonly SemaphoreSlim _changing = new(1);
+
+    /// <summary>The version of the configuration that has registered a disk: older ones may call it removed.</summary>
+    private readonly Dictionary<FsId, ulong> _registeredAt = [];
+
+    private volatile ImmutableDictionary<FsId, EosFilesystem> _running = inFolder.ToImmutableDictionary();
+
+    public IReadOnlyDictionary<FsId, EosFilesystem> Running => _running;
+
+    /// <summary>Starts the disks that the node knows, wherever they are mounted now, and then the new ones.</summary>
+    public async Task StartAsync(CancellationToken cancel)
+    {
+        var record = NodeRecord.Read(folder.Path);
+        var mounted = record
+            .Disks.Select(disk => disk.Path)
+            .Union(record.NewDisks)
+            .ToLookup(path => DiskPaths.LabelOf(path)?.Uuid);
+        foreach (var disk in record.Disks.Where(disk => !disk.IsRemoved))
+            Start(mounted[disk.Uuid].FirstOrDefault() is { } path ? disk with { Path = path } : disk);
+        system.ActorOf(Props.Create(() => new Follower(eos.Instance, this)));
+
+        foreach (var path in record.NewDisks)
+            while (!await TryAddAsync(path, cancel))
+                system.Log.Info("the disk {0} waits for its number", path);
+    }
+
+    /// <summary>Makes an empty disk a filesystem, or takes one that has the label of this instance.</summary>
+    /// <exception cref="EosException">It is refused, or the instance does not answer.</exception>
+    public async Task<FsId> AddAsync(string path, CancellationToken cancel)
+    {
+        await _changing.WaitAsync(cancel);
+        try
+        {
+            var known = NodeRecord.Read(folder.Path).Disks.Where(disk => !disk.IsRemoved).ToList();
+            var label = DiskPaths.LabelOf(path);
+            if (known.Find(disk => disk.Path == path) is { } there)
+                return label?.Uuid == there.Uuid ? new FsId(there.Id) : throw Occupied(there);
+            var moved = known.Find(disk => disk.Uuid == label?.Uuid);
+            if (label is var (id, uuid) && _running.ContainsKey(id) && IsStillAt(moved, uuid))
+                throw new EosException(
+                    Errno.Exists,
+                    $"{path} has the label of filesystem {id}, which this node serves"
+                );
+            DiskPaths.Check(path, known.Select(disk => disk.Path).Append(Path.Combine(folder.Path, "fst")));
+            StableStorage.CreateFolder(path);
+
+            var added = await RegisterAsync(path, label, cancel);
+            NodeRecord.Change(folder.Path, record =>
+                record with
+                {
+                    Disks = record.Disks.RemoveAll(disk => disk.Path == path || disk.Uuid == added.Uuid).Add(added),
+                    NewDisks = record.NewDisks.Remove(path),
+                }
+            );
+            await StopAsync(new FsId(added.Id));
+            Start(added);
+            return new FsId(added.Id);
+        }
+        finally
+        {
+            _changing.Release();
+        }
+
+        static bool IsStillAt(DiskRecord? disk, string uuid) =>
+            disk is null || DiskPaths.LabelOf(disk.Path)?.Uuid == uuid;
+    }
+
+    /// <summary>A disk that is refused does not keep the node from serving its others.</summary>
+    private async Task<bool> TryAddAsync(string path, CancellationToken cancel)
+    {
+        try
+        {
+            await AddAsync(path, cancel);
+        }
+        catch (EosException e) when (e.Why is Errno.TryAgain or Errno.NoNetwork or Errno.TimedOut)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), cancel);
+            return false;
+        }
+        catch (EosException e)
+        {
+            NodeRecord.Change(folder.Path, record => record with { NewDisks = record.NewDisks.Remove(path) });
+            if (_running.IsEmpty)
+                throw;
+            system.Log.Error("the disk {0} is not used: {1}", path, e.Message);
+        }
+        return true;
+    }
+
+    private async Task<DiskRecord> RegisterAsync(string path, (FsId Id, string Uuid)? label, CancellationToken cancel)
+    {
+        var uuid = label?.Uuid ?? Guid.NewGuid().ToString("d");
+        KeyValuePair<string, string>[] labelled = label is var (had, _) ? [new("m", $"{had}")] : [];
+        var report = await root.AdministerAsync(
+            "fs",
+            "number",
+            [uuid, template.Node, path, template.Group],
+            labelled,
+            cancel
+        );
+        var numbers = report
+            .Records.Single()
+            .Pairs.ToDictionary(pair => pair.Key, pair => ulong.Parse(pair.Value, CultureInfo.InvariantCulture));
+        _registeredAt[new FsId((uint)numbers["id"])] = numbers["version"];
+        return new DiskRecord(path, (uint)numbers["id"], uuid);
+    }
+
+    private static EosException Occupied(DiskRecord disk) =>
+        new(
+            Errno.Exists,
+            $"{disk.Path} is the place of filesystem {disk.Id}; if its disk was replaced, run 'eos fs replace {disk.Id}'"
+        );
+
+    private void Start(DiskRecord disk)
+    {
+        var identity = template with { Id = new FsId(disk.Id), Uuid = disk.Uuid, Path = disk.Path };
+        var status = FstProtocol.ConfigStatus.ReadWrite;
+        _running = _running.Add(
+            identity.Id,
+            EosNode.StartFilesystem(system, eos, identity, status, new FolderDisk(disk.Path))
+        );
+    }
+
+    private async Task StopAsync(FsId id)
+    {
+        if (!_running.TryGetValue(id, out var filesystem))
+            return;
+        _running = _running.Remove(id);
+        await filesystem.Actor.GracefulStop(StopPatience);
+    }
+
+    /// <summary>Lets go of the disks that were removed, so that they can be unmounted.</summary>
+    private async Task FollowAsync(InstanceState state)
+    {
+        await _changing.WaitAsync();
+        try
+        {
+            foreach (var id in _running.Keys.Except(inFolder.Keys))
+            {
+                if (
+                    state.Version < _registeredAt.GetValueOrDefault(id)
+                    || !ConfiguredFilesystems.Find(state, id).IsUnregistered
+                )
+                    continue;
+                NodeRecord.Change(folder.Path, record =>
+                    record with
+                    {
+                        Disks =
+                        [
+                            .. record.Disks.Select(disk => disk.Id == id.Value ? disk with { IsRemoved = true } : disk),
+                        ],
+                    }
+                );
+                await StopAsync(id);
+                system.Log.Info("filesystem {0} is removed: its disk can be unmounted", id);
+            }
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    private sealed class Follower : ReceiveActor
+    {
+        private readonly IActorRef _instance;
+
+        public Follower(IActorRef instance, NodeDisks disks)
+        {
+            _instance = instance;
+            ReceiveAsync<InstanceProtocol.Published>(published => disks.FollowAsync(published.State));
+        }
+
+        protected override void PreStart() => _instance.Tell(new InstanceProtocol.Subscribe());
+
+        /// <summary>After a failure the next change of the configuration is the next try.</summary>
+        protected override void PostRestart(Exception reason) { }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Akka.Configuration;
+using Eos.Kernel;
+
+namespace Eos.Host;
+
+/// <summary>Makes join tokens, and answers the nodes that come with them. Any node honours the tokens of all.</summary>
+/// <param name="httpPlace">`host:port` of this node's HTTP port.</param>
+internal sealed class Invitations(
+    string httpPlace,
+    GroupRows rows,
+    GroupMembers members,
+    Config config,
+    string keytab,
+    IClock clock
+)
+{
+    /// <summary>The settings that a token brings.</summary>
+    private static readonly string[] Shared =
+    [
+        "eos.instance",
+        "eos.gateway.replicas",
+        "eos.gateway.one-replica-alone",
+        "eos.qdb.cluster",
+        "eos.qdb.group",
+        "eos.qdb.voters",
+        "eos.raft.timeouts",
+    ];
+
+    private const string Prefix = "join/";
+
+    /// <summary>Also forgets the tokens that have expired.</summary>
+    public async Task<JoinToken> InviteAsync(TimeSpan life)
+    {
+        var token = JoinToken.Create(httpPlace);
+        var invitation = new Invitation(token.Key.Bytes, (clock.Now + life).Nanoseconds, null);
+        await rows.ChangeAsync(Prefix, all =>
+            all.SetItems(
+                    all.Where(row => Parse(row.Value) is null)
+                        .Select(row => KeyValuePair.Create(row.Key, (string?)null))
+                )
+                .SetItem(token.Key.Id, JsonSerializer.Serialize(invitation))
+        );
+        return token;
+    }
+
+    /// <summary>Answers a sealed <see cref="JoinRequest"/> with a sealed <see cref="JoinGrant"/>.</summary>
+    /// <exception cref="EosException">It is refused; the token is used up only by a grant.</exception>
+    public async Task<byte[]> AdmitAsync(byte[] message)
+    {
+        var id = JoinKey.IdOf(message) ?? throw NotValid();
+        var invitation = Parse((await rows.ReadAsync(Prefix + id)).GetValueOrDefault("")) ?? throw NotValid();
+        var key = new JoinKey(invitation.Key);
+        var request = key.Open<JoinRequest>(message) ?? throw NotValid();
+        await members.PublishAsync();
+        var present = await members.ReadAsync();
+        if (invitation.Use is null)
+            Check(request, present);
+
+        ImmutableArray<string> roles =
+            !request.Roles.IsEmpty ? request.Roles
+            : await members.HasRoomAsync() ? [EosNode.Qdb, EosNode.Mgm, EosNode.Fst]
+            : [EosNode.Mgm, EosNode.Fst];
+        await rows.ChangeAsync(Prefix + id, row =>
+        {
+            var now = Parse(row.GetValueOrDefault("")) ?? throw NotValid();
+            var use = now.Use ?? request with { Roles = roles };
+            if ((use.Attempt, use.Place) != (request.Attempt, request.Place))
+                throw new EosException(
+                    Errno.AccessDenied,
+                    $"the join token was used by {use.Place} already: 'eos node token' prints another"
+                );
+            roles = use.Roles;
+            return row.SetItem("", JsonSerializer.Serialize(now with { Use = use }));
+        });
+        if (roles.Contains(EosNode.Qdb))
+            await members.NominateAsync(request.Place);
+        var shared = Shared.ToImmutableSortedDictionary(name => name, name => config.GetString(name));
+        return key.Seal(
+            new JoinGrant(await File.ReadAllTextAsync(keytab), shared, present.Remove(request.Place), roles)
+        );
+    }
+
+    private void Check(JoinRequest request, ImmutableArray<string> present)
+    {
+        if (present.IsEmpty)
+            throw new EosException(Errno.TryAgain, "the instance is starting");
+        if (present.Contains(request.Place))
+            throw new EosException(
+                Errno.Exists,
+                $"{request.Place} is a member of the metadata store already; if that node is lost, run "
+                    + $"'eos node replace {request.Place}'"
+            );
+        if (IsLoopback(request.Place) != IsLoopback(httpPlace))
+            throw new EosException(
+                Errno.NetworkUnreachable,
+                $"{request.Place} and {httpPlace} can't reach each other: give both nodes --host, or neither"
+            );
+
+        static bool IsLoopback(string place) => HostSettings.IsLoopback(NodeNames.HostOf(place));
+    }
+
+    /// <summary>Null: there is none, or it has expired.</summary>
+    private Invitation? Parse(string? row) =>
+        row is not null
+        && JsonSerializer.Deserialize<Invitation>(row) is { } found
+        && found.Expires > clock.Now.Nanoseconds
+            ? found
+            : null;
+
+    private static EosException NotValid() =>
+        new(
+            Errno.KeyExpired,
+            "the join token has expired, or is not of this instance: 'eos node token' prints another"
+        );
+
+    /// <param name="Use">The request that was granted, with the roles that it got.</param>
+    private sealed record Invitation(byte[] Key, long Expires, JoinRequest? Use);
+}

@@ -1,0 +1,33 @@
+using Eos.Host.Http;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host;
+
+/// <summary>`POST /join` at the HTTP port.</summary>
+internal static class JoinPage
+{
+    private const int LongestRequest = 4096;
+
+    /// <param name="invitations">Null: the node is starting.</param>
+    public static async Task AnswerAsync(HttpContext http, Invitations? invitations)
+    {
+        try
+        {
+            if (
+                !HttpMethods.IsPost(http.Request.Method)
+                || http.Request.ContentLength is not (> 0 and <= LongestRequest)
+            )
+                throw new EosException(Errno.Invalid, "this page is for 'eos server --join'");
+            if (invitations is null)
+                throw new EosException(Errno.TryAgain, "the node is starting");
+            var message = new byte[http.Request.ContentLength.Value];
+            await http.Request.Body.ReadExactlyAsync(message, http.RequestAborted);
+            await http.Response.Body.WriteAsync(await invitations.AdmitAsync(message), http.RequestAborted);
+        }
+        catch (EosException refusal)
+        {
+            await HttpFailure.AnswerAsync(http, refusal.Why, refusal.Message);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using Akka.Configuration;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>The settings that only a node in a process of its own has.</summary>
+/// <param name="Disks">Paths of disks.</param>
+/// <param name="Voters">Of the group, as far as it takes them by itself.</param>
+/// <param name="TokenLife">Of a join token.</param>
+internal sealed record MachineSettings(
+    ImmutableArray<string> Disks,
+    int Voters,
+    TimeSpan TokenLife,
+    BackupSettings Backup
+)
+{
+    /// <param name="eos">The section `eos`.</param>
+    /// <exception cref="ConfigurationException">A value is out of range.</exception>
+    public static MachineSettings From(Settings eos)
+    {
+        var settings = new MachineSettings(
+            [.. eos.Texts("node.disks")],
+            eos.Int("qdb.voters"),
+            eos.Duration("node.token-life"),
+            BackupSettings.From(eos.Section("backup"))
+        );
+        if (settings.Disks.FirstOrDefault(path => !Path.IsPathFullyQualified(path)) is { } relative)
+            throw new ConfigurationException($"eos.node.disks has '{relative}': paths must be absolute");
+        if (settings.Voters is < 1 or > 9 || settings.Voters % 2 == 0)
+            throw new ConfigurationException($"eos.qdb.voters is {settings.Voters}: 1, 3, 5, 7 or 9");
+        if (settings.TokenLife < TimeSpan.FromSeconds(1) || settings.TokenLife > TimeSpan.FromDays(1))
+            throw new ConfigurationException("eos.node.token-life: 1s .. 24h");
+        return settings;
+    }
+}

@@ -1,0 +1,101 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Eos.Kernel;
+using Eos.Raft;
+using static Eos.Raft.RaftNodeProtocol;
+
+namespace Eos.Host;
+
+/// <summary>Who belongs to the group and who is to, as any node can read it, and as its leader changes it.</summary>
+/// <param name="member">This node's member; nobody where it has none.</param>
+internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVoters)
+{
+    private const string Members = "qdb/members",
+        Candidates = "qdb/candidates/";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Voters and observers, as the leader has last written them down.</summary>
+    public async Task<ImmutableArray<string>> ReadAsync() =>
+        [
+            .. (await rows.ReadAsync(Members))
+                .GetValueOrDefault("", "")
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries),
+        ];
+
+    public Task<ImmutableSortedDictionary<string, string>> ReadCandidatesAsync() => rows.ReadAsync(Candidates);
+
+    /// <summary>Whether one more member could get a vote.</summary>
+    public async Task<bool> HasRoomAsync() =>
+        (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).Count() < mostVoters;
+
+    public Task NominateAsync(string place) =>
+        rows.ChangeAsync(Candidates, all => all.ContainsKey(place) ? all : all.Add(place, VoterRules.New));
+
+    public Task WithdrawAsync(string place) => rows.ChangeAsync(Candidates, all => all.SetItem(place, null));
+
+    /// <summary>What this node's member knows; null: there is none.</summary>
+    public async Task<MemberStatus?> DescribeAsync() =>
+        member.IsNobody() ? null : await AskAsync<MemberStatus>(new DescribeMember());
+
+    /// <summary>Returns when the change is committed. For the leader.</summary>
+    public async Task ChangeAsync(RaftProtocol.Change change, MemberId other)
+    {
+        await OrderAsync(new ChangeMember(change, other));
+        await PublishAsync();
+    }
+
+    /// <summary>Asks the leader to hand over to this node's member.</summary>
+    public Task LeadAsync() => OrderAsync(new Coup());
+
+    /// <summary>Where this node leads: the next step that makes voters of candidates.</summary>
+    public async Task AdvanceAsync()
+    {
+        if (await PublishAsync() is not { } status)
+            return;
+        var candidates = await ReadCandidatesAsync();
+        if (candidates.IsEmpty)
+            return;
+        var upToDate = status.Replicas.Where(other => other.Standing == ReplicaStanding.UpToDate);
+        var next = VoterRules.Next(
+            status.Membership,
+            candidates,
+            upToDate.Select(r => r.Member).ToHashSet(),
+            mostVoters
+        );
+        if (next is var (change, other))
+            await ChangeAsync(change, other);
+        var members = (await DescribeAsync())!.Membership;
+        await rows.ChangeAsync(Candidates, all => VoterRules.Settle(members, all));
+    }
+
+    /// <summary>Where this node leads: writes the members down.</summary>
+    /// <returns>Null: it does not lead.</returns>
+    public async Task<MemberStatus?> PublishAsync()
+    {
+        if (await DescribeAsync() is not { Leadership.Serves: true } status)
+            return null;
+        await rows.SetAsync(Members, string.Join(' ', status.Membership.All));
+        return status;
+    }
+
+    private async Task OrderAsync(object order)
+    {
+        if (await AskAsync<object>(order) is NotDone not)
+            throw not.Unknown
+                ? new EosException(Errno.TryAgain, $"{not.Why}; it is not known whether the change was made")
+                : new EosException(Errno.Busy, not.Why);
+    }
+
+    private async Task<T> AskAsync<T>(object question)
+    {
+        try
+        {
+            return await member.Ask<T>(question, Patience);
+        }
+        catch (AskTimeoutException)
+        {
+            throw new EosException(Errno.TryAgain, "the metadata store has not answered in time: see 'eos qdb ls'");
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using Eos.Kernel;
+using Eos.Raft;
+using Eos.Roster;
+using static Eos.Admin.NodeAdminProtocol;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Raft.RaftNodeProtocol;
+using static Eos.Raft.RaftProtocol;
+
+namespace Eos.Host;
+
+/// <summary>`eos qdb …`, as the leader carries it out; `lead` is for the member that it names.</summary>
+internal sealed class MemberOrders(NodeNames names, GroupMembers members)
+{
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private const int LooksForLead = 100;
+
+    /// <returns>Null: another node is meant.</returns>
+    public async Task<Answer?> RunAsync(Order order)
+    {
+        if (await members.DescribeAsync() is not { } status)
+            return null;
+        if (order.Verb == "lead")
+            return await LeadAsync(order.Word(0), status);
+        if (!status.Leadership.Serves)
+            return null;
+
+        var cards = await names.ReadAsync();
+        if (order.Verb == "ls")
+            return List(status, cards.Cards, await members.ReadCandidatesAsync());
+        var member = new MemberId(NodeNames.Find(cards, order.Word(0))?.Place ?? order.Word(0));
+        return Say(
+            order.Verb == "add"
+                ? await AddAsync(member, order.Options.ContainsKey("observer"), status.Membership)
+                : await ChangeAsync(order.Verb, member, status)
+        );
+    }
+
+    private async Task<string> AddAsync(MemberId member, bool staysObserver, Membership now)
+    {
+        var port = member.Value[(member.Value.LastIndexOf(':') + 1)..];
+        var host = NodeNames.HostOf(member.Value).Trim('[', ']');
+        if (
+            Uri.CheckHostName(host) == UriHostNameType.Unknown
+            || !ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+        )
+            throw new EosException(Errno.Invalid, $"'{member}' is no host:port");
+        if (now.Voters.Contains(member))
+            return $"{member} votes already";
+        if (!staysObserver)
+            await members.NominateAsync(member.Value);
+        else if (!now.Knows(member))
+            await members.ChangeAsync(Change.AddObserver, member);
+        return staysObserver ? $"{member} is an observer" : $"{member} is added, and votes when that helps";
+    }
+
+    private async Task<string> ChangeAsync(string verb, MemberId member, MemberStatus status)
+    {
+        var now = status.Membership;
+        if (!now.Knows(member))
+            throw new EosException(Errno.NoEntry, $"'{member}' is no member of the metadata store: see 'eos qdb ls'");
+        if (member == status.Identity.Self && verb != "promote")
+            throw new EosException(Errno.Busy, $"{member} leads: run 'eos qdb lead' with another member first");
+        var (change, isDue, text) = verb switch
+        {
+            "promote" => (Change.Promote, !now.Voters.Contains(member), "votes"),
+            "demote" => (Change.Demote, now.Voters.Contains(member), "is an observer"),
+            _ => (Change.Remove, true, "is no member any more"),
+        };
+        if (change != Change.Promote)
+            await members.WithdrawAsync(member.Value);
+        if (isDue)
+            await members.ChangeAsync(change, member);
+        return $"{member} {text}";
+    }
+
+    private async Task<Answer?> LeadAsync(string word, MemberStatus status)
+    {
+        if (!await names.IsSelfAsync(word))
+            return null;
+        if (!status.Leadership.Serves)
+            await members.LeadAsync();
+        using var timer = new PeriodicTimer(Look);
+        for (var looks = 0; looks < LooksForLead; looks++)
+        {
+            if (await members.DescribeAsync() is { Leadership.Serves: true })
+                return Say($"{names.Self.Place} leads");
+            await timer.WaitForNextTickAsync();
+        }
+        throw new EosException(Errno.TimedOut, $"{names.Self.Place} has not taken the lead: see 'eos qdb ls'");
+    }
+
+    private Answer List(
+        MemberStatus status,
+        IReadOnlyList<NodeCard> cards,
+        IReadOnlyDictionary<string, string> candidates
+    )
+    {
+        return new Answer(names.Self.Place, [.. status.Membership.All.Select(RecordOf)], []);
+
+        AdminRecord RecordOf(MemberId member)
+        {
+            var replica = status.Replicas.FirstOrDefault(other => other.Member == member);
+            var isLeader = member == status.Identity.Self;
+            var role =
+                isLeader ? "leader"
+                : status.Membership.Voters.Contains(member) ? "voter"
+                : candidates.ContainsKey(member.Value) ? "candidate"
+                : "observer";
+            var standing = isLeader ? ReplicaStanding.UpToDate : replica?.Standing ?? ReplicaStanding.Offline;
+            var has = isLeader ? status.Log.Committed : replica?.Match ?? LogIndex.None;
+            return AdminRecord
+                .Empty.Add("member", member.Value)
+                .Add("name", cards.FirstOrDefault(card => card.Place == member.Value)?.Name ?? "")
+                .Add("role", role)
+                .Add("state", standing == ReplicaStanding.UpToDate ? "up-to-date" : $"{standing}".ToLowerInvariant())
+                .Add("behind", status.Log.Committed.Value - Math.Min(status.Log.Committed.Value, has.Value))
+                .Add("version", isLeader ? status.Identity.Version : replica?.Version ?? "");
+        }
+    }
+
+    private Answer Say(string text) => new(names.Self.Place, [], [$"success: {text}"]);
+}

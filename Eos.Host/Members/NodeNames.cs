@@ -1,0 +1,34 @@
+using Eos.Kernel;
+using Eos.Roster;
+
+namespace Eos.Host;
+
+/// <summary>Which node an administrator means: by its name, one of its addresses, or its host.</summary>
+internal sealed class NodeNames(NodeRoster roster)
+{
+    public NodeCard Self => roster.Self;
+
+    /// <summary>Of `host:port`.</summary>
+    public static string HostOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
+
+    /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
+    public async Task<RosterState> ReadAsync() =>
+        await roster.ReadAsync() ?? throw new EosException(Errno.TryAgain, "the metadata store does not answer");
+
+    /// <exception cref="EosException">EINVAL: the word may mean other nodes too.</exception>
+    public async Task<bool> IsSelfAsync(string word) =>
+        Self.IsMeantBy(word) && Find(await ReadAsync(), word) is not null;
+
+    /// <summary>Null: it means none.</summary>
+    /// <exception cref="EosException">EINVAL: it may mean several.</exception>
+    public static NodeCard? Find(RosterState all, string word) =>
+        all.Cards.Where(card => card.IsMeantBy(word)).ToList() switch
+        {
+            [] => null,
+            [var one] => one,
+            var some => throw new EosException(
+                Errno.Invalid,
+                $"'{word}' may mean {string.Join(" or ", some.Select(card => card.Place))}: write one of these"
+            ),
+        };
+}

@@ -1,0 +1,223 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Configuration;
+using Eos.Host.Http;
+using Eos.Kernel;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>`--check`: would the node start, and run well? One line for each thing. Leaves nothing behind.</summary>
+internal sealed class NodeCheck(HostOptions options, TextWriter output)
+{
+    private const long EnoughFiles = 16_384,
+        EnoughMemory = 1L << 30,
+        EnoughSpace = 1L << 30;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3),
+        ClockTolerance = TimeSpan.FromSeconds(2);
+
+    private static readonly (string Role, string Key, string Bind)[] Ports =
+    [
+        ("", NodeSetup.PortKey, NodeConfig.HostKey),
+        (EosNode.Mgm, "eos.http.mgm-port", "eos.http.bind"),
+        (EosNode.Fst, "eos.http.fst-port", "eos.http.bind"),
+        (EosNode.Mgm, "eos.root.port", "eos.http.bind"),
+        (EosNode.Fst, "eos.root.fst-port", "eos.http.bind"),
+        (EosNode.Qdb, "eos.resp.port", "eos.resp.bind"),
+    ];
+
+    private Errno _first;
+
+    /// <returns>The errno of the first error; warnings are none.</returns>
+    public async Task<int> RunAsync()
+    {
+        foreach (var mistake in SettingsCheck.Mistakes(options))
+            Fail("settings", Errno.Invalid, mistake);
+        if (_first != Errno.None)
+            return (int)_first;
+
+        var record = NodeRecord.Read(options.Data);
+        var given = NodeConfig.Remembered(options);
+        var config = given.SafeWithFallback($"{NodeSetup.PortKey} = 2552").SafeWithFallback(Settings.Reference);
+        Test("settings", () => CheckSettings(record, config));
+        Test("data", CheckData);
+        await CheckPortsAsync(config, isOpen: given.HasPath(NodeConfig.HostKey), record);
+        foreach (var disk in record.Disks.Where(disk => !disk.IsRemoved))
+            Test("disk", () => CheckKnown(disk));
+        var disks = NodeSetup.NewDisks(options, record);
+        foreach (var disk in disks)
+            Test("disk", () =>
+                CheckNew(disk, [.. disks, .. record.Disks.Where(d => !d.IsRemoved).Select(d => d.Path)])
+            );
+        if (MachineSettings.From(new Settings(config, "eos")).Backup.Folder is { Length: > 0 } backups)
+            Test("backup", () => Writable(backups));
+        await CheckClockAsync(config);
+        CheckLimits();
+        return (int)_first;
+    }
+
+    private string CheckSettings(NodeRecord record, Config config)
+    {
+        if (options.Token is null)
+            NodeSetup.CheckIdentity(NodeConfig.Given(options), record, options.Data);
+        if (HttpSettings.From(new Settings(config, "eos.http")).Tls is { } tls)
+            HttpTls.CreateOptions(tls);
+        return "all keys are known, and all values in range";
+    }
+
+    private string CheckData()
+    {
+        if (IsRunning)
+            Say("warning", "data", $"a node runs in {options.Data}; its ports are not tested");
+        return Writable(options.Data);
+    }
+
+    private bool IsRunning
+    {
+        get
+        {
+            try
+            {
+                var file = Path.Combine(options.Data, "lock");
+                using var held = File.Exists(file) ? File.OpenHandle(file, share: FileShare.ReadWrite) : null;
+                return false;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return e is IOException;
+            }
+        }
+    }
+
+    private async Task CheckPortsAsync(Config config, bool isOpen, NodeRecord record)
+    {
+        var roles = options.HasRoles || record.Roles.IsEmpty ? options.Roles : record.Roles;
+        var given = NodeConfig.Given(options);
+        var wanted = Ports.Where(port => !IsRunning && (port.Role.Length == 0 || roles.Contains(port.Role)));
+        var listeners = new List<TcpListener>();
+        foreach (var (role, key, bind) in wanted.Where(port => config.GetInt(port.Key) != 0))
+        {
+            var host = role.Length > 0 && isOpen && !given.HasPath(bind) ? "0.0.0.0" : config.GetString(bind);
+            var port = config.GetInt(key);
+            try
+            {
+                var address = IPAddress.TryParse(host, out var plain)
+                    ? plain
+                    : (await Dns.GetHostAddressesAsync(host))[0];
+                listeners.Add(new TcpListener(address, port));
+                listeners[^1].Start();
+                Say("ok", "port", $"{host}:{port} is free ({key})");
+            }
+            catch (SocketException e)
+            {
+                var why = e.SocketErrorCode == SocketError.AddressAlreadyInUse ? Errno.Busy : Errno.Invalid;
+                Fail("port", why, $"{host}:{port} can't be used ({key}): {e.Message}");
+            }
+        }
+        listeners.ForEach(listener => listener.Dispose());
+    }
+
+    private string CheckKnown(DiskRecord disk) =>
+        DiskPaths.LabelOf(disk.Path)?.Uuid == disk.Uuid
+            ? Writable(disk.Path)
+            : throw new EosException(
+                Errno.NoDevice,
+                $"{disk.Path} has not the label of filesystem {disk.Id}: is it mounted?"
+            );
+
+    private string CheckNew(string disk, IReadOnlyList<string> all)
+    {
+        DiskPaths.Check(disk, all);
+        var mount = MountOf(disk);
+        if (mount == "/")
+            Say("warning", "disk", $"{disk} lies on the root filesystem: is its disk mounted?");
+        else if (all.FirstOrDefault(other => other != disk && MountOf(other) == mount) is { } twin)
+            Say("warning", "disk", $"{disk} and {twin} are on one filesystem, whose space is then counted twice");
+        return Writable(disk);
+    }
+
+    private static string? MountOf(string path) =>
+        DriveInfo
+            .GetDrives()
+            .Select(drive => drive.Name)
+            .Where(mount => $"{path}/".StartsWith(mount.TrimEnd('/') + "/", StringComparison.Ordinal))
+            .MaxBy(mount => mount.Length);
+
+    /// <summary>Of a folder that is not there yet, the nearest above it.</summary>
+    private string Writable(string folder)
+    {
+        var there = folder;
+        while (!Path.Exists(there))
+            there = Path.GetDirectoryName(there)!;
+        DiskPaths.CheckWritable(there);
+        var free = new DriveInfo(there).AvailableFreeSpace;
+        if (free < EnoughSpace)
+            Say("warning", "space", $"{folder} has less than 1 GiB free");
+        return $"{folder} can be written and synced, and has {free >> 20} MiB free";
+    }
+
+    /// <summary>Against the date in the answer of another node, which has whole seconds.</summary>
+    private async Task CheckClockAsync(Config config)
+    {
+        var members = options.Members.Union(new Settings(config, "eos.qdb").Texts("members"));
+        var port = config.GetInt("eos.http.mgm-port");
+        var others = options.Token is { } token ? [token.Place] : members.Select(m => $"{NodeNames.HostOf(m)}:{port}");
+        using var http = DirectHttp.Client(Patience);
+        http.Timeout = Patience;
+        foreach (var other in others.Distinct().Where(_ => options.Token is not null || port != 0))
+        {
+            try
+            {
+                using var answer = await http.GetAsync(new Uri($"http://{other}/health"));
+                var off = (DateTimeOffset.UtcNow - answer.Headers.Date?.AddSeconds(0.5))?.Duration();
+                if (off > ClockTolerance + TimeSpan.FromSeconds(1))
+                    Fail(
+                        "clock",
+                        Errno.Invalid,
+                        $"it is {off.Value.TotalSeconds:0} s off that of {other}: run chrony or ntpd"
+                    );
+                else if (off is not null)
+                    Say("ok", "clock", $"it agrees with that of {other}");
+            }
+            catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
+            {
+                Say("warning", "clock", $"{other} does not answer, so the clocks are not compared");
+            }
+        }
+        var built = File.GetLastWriteTimeUtc(typeof(NodeCheck).Assembly.Location);
+        if (DateTime.UtcNow < built.AddDays(-1))
+            Fail("clock", Errno.Invalid, $"it shows {DateTime.UtcNow:u}, which is before this program was built");
+        else
+            Say("ok", "clock", $"it shows {DateTime.UtcNow:u}");
+    }
+
+    private void CheckLimits()
+    {
+        var (files, memory) = (ProcessLimits.OpenFiles, ProcessLimits.Memory);
+        var more = files < EnoughFiles ? $": raise ulimit -n to {EnoughFiles} or more" : "";
+        Say(more.Length > 0 ? "warning" : "ok", "limits", $"{files} files may be open{more}");
+        Say(memory < EnoughMemory ? "warning" : "ok", "limits", $"{memory >> 20} MiB of memory");
+    }
+
+    private void Test(string what, Func<string> check)
+    {
+        try
+        {
+            Say("ok", what, check());
+        }
+        catch (Exception e)
+            when (e is EosException or ConfigurationException or IOException or UnauthorizedAccessException)
+        {
+            Fail(what, (e as EosException)?.Why ?? Errno.Invalid, e.Message);
+        }
+    }
+
+    private void Fail(string what, Errno why, string text)
+    {
+        _first = _first == Errno.None ? why : _first;
+        Say("error", what, text);
+    }
+
+    private void Say(string verdict, string what, string text) => output.WriteLine($"{verdict, -8}{what, -9}{text}");
+}

@@ -1,0 +1,205 @@
+using System.Collections.Immutable;
+using Akka.Configuration;
+using Eos.Kernel;
+using Eos.Remoting;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>
+/// What happens before a node starts: it joins by its token, and its folder remembers host, disks and instance, so that
+/// later starts need `--data` alone.
+/// </summary>
+internal sealed class NodeSetup(HostOptions options, DataFolder folder)
+{
+    public const string PortKey = "akka.remote.dot-netty.tcp.port",
+        ClusterKey = "eos.qdb.cluster";
+
+    private const string FilesystemsKey = "eos.fst.filesystems",
+        InstanceKey = "eos.instance";
+
+    /// <summary>Other nodes know a node by these.</summary>
+    private static readonly string[] Identity = [NodeConfig.HostKey, PortKey, ClusterKey, InstanceKey];
+
+    /// <summary>
+    /// What an instance that others can reach has by itself: two replicas as soon as it has two nodes.
+    /// </summary>
+    private static readonly Dictionary<string, string> Redundant = new()
+    {
+        ["eos.gateway.replicas"] = "2",
+        ["eos.gateway.one-replica-alone"] = "on",
+    };
+
+    private readonly Config _given = NodeConfig.Given(options);
+
+    /// <summary>Whether a node has ever run on a folder.</summary>
+    public static bool HasRun(string data) =>
+        Directory.Exists(Path.Combine(data, "qdb")) || File.Exists(DataFolder.JournalOf(data));
+
+    /// <summary>The paths on the command line and in the settings that the node does not know yet.</summary>
+    public static ImmutableArray<string> NewDisks(HostOptions options, NodeRecord record) =>
+        [
+            .. options
+                .Disks.Union(
+                    MachineSettings
+                        .From(new Settings(NodeConfig.Given(options), "eos"))
+                        .Disks.Select(DiskPaths.Normalize)
+                )
+                .Union(record.NewDisks)
+                .Except(record.Disks.Select(disk => disk.Path)),
+        ];
+
+    /// <exception cref="ConfigurationException">The settings give the node another identity than it has.</exception>
+    public static void CheckIdentity(Config given, NodeRecord record, string data)
+    {
+        foreach (var key in Identity.Where(given.HasPath))
+            if (
+                record.Settings.GetValueOrDefault(key) is { } kept
+                && given.GetString(key) is var other and not "0"
+                && other != kept
+            )
+                throw new ConfigurationException(
+                    $"{key} is '{other}', but the node in {data} has '{kept}', which does not change"
+                );
+    }
+
+    /// <returns>The options with the name and the roles that the folder remembers.</returns>
+    public async Task<HostOptions> RunAsync(CancellationToken cancel)
+    {
+        var isNew = !HasRun(folder.Path);
+        var record = NodeRecord.Read(folder.Path);
+        var joins = options.Token is { } token && (options.Rejoins ? record.Token != token.Key.Id : !record.HasJoined);
+        if (joins && !isNew && !options.Rejoins)
+            throw new EosException(
+                Errno.Exists,
+                $"a node has run in {folder.Path}: --join takes a new folder, or use --rejoin"
+            );
+        if (!joins)
+            CheckIdentity(_given, record, folder.Path);
+        var disks = NewDisks(options, record);
+        if (!disks.IsEmpty && !options.Roles.Contains(EosNode.Fst))
+            throw new ConfigurationException("only a node with the role fst has disks");
+        foreach (var disk in disks)
+            DiskPaths.Check(
+                disk,
+                disks.Concat(record.Disks.Where(d => !d.IsRemoved).Select(d => d.Path)).Append(FstFolder)
+            );
+
+        if (joins)
+            await JoinAsync(options.Token!, cancel);
+        else if (isNew && options.Host is { } host && !record.HasJoined)
+            Remember(host, Founding(record));
+        else if (isNew && IsFirstOnOneMachine(record))
+            NodeRecord.Change(folder.Path, now => now with { Settings = now.Settings.SetItems(Redundant) });
+        else if (options.Host is { } other && !record.Settings.ContainsKey(NodeConfig.HostKey))
+            CheckFormerHost(other);
+        record = NodeRecord.Change(folder.Path, now => WithDisks(now, disks, isNew));
+        return options with
+        {
+            Name = options.HasName ? options.Name : record.Name ?? options.Name,
+            Roles = options.HasRoles || record.Roles.IsEmpty ? options.Roles : record.Roles,
+            PrintsToken = options.PrintsToken && isNew && options.Members.Count == 0,
+        };
+    }
+
+    private bool IsFirstOnOneMachine(NodeRecord record) =>
+        options is { PrintsToken: true, Members.Count: 0 }
+        && !record.HasJoined
+        && !NodeConfig.Remembered(options).HasPath(NodeConfig.HostKey);
+
+    private string FstFolder => Path.Combine(folder.Path, "fst");
+
+    /// <summary>A node of an earlier start must go on under the name that its member has.</summary>
+    private void CheckFormerHost(string host)
+    {
+        if (FolderFiles.LastPlace(folder.Path) is { } place && NodeNames.HostOf(place) != host)
+            throw new ConfigurationException(
+                $"--host is '{host}', but the node in {folder.Path} is known as {place}, which does not change: "
+                    + "use a new folder, or restore a backup of this one"
+            );
+    }
+
+    /// <summary>
+    /// A new node with disks has no filesystem in its data folder. One without, whose name says nothing of its number,
+    /// has a disk there.
+    /// </summary>
+    private NodeRecord WithDisks(NodeRecord record, ImmutableArray<string> disks, bool isNew)
+    {
+        var isNumbered = record.HasJoined || record.Settings.ContainsKey(NodeConfig.HostKey);
+        if (!isNew || (disks.IsEmpty && !isNumbered) || _given.HasPath(FilesystemsKey))
+            return record with { NewDisks = disks };
+        var inFolder = Path.Combine(folder.Path, "disk");
+        var stores = (record.Roles.IsEmpty ? options.Roles : record.Roles).Contains(EosNode.Fst);
+        return record with
+        {
+            NewDisks = disks.Remove(inFolder) is [] && stores ? [inFolder] : disks.Remove(inFolder),
+            Settings = record.Settings.SetItem(FilesystemsKey, "0"),
+        };
+    }
+
+    /// <summary>A new instance gets an id of its own, unless other nodes found it too.</summary>
+    private Dictionary<string, string> Founding(NodeRecord record)
+    {
+        var settings = Identity.Where(_given.HasPath).ToDictionary(key => key, key => _given.GetString(key));
+        if (
+            options.Members.Count == 0
+            && !_given.HasPath("eos.qdb.members")
+            && !record.Settings.ContainsKey(ClusterKey)
+        )
+            settings.TryAdd(ClusterKey, $"eos-{Guid.NewGuid().ToString("n")[..8]}");
+        return settings;
+    }
+
+    private void Remember(
+        string host,
+        IEnumerable<KeyValuePair<string, string>> settings,
+        Func<NodeRecord, NodeRecord>? more = null
+    ) => NodeRecord.Change(folder.Path, record =>
+        {
+            // a node that has a host listens for other machines
+            var isNamed = options.Host is not null || !HostSettings.IsLoopback(host);
+            var all = record.Settings.SetItems(settings);
+            var next = record with
+            {
+                Name = options.HasName ? options.Name : record.Name ?? NameOf(host),
+                Roles = options.HasRoles ? [.. options.Roles] : record.Roles,
+                Settings = isNamed ? all.SetItem(NodeConfig.HostKey, host) : all,
+            };
+            return more?.Invoke(next) ?? next;
+        });
+
+    private string NameOf(string host) =>
+        HostSettings.IsLoopback(host) ? options.Name
+        : Uri.CheckHostName(host) == UriHostNameType.Dns ? host.Split('.')[0]
+        : host;
+
+    /// <summary>Can be repeated after a failure at any point: the token knows the attempt.</summary>
+    private async Task JoinAsync(JoinToken token, CancellationToken cancel)
+    {
+        var known = NodeConfig.Remembered(options);
+        var record = NodeRecord.Change(folder.Path, now =>
+            now.Attempt.Length > 0 ? now : now with { Attempt = $"{Guid.NewGuid():n}" }
+        );
+        var host = known.GetString(NodeConfig.HostKey) ?? await JoinClient.OwnAddressAsync(token, cancel);
+        var port = await RemotingPort.TakeAsync(known.SafeWithFallback($"{PortKey} = 2552"), folder, TimeSpan.Zero);
+        var roles = options.HasRoles ? [.. options.Roles] : record.Roles;
+        var grant = await JoinClient.AskAsync(token, new JoinRequest($"{host}:{port}", roles, record.Attempt), cancel);
+        foreach (var key in Identity.Where(key => _given.HasPath(key) && grant.Settings.ContainsKey(key)))
+            if (_given.GetString(key) != grant.Settings[key])
+                throw new ConfigurationException(
+                    $"{key} is '{_given.GetString(key)}' here, but '{grant.Settings[key]}' in the instance: remove that "
+                        + "setting, and use the same token again"
+                );
+
+        FolderFiles.PutMemberAside(folder);
+        KeyFile.Write(folder.Keytab, grant.Keytab, overwrite: true);
+        Remember(host, grant.Settings.Add(PortKey, $"{port}"), now =>
+            now with
+            {
+                Members = grant.Members,
+                Roles = grant.Roles,
+                Token = token.Key.Id,
+            }
+        );
+    }
+}

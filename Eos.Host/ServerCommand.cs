@@ -1,0 +1,94 @@
+using System.Runtime.InteropServices;
+using Akka.Configuration;
+using Eos.Kernel;
+
+namespace Eos.Host;
+
+/// <summary>Runs a node until it is told to stop: `eos server`, and `Eos.Host`.</summary>
+internal static class ServerCommand
+{
+    /// <param name="usage">Follows an error of the command line.</param>
+    /// <param name="starting">Told before the node starts. With it, a new node prints a token for the next.</param>
+    /// <returns>An errno.</returns>
+    public static Task<int> RunAsync(IReadOnlyList<string> args, string usage, Action<HostOptions>? starting = null) =>
+        ReportAsync(() =>
+        {
+            HostOptions options;
+            try
+            {
+                options = HostOptions.Parse(args);
+            }
+            catch (ConfigurationException e)
+            {
+                Report(Errno.Invalid, e.Message);
+                Console.Error.WriteLine(usage);
+                return Task.FromResult((int)Errno.Invalid);
+            }
+            return options.OnlyChecks
+                ? new NodeCheck(options, Console.Out).RunAsync()
+                : ServeAsync(options with { PrintsToken = options.PrintsToken && starting is not null }, starting);
+        });
+
+    /// <summary>Says what a command throws, and gives its errno.</summary>
+    public static async Task<int> ReportAsync(Func<Task<int>> command)
+    {
+        try
+        {
+            return await command();
+        }
+        catch (ConfigurationException e)
+        {
+            return Report(Errno.Invalid, e.Message);
+        }
+        catch (EosException e)
+        {
+            return Report(e.Why, e.Message);
+        }
+        catch (Exception e)
+        {
+            return Report(Errno.InputOutput, $"the node could not start: {e.Message}");
+        }
+    }
+
+    private static async Task<int> ServeAsync(HostOptions given, Action<HostOptions>? starting)
+    {
+        if (SettingsCheck.Mistakes(given) is [_, ..] mistakes)
+            return mistakes.Select(mistake => Report(Errno.Invalid, mistake)).Max();
+        using var folder = await DataFolder.TakeAsync(given.Data);
+        var options = await new NodeSetup(given, folder).RunAsync(CancellationToken.None);
+        if (options.OnlyInits)
+        {
+            Console.WriteLine($"{options.Name} is ready to start:  eos server --data {folder.Path}");
+            return 0;
+        }
+
+        FolderFiles.NoteProcess(folder);
+        starting?.Invoke(options);
+        using var stop = new CancellationTokenSource();
+        using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        await NodeConfig.RefuseEarlierVersionsAsync(options);
+        var node = new Node(options, folder);
+        using var trimmer = MemoryTrimmer.Start(node.TrimAfter);
+        await node.TakePortAsync();
+        var loop = new NodeLoop(node.Start, node.RestartPause, e =>
+            Console.Error.WriteLine($"the next incarnation could not start, will try again: {e.Message}")
+        );
+        var running = loop.Run(stop.Token);
+        await await Task.WhenAny(running, node.Failed);
+        await node.Closed;
+        return 0;
+
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            stop.Cancel();
+        }
+    }
+
+    private static int Report(Errno why, string text)
+    {
+        Console.Error.WriteLine($"error: {text} (errc={(int)why}) ({why.Text()})");
+        return (int)why;
+    }
+}

@@ -1,0 +1,112 @@
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+
+namespace Eos.Host;
+
+/// <summary>Compares the keys that somebody has set with those that Eos has.</summary>
+internal static class SettingKeys
+{
+    private const string Presets = "eos.raft.presets.";
+
+    /// <summary>Plugins of the engine, which has further keys for them.</summary>
+    private static readonly string[] Plugins =
+    [
+        "eos.persistence.journal.",
+        "eos.persistence.snapshot-store.",
+        "eos.coordination.",
+    ];
+
+    private static readonly Dictionary<string, Kind> Known = Flatten(EosNode.GroupConfiguration)
+        .Where(key => key.Path.StartsWith("eos.", StringComparison.Ordinal))
+        .DistinctBy(key => key.Path)
+        .ToDictionary(key => key.Path, key => key.Kind);
+
+    private enum Kind
+    {
+        Value,
+        List,
+        Section,
+    }
+
+    public static bool IsList(string key) => Known.GetValueOrDefault(key) == Kind.List;
+
+    /// <summary>A sentence for each key that is unknown, or has a value of another kind than it takes.</summary>
+    public static IEnumerable<string> Mistakes(Config given) =>
+        Flatten(given).Select(key => Mistake(key.Path, key.Kind)).OfType<string>().Distinct();
+
+    private static string? Mistake(string key, Kind kind)
+    {
+        if (!key.StartsWith("eos.", StringComparison.Ordinal))
+            return kind == Kind.Section ? null : MistakeOutside(key);
+        if (Plugins.Any(plugin => key.StartsWith(plugin, StringComparison.Ordinal)))
+            return null;
+        if (!Known.TryGetValue(AsDefault(key), out var wanted))
+            return kind == Kind.Section ? null : $"there is no setting {key}; the nearest is {Nearest(key).Key}";
+        return kind == wanted
+            ? null
+            : wanted switch
+            {
+                Kind.List => $"{key} takes a list, such as [\"a\", \"b\"]",
+                Kind.Section => $"{key} is a section, and takes no value",
+                _ => $"{key} takes one value, no list or section",
+            };
+    }
+
+    /// <summary>Other keys are the engine's, or stand there to be substituted, unless they are nearly ours.</summary>
+    private static string? MistakeOutside(string key)
+    {
+        if (key == "eos")
+            return "eos is a section, and takes no value";
+        if (!key.Contains('.') || key.StartsWith("akka.", StringComparison.Ordinal))
+            return null;
+        var meant = Known.ContainsKey($"eos.{key}") ? (Key: $"eos.{key}", Distance: 0) : Nearest(key);
+        return meant.Distance <= 2 ? $"there is no setting {key}; the nearest is {meant.Key}" : null;
+    }
+
+    /// <summary>Presets may have any name.</summary>
+    private static string AsDefault(string key) =>
+        key.StartsWith(Presets, StringComparison.Ordinal) && key.IndexOf('.', Presets.Length) is > 0 and var dot
+            ? $"{Presets}default{key[dot..]}"
+            : key;
+
+    /// <summary>A key in the wrong section is nearer than one that only looks alike.</summary>
+    private static (string Key, int Distance) Nearest(string key)
+    {
+        var name = key[key.LastIndexOf('.')..];
+        return Known
+            .Where(known => known.Value != Kind.Section)
+            .Select(known => (known.Key, Distance: Distance(key.ToLowerInvariant(), known.Key)))
+            .MinBy(near => (near.Distance > 3 && !near.Key.EndsWith(name, StringComparison.Ordinal), near.Distance));
+    }
+
+    /// <summary>Characters to insert, remove or replace.</summary>
+    private static int Distance(string one, string other)
+    {
+        var row = Enumerable.Range(0, other.Length + 1).ToArray();
+        foreach (var character in one)
+        {
+            var diagonal = row[0]++;
+            for (var i = 1; i < row.Length; i++)
+            {
+                var replaced = diagonal + (character == other[i - 1] ? 0 : 1);
+                diagonal = row[i];
+                row[i] = Math.Min(replaced, Math.Min(row[i], row[i - 1]) + 1);
+            }
+        }
+        return row[^1];
+    }
+
+    private static IEnumerable<(string Path, Kind Kind)> Flatten(Config config) =>
+        config.IsEmpty || !config.Root.IsObject() ? [] : Flatten(config.Root, "");
+
+    private static IEnumerable<(string Path, Kind Kind)> Flatten(HoconValue section, string prefix) =>
+        section
+            .GetObject()
+            .Items.SelectMany(item =>
+                item.Value.IsObject()
+                    ? Flatten(item.Value, $"{prefix}{item.Key}.").Prepend((prefix + item.Key, Kind.Section))
+                    : [(prefix + item.Key, IsList(item.Value) ? Kind.List : Kind.Value)]
+            );
+
+    private static bool IsList(HoconValue value) => value.Values.Any(part => part.IsArray());
+}

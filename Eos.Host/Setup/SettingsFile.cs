@@ -1,0 +1,180 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Akka.Configuration;
+
+namespace Eos.Host;
+
+/// <summary>
+/// Reads a file of settings as people and their editors write it. The engine's parser gets it with includes and
+/// variables of the environment filled in, and only if its quotes and brackets are in order: it would take an open
+/// brace for closed, and curly quotes for a part of the value.
+/// </summary>
+internal sealed partial class SettingsFile
+{
+    private const int DeepestInclude = 16;
+    private const string CurlyQuotes = "\u201c\u201d\u201e\u201f\u2018\u2019\u201a\u00ab\u00bb";
+
+    private readonly string _path;
+    private readonly string _text;
+    private readonly int _depth;
+    private readonly Func<string, string?> _variable;
+    private readonly StringBuilder _output = new();
+    private readonly Stack<(char Bracket, int At)> _open = [];
+    private int _at;
+
+    /// <summary>Where in the output the key began that is being read.</summary>
+    private int _field;
+
+    private SettingsFile(string path, int depth, Func<string, string?> variable)
+    {
+        _path = path;
+        _depth = depth;
+        _variable = variable;
+        _text = Decode(path).Replace("\r\n", "\n").Replace('\r', '\n');
+    }
+
+    /// <param name="variable">Gives a variable of the environment; null: it is not set.</param>
+    /// <exception cref="ConfigurationException">It names the file and, where that is known, the line.</exception>
+    public static Config Read(string path, Func<string, string?> variable)
+    {
+        var text = new SettingsFile(path, 0, variable).Expand();
+        try
+        {
+            return ConfigurationFactory.ParseString(text);
+        }
+        catch (Exception e) // the parser has no one kind of error
+        {
+            var hint = e.Message.Contains("substitution", StringComparison.OrdinalIgnoreCase)
+                ? "; it is neither a variable of the environment nor a key of the file"
+                : "; a value with any of : = # $ ! ? @ * & + needs double quotes";
+            throw new ConfigurationException($"{path} can't be read: {e.Message.ReplaceLineEndings(" ")}{hint}", e);
+        }
+    }
+
+    /// <summary>Text as a value of HOCON.</summary>
+    public static string Quote(string text) =>
+        $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n").Replace("\r", "\\r")}\"";
+
+    /// <summary>UTF-8 or, with a mark, UTF-16; what is neither was saved in a Western code page.</summary>
+    private static string Decode(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path, new UTF8Encoding(false, throwOnInvalidBytes: true));
+        }
+        catch (DecoderFallbackException)
+        {
+            return File.ReadAllText(path, Encoding.Latin1);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException($"the configuration file can't be read: {e.Message}", e);
+        }
+    }
+
+    private string Expand()
+    {
+        while (_at < _text.Length)
+            Step(_text[_at]);
+        if (_open.TryPeek(out var open))
+            throw Mistake($"this '{open.Bracket}' is never closed", open.At);
+        return _output.Append('\n').ToString();
+    }
+
+    private void Step(char next)
+    {
+        if (next == '#' || IsAt("//"))
+            _at = _text.IndexOf('\n', _at) is >= 0 and var end ? end : _text.Length;
+        else if (next == '"')
+            CopyQuoted();
+        else if (IsAt("${"))
+            Substitute();
+        else if (next == 'i' && IsAtKey() && Include().Match(_text, _at) is { Success: true } include)
+            Insert(include);
+        else if (CurlyQuotes.Contains(next) || (next == '\'' && IsAtValue()))
+            throw Mistake($"{next} is no quote here: write a straight \"", _at);
+        else if (char.IsControl(next) && !char.IsWhiteSpace(next))
+            throw Mistake("this is no text: it has control characters", _at);
+        else
+            CopyPlain(next);
+    }
+
+    private void CopyPlain(char next)
+    {
+        if (next is '{' or '[')
+            _open.Push((next, _at));
+        else if (next is '}' or ']')
+            Close(next);
+        _output.Append(next != '\n' && char.IsWhiteSpace(next) ? ' ' : next);
+        _at++;
+        if (next is '\n' or '{' or ',')
+            _field = _output.Length;
+    }
+
+    private void Close(char bracket)
+    {
+        if (!_open.TryPop(out var open))
+            throw Mistake($"this '{bracket}' closes nothing", _at);
+        if ((open.Bracket == '{') != (bracket == '}'))
+            throw Mistake($"this '{open.Bracket}' is never closed", open.At);
+    }
+
+    private void CopyQuoted()
+    {
+        var quoted = Quoted().Match(_text, _at);
+        if (!quoted.Success)
+            throw Mistake("this quote is not closed in its line, by a straight \"", _at);
+        _output.Append(quoted.Value);
+        _at += quoted.Length;
+    }
+
+    /// <summary>What is no variable of the environment may be a key of the file, which the parser knows.</summary>
+    private void Substitute()
+    {
+        var found = Substitution().Match(_text, _at);
+        if (!found.Success)
+            throw Mistake("this '${' is never closed", _at);
+        _at += found.Length;
+        if (_variable(found.Groups["name"].Value) is { } value)
+            _output.Append(Quote(value));
+        else if (!found.Groups["optional"].Success)
+            _output.Append(found.Value);
+        else if (IsAtValue() && EndOfField().IsMatch(_text, _at))
+            _output.Length = _field;
+    }
+
+    private void Insert(Match include)
+    {
+        var path = Path.GetFullPath(include.Groups["path"].Value, Path.GetDirectoryName(Path.GetFullPath(_path))!);
+        if (_depth == DeepestInclude)
+            throw Mistake("files include each other without end", _at);
+        if (!File.Exists(path))
+            throw Mistake($"there is no file {path} to include", _at);
+        var text = new SettingsFile(path, _depth + 1, _variable).Expand().Trim();
+        _output.Append(text is ['{', .., '}'] ? text[1..^1] : text).Append('\n');
+        _at += include.Length;
+    }
+
+    private bool IsAt(string text) => _text.AsSpan(_at).StartsWith(text);
+
+    private string Field => _output.ToString(_field, _output.Length - _field).Trim();
+
+    private bool IsAtKey() => Field.Length == 0 && !(_open.TryPeek(out var open) && open.Bracket == '[');
+
+    private bool IsAtValue() => Field is [.., '=' or ':'];
+
+    private ConfigurationException Mistake(string text, int at) =>
+        new($"{_path}, line {_text.AsSpan(0, at).Count('\n') + 1}: {text}");
+
+    [GeneratedRegex("\\G(\"\"\"(.|\\n)*?\"\"\"|\"([^\"\\\\\\n]|\\\\.)*\")")]
+    private static partial Regex Quoted();
+
+    [GeneratedRegex(@"\G\$\{(?<optional>\?)?(?<name>[^}\n]+)\}")]
+    private static partial Regex Substitution();
+
+    [GeneratedRegex("""\Ginclude[ \t]+((required|file)\(\s*)*"(?<path>[^"\n\0]+)"([ \t]*\))*""")]
+    private static partial Regex Include();
+
+    [GeneratedRegex(@"\G[ \t]*($|[\n,}#]|//)")]
+    private static partial Regex EndOfField();
+}

@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using Eos.Cli;
+using Eos.Cli.Commands;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Program;
+
+/// <summary>
+/// What follows when a local instance has got more nodes: they become members, and files get replicas.
+/// </summary>
+/// <param name="tell">Hears what has been done.</param>
+/// <param name="errors">Hears what is left for the next `eos up`.</param>
+internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter errors)
+{
+    private const int MostVoters = 5;
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+
+    public async Task FinishAsync()
+    {
+        var later = instance.Nodes.Where(node => File.Exists(node.Of(LocalInstance.LaterMark))).ToList();
+        if (later.Count == 0 && !File.Exists(instance.ReplicasMark))
+            return;
+        var options = new GlobalOptions
+        {
+            Endpoints = [instance.Node(1).Place],
+            KeyFile = instance.Node(1).Of("keytab"),
+            Timeout = instance.Patience,
+            Claim = GlobalOptions.ClaimOf("0", "0", "", Names.OfThisMachine),
+        };
+        await using var client = Connection.Open(options, _ => { });
+        await AddMembersAsync(client, later);
+        if (File.Exists(instance.ReplicasMark))
+            await AddReplicasAsync(client);
+    }
+
+    private async Task AddMembersAsync(EosClient client, List<LocalNode> later)
+    {
+        var roles = await RolesAsync(client);
+        var waiting = later.FindAll(node => node.Pid is not null && !Votes(roles, node));
+        foreach (var node in waiting)
+            await RepeatAsync(() => client.AdministerAsync("qdb", "add", [node.Place]));
+
+        var before = roles.Values.Count(Votes);
+        var possible = Math.Min(MostVoters, before + waiting.Count);
+        var wanted = Math.Max(before, possible - (possible + 1) % 2);
+        for (var watch = Stopwatch.StartNew(); roles.Values.Count(Votes) < wanted; roles = await RolesAsync(client))
+        {
+            if (watch.Elapsed > instance.Patience)
+            {
+                errors.WriteLine("the new nodes do not vote yet: see 'eos qdb ls'");
+                return;
+            }
+            await Task.Delay(Look);
+        }
+        foreach (var node in waiting)
+            tell.WriteLine(
+                Votes(roles, node) ? $"{node.Name} is up to date and votes in the metadata store"
+                : wanted >= MostVoters ? $"{node.Name} has no vote: {wanted} voters are enough"
+                : $"{node.Name} has no vote: {wanted + 1} voters survive no more failures than {wanted}. Add another node, and both vote"
+            );
+    }
+
+    /// <summary>Files from the time with one node have one replica.</summary>
+    private async Task AddReplicasAsync(EosClient client)
+    {
+        await RunAsync(client, "find", "--layoutstripes", "2", "/eos");
+        await RunAsync(client, "file", "adjustreplica", "-r", "/eos");
+        for (var watch = Stopwatch.StartNew(); ; await Task.Delay(Look))
+        {
+            var (code, lines) = await RunAsync(client, "find", "-f", "--stripediff", "--nrep", "/eos");
+            var left = lines.Count(line => line.EndsWith(" nrep=1", StringComparison.Ordinal));
+            if (code == 0 && left == 0)
+                break;
+            if (watch.Elapsed > instance.Patience)
+            {
+                errors.WriteLine($"{left} files still have one replica; run eos up again");
+                return;
+            }
+        }
+        File.Delete(instance.ReplicasMark);
+        tell.WriteLine("each file has a second replica on another node");
+    }
+
+    private async Task<(int Code, string[] Lines)> RunAsync(EosClient client, params string[] words)
+    {
+        await using var output = new StringWriter();
+        var code = await CommandService.RunAsync(
+            client,
+            words,
+            instance.Node(1).Place,
+            output,
+            errors,
+            CancellationToken.None
+        );
+        return (code, output.ToString().Split('\n'));
+    }
+
+    private async Task<Dictionary<string, string>> RolesAsync(EosClient client) =>
+        (await RepeatAsync(() => client.AdministerAsync("qdb", "ls", []))).Records.ToDictionary(
+            member => member.ValueOf("member"),
+            member => member.ValueOf("role")
+        );
+
+    /// <summary>During an election nobody answers for the members.</summary>
+    private async Task<T> RepeatAsync<T>(Func<Task<T>> ask)
+    {
+        for (var watch = Stopwatch.StartNew(); ; await Task.Delay(Look))
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (EosException e) when (e.Why == Errno.TryAgain && watch.Elapsed < instance.Patience)
+            {
+                errors.WriteLine($"waiting: {e.Message}");
+            }
+        }
+    }
+
+    private static bool Votes(Dictionary<string, string> roles, LocalNode node) =>
+        Votes(roles.GetValueOrDefault(node.Place, ""));
+
+    private static bool Votes(string role) => role is "leader" or "voter";
+}

@@ -1,0 +1,104 @@
+using Eos.Host;
+using Eos.Kernel;
+
+namespace Eos.Program;
+
+/// <summary>`up`, `status`, `down` and `restore`.</summary>
+internal sealed class InstanceCommands(Home home, TextWriter output)
+{
+    /// <summary>What a script does not want to hear.</summary>
+    private readonly TextWriter _tell = Home.Variable("EOS_QUIET") is null ? output : TextWriter.Null;
+
+    public async Task<int> UpAsync(IReadOnlyList<string> words)
+    {
+        var options = new OwnOptions(home, "up", words, 0, "--nodes=", "--fs=", "--data=", "--listen");
+        var (nodes, filesystems) = (options.Count("--nodes"), options.Count("--fs"));
+        var instance = ThisProgram.InstanceIn(MakeFolder(options), listens: options["--listen"] is not null);
+        if (DataFolder.IsOne(instance.Data))
+            throw options.Invalid($"{instance.Data} is the folder of one node: use {home.Command} server --data");
+        await instance.UpAsync(nodes ?? Math.Max(1, instance.Nodes.Count), filesystems);
+        await new Growth(instance, _tell, Console.Error).FinishAsync();
+        if (instance.Listens)
+            output.WriteLine(
+                "other machines can reach the HTTP, data and Redis ports, without proof as nobody; Redis needs a password"
+            );
+        if (_tell == TextWriter.Null)
+            return 0;
+
+        home.MakeCurrent(instance.Data);
+        foreach (var node in instance.Nodes)
+            output.WriteLine(node.Describe());
+        var http = instance.Node(1).Status?["http"];
+        output.WriteLine(
+            $"""
+
+            Next:
+                {home.Command} cp {(home.Checkout is null ? "FILE" : "README.md")} /eos/dev/readme
+                {home.Command} ls -l /eos/dev
+                curl -L http://{http}/eos/dev/readme
+                curl http://{http}/health
+                {home.Command} --help
+                {home.Command} down
+            """
+        );
+        return 0;
+    }
+
+    public Task<int> StatusAsync(IReadOnlyList<string> words)
+    {
+        var instance = Existing("status", words);
+        foreach (
+            var line in instance.Nodes.Select(node => node.Describe()).DefaultIfEmpty($"no instance in {instance.Data}")
+        )
+            output.WriteLine(line);
+        return Task.FromResult(instance.Nodes.Count > 0 ? 0 : 1);
+    }
+
+    public async Task<int> DownAsync(IReadOnlyList<string> words)
+    {
+        var instance = Existing("down", words);
+        await instance.DownAsync();
+        _tell.WriteLine($"stopped the instance in {instance.Data}");
+        return 0;
+    }
+
+    public async Task<int> RestoreAsync(IReadOnlyList<string> words)
+    {
+        var options = new OwnOptions(home, "restore", words, 1, "--data=", "--cluster=");
+        if (options.Plain is not [var from] || options["--cluster"] is not { } cluster)
+            throw options.Invalid("it needs the folder of a backup or member, and --cluster with a new id");
+        var instance = ThisProgram.InstanceIn(MakeFolder(options));
+        if (instance.Nodes.FirstOrDefault(node => node.Pid is not null) is { } running)
+            throw new EosException(Errno.Busy, $"{running.Name} still runs: stop the instance first");
+        return await ServerCommand.ReportAsync(async () =>
+        {
+            output.WriteLine(
+                DataFolder.IsOne(instance.Data)
+                    ? await RestoreCommand.ReplaceAsync(Path.GetFullPath(from), instance.Data, cluster)
+                    : await instance.RestoreAsync(from, cluster)
+            );
+            return 0;
+        });
+    }
+
+    private LocalInstance Existing(string command, IReadOnlyList<string> words)
+    {
+        var data = new OwnOptions(home, command, words, 0, "--data=").Data;
+        return data is null || Directory.Exists(data)
+            ? ThisProgram.InstanceIn(data ?? home.CurrentData)
+            : throw new EosException(Errno.NoEntry, $"{command}: there is no folder '{data}'");
+    }
+
+    private string MakeFolder(OwnOptions options)
+    {
+        var data = options.Data ?? home.DefaultData;
+        try
+        {
+            return Path.TrimEndingDirectorySeparator(Directory.CreateDirectory(data).FullName);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw options.Invalid($"cannot make the folder '{data}': {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
+using Eos.Host;
+
+namespace Eos.Program;
+
+/// <summary>The folder of a node on this machine, and its process.</summary>
+internal sealed partial record LocalNode(string Folder)
+{
+    private const int Terminate = 15,
+        Kill = 9;
+
+    public string Name => Path.GetFileName(Folder);
+
+    public StatusLine? Status => StatusLine.Read(Folder);
+
+    public string Log => Of("host.log");
+
+    /// <summary>Its remoting address, which `eos up` has chosen.</summary>
+    public string Place => $"127.0.0.1:{TextFile.Read(Of("remoting.port"))}";
+
+    /// <summary>Of its process, if that lives and is still a node.</summary>
+    public int? Pid =>
+        int.TryParse(TextFile.Read(Of(FolderFiles.ProcessFile)), CultureInfo.InvariantCulture, out var pid)
+        && pid > 1
+        && Signal(pid, 0) == 0
+        && (!OperatingSystem.IsLinux() || IsNode(pid))
+            ? pid
+            : null;
+
+    /// <summary>The nodes of an instance in the order of their numbers, or the one node whose folder it is.</summary>
+    public static IReadOnlyList<LocalNode> In(string data)
+    {
+        if (File.Exists(Path.Combine(data, StatusLine.FileName)))
+            return [new LocalNode(data)];
+        try
+        {
+            var folders = Directory.Exists(data) ? Directory.GetDirectories(data, "node*") : [];
+            var nodes = Array.FindAll(folders, folder =>
+                Path.GetFileName(folder) is [_, _, _, _, >= '0' and <= '9', ..]
+            );
+            Array.Sort(nodes, (one, other) =>
+                one.Length != other.Length ? one.Length - other.Length : string.CompareOrdinal(one, other)
+            );
+            return Array.ConvertAll(nodes, folder => new LocalNode(folder));
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    public string Of(string file) => Path.Combine(Folder, file);
+
+    /// <summary>Its line of `eos status`.</summary>
+    public string Describe()
+    {
+        var text = Status?.Text;
+        var words = text?.IndexOf("roles=", StringComparison.Ordinal) is > 0 and var at ? text[at..] : text;
+        return Pid is { } pid
+            ? $"{Name} pid={pid} {words ?? "state=starting"}"
+            : $"{Name} pid=- {AsDown(words ?? "state=")}";
+    }
+
+    public void AskToStop() => Send(Terminate);
+
+    public void KillNow() => Send(Kill);
+
+    /// <summary>After its process has ended.</summary>
+    public void NoteStopped()
+    {
+        File.Delete(Of(FolderFiles.ProcessFile));
+        if (Status is { } status && status["state"] != "down")
+            File.WriteAllText(Of(StatusLine.FileName), AsDown(status.Text) + "\n");
+    }
+
+    private void Send(int signal)
+    {
+        if (Pid is { } pid)
+            _ = Signal(pid, signal);
+    }
+
+    /// <summary>
+    /// The id may be another program's by now. A node's `--data` leads to its folder, or it has its lock.
+    /// </summary>
+    private bool IsNode(int pid)
+    {
+        var words = TextFile.Read($"/proc/{pid}/cmdline")?.Split('\0') ?? [];
+        if (Array.LastIndexOf(words, "--data") is not (>= 0 and var at) || at + 1 == words.Length)
+            return words.Contains("server") && File.Exists(Of("lock")) && Holds(pid, Of("lock"));
+        var from = Path.IsPathRooted(words[at + 1]) ? "/" : new FileInfo($"/proc/{pid}/cwd").LinkTarget ?? "/";
+        return Path.TrimEndingDirectorySeparator(Path.GetFullPath(words[at + 1], from)) == Folder;
+    }
+
+    private static bool Holds(int pid, string file)
+    {
+        try
+        {
+            return Directory.EnumerateFiles($"/proc/{pid}/fd").Any(open => new FileInfo(open).LinkTarget == file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static string AsDown(string text) => State().Replace(text, "state=down");
+
+    [GeneratedRegex("state=[^ ]*")]
+    private static partial Regex State();
+
+    [LibraryImport("libc", EntryPoint = "kill")]
+    private static partial int Signal(int pid, int signal);
+}

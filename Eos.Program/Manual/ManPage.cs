@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using Eos.Cli.Render;
+
+namespace Eos.Program;
+
+/// <summary>`eos --man-page`: eos(1) in roff, made from the definitions of the commands.</summary>
+internal static class ManPage
+{
+    /// <param name="own">The commands that are not the client's.</param>
+    public static IEnumerable<string> Write(IEnumerable<(string Line, string Text)> own, Command client) =>
+        [
+            ".TH EOS 1",
+            ".SH NAME",
+            @"eos \- node and command line of Eos, a distributed file store",
+            ".SH SYNOPSIS",
+            "eos [options] [command ...]",
+            ".SH DESCRIPTION",
+            Escape($"{client.Description} The exit code is an errno. The manual is in /usr/share/doc/eos."),
+            ".SH RUNNING NODES",
+            .. own.SelectMany(command =>
+                (string[])[".TP", Bold($"eos {command.Line}"), ".nf", .. command.Text.Split('\n').Select(Escape), ".fi"]
+            ),
+            ".SH OPTIONS",
+            .. Options(client),
+            ".SH COMMANDS",
+            .. Below(client, "eos"),
+        ];
+
+    private static IEnumerable<string> Below(Command above, string name) =>
+        above
+            .Subcommands.Where(command => !command.Hidden)
+            .OrderBy(command => command.Name, StringComparer.Ordinal)
+            .SelectMany(command => Describe(command, $"{name} {command.Name}"));
+
+    private static IEnumerable<string> Describe(Command command, string name) =>
+        [
+            ".TP",
+            Bold(command.Action is null ? name : CommandReference.Usage(command, name)),
+            Escape(command.Description ?? ""),
+            ".RS",
+            .. Options(command),
+            ".RE",
+            .. Below(command, name),
+        ];
+
+    private static IEnumerable<string> Options(Command command) =>
+        command
+            .Options.Where(option => !option.Hidden && option is not HelpOption)
+            .SelectMany(option =>
+                (string[])
+                    [
+                        ".TP",
+                        Bold(
+                            string.Join(", ", option.Aliases.Prepend(option.Name).Distinct())
+                                + CommandReference.ValueOf(option)
+                        ),
+                        Escape(option.Description ?? ""),
+                    ]
+            );
+
+    private static string Bold(string text) => $@"\fB{Escape(text)}\fR";
+
+    private static string Escape(string text) =>
+        @"\&" + text.Replace(@"\", @"\e").Replace("-", @"\-").Replace("…", "...").ReplaceLineEndings(" ");
+}

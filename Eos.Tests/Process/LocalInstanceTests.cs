@@ -1,0 +1,70 @@
+using Eos.Kernel;
+using Eos.Program;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>`eos up` beside nodes that do nothing but say how far they are.</summary>
+public sealed class LocalInstanceTests : IAsyncLifetime
+{
+    private const int Patience = 6;
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly StringWriter _notices = new();
+    private LocalInstance? _instance;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _instance!.DownAsync();
+        Assert.All(_instance.Nodes, node => Assert.StartsWith("node1 pid=- ", node.Describe()));
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_node_that_comes_further_is_waited_for_longer_than_the_timeout()
+    {
+        await UpAsync(
+            $"for i in $(seq {Patience + 2}); do says starting applied=$i/100; sleep 1; done; says up; idles"
+        );
+        Assert.Contains("state=up", _instance!.Node(1).Describe(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_is_reported_after_the_timeout_also_when_it_begins_again_and_again()
+    {
+        var failure = await Assert.ThrowsAsync<EosException>(() =>
+            UpAsync("while sleep 0.5; do says starting; sleep 0.5; says waiting-for-group applied=5/100; done")
+        );
+        Assert.StartsWith("node1 did not come up", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_that_ends_is_reported_with_its_last_words()
+    {
+        await Assert.ThrowsAsync<EosException>(() => UpAsync("echo no such setting; exit 22"));
+        Assert.Contains("no such setting", _notices.ToString(), StringComparison.Ordinal);
+    }
+
+    private Task UpAsync(string life)
+    {
+        var script = $$"""
+            says() { echo "node1 roles=- state=$1 $2" >"$folder/part"; mv "$folder/part" "$folder/node.status"; }
+            idles() { while sleep 1; do :; done; }
+            folder=$2
+            {{life}}
+            """;
+        File.WriteAllText(_folder.Of("node.sh"), script);
+        _instance = new LocalInstance(
+            _folder.Path,
+            ["bash", _folder.Of("node.sh")],
+            TimeSpan.FromSeconds(Patience),
+            _notices
+        )
+        {
+            TakesAnyPorts = true,
+        };
+        return _instance.UpAsync(1, null);
+    }
+}

@@ -1,0 +1,147 @@
+using Eos.Host;
+
+namespace Eos.Tests.Support;
+
+/// <summary>
+/// A machine of the manual, played by a folder and ports of this one: it runs the lines that an administrator types
+/// there, and its service as the unit says.
+/// </summary>
+internal sealed class Machine : IAsyncDisposable
+{
+    private static readonly string[] Paths = ["/var/lib/eos", "/etc/eos/eos.conf", "/data1", "/data2", "/backup"];
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly List<string> _log = [];
+    private System.Diagnostics.Process? _service;
+
+    public Machine(string name)
+    {
+        Name = name;
+        var ports = FreePort.Take(3).ToList();
+        Directory.CreateDirectory(Of("/etc/eos"));
+        File.WriteAllText(
+            Of("/etc/eos/eos.conf"),
+            $$"""
+            include "{{RepositoryFile.Path("deploy/eos.conf")}}"
+            akka.remote.dot-netty.tcp.port = {{ports[0]}}
+            eos {
+              socket.path = data
+              http { bind = "127.0.0.1", mgm-port = {{ports[1]}}, fst-port = {{ports[2]}} }
+              root { port = 0, fst-port = 0 }
+              resp { bind = "127.0.0.1", port = 0 }
+              services { tick = 200ms, interval = 1s }
+              fst.report-interval = 1s
+              node.keys-interval = 500ms
+            }
+
+            """
+        );
+    }
+
+    public string Name { get; }
+
+    public bool Runs => _service is { HasExited: false };
+
+    public string Log
+    {
+        get
+        {
+            lock (_log)
+                return string.Join('\n', _log.TakeLast(40));
+        }
+    }
+
+    /// <summary>Where a path of that machine is.</summary>
+    public string Of(string path) => _folder.Of(path.TrimStart('/'));
+
+    /// <summary>Runs `eos`.</summary>
+    public Task<Outcome> EosAsync(params IEnumerable<string> words) =>
+        Child.RunAsync("eos.dll", Local(words), Environment);
+
+    /// <summary>For many commands to its running node, without a process for each.</summary>
+    public CommandLineInProcess CommandLine() =>
+        new([StatusLine.Read(Of("/var/lib/eos"))!["remoting"]!], Of("/var/lib/eos/keytab"));
+
+    /// <summary>Returns when the node serves.</summary>
+    public async Task StartAsync()
+    {
+        var unit = File.ReadLines(RepositoryFile.Path("deploy/eos.service"))
+            .Single(line => line.StartsWith("ExecStart="));
+        File.Delete(Of("/var/lib/eos/node.status"));
+        _service?.Dispose();
+        var service = _service = Child.Start("eos.dll", Local(unit.Split(' ').Skip(1)), Environment);
+        service.OutputDataReceived += Keep;
+        service.ErrorDataReceived += Keep;
+        service.BeginOutputReadLine();
+        service.BeginErrorReadLine();
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        using var limit = new CancellationTokenSource(StartLimit);
+        while (StatusLine.Read(Of("/var/lib/eos"))?["state"] != "up")
+        {
+            Assert.True(Runs && !limit.IsCancellationRequested, $"{Name} has not come up\n{Log}");
+            await timer.WaitForNextTickAsync();
+        }
+    }
+
+    public async Task StopAsync()
+    {
+        if (!Runs)
+            return;
+        await Child.RunAsync("/bin/sh", ["-c", $"kill -TERM {_service!.Id}"]);
+        await _service.WaitForExitAsync().WaitAsync(StartLimit);
+    }
+
+    /// <summary>It dies with all its disks, and a new one gets its name.</summary>
+    public async Task LoseAsync()
+    {
+        await KillAsync();
+        foreach (var path in ((string[])["/var/lib/eos", "/data1", "/data2"]).Select(Of).Where(Directory.Exists))
+            Directory.Delete(path, recursive: true);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
+        _service?.Dispose();
+        _folder.Dispose();
+    }
+
+    private (string, string?)[] Environment =>
+        [
+            ("EOS_DATA", Of("/var/lib/eos")),
+            ("EOS_QUIET", "1"),
+            ("EOS_TIMEOUT", "60"),
+            ("EOS_MGM_URL", null),
+            ("EOS_KEYTAB", null),
+            ("EOS_SOCKET", null),
+        ];
+
+    private async Task KillAsync()
+    {
+        if (!Runs)
+            return;
+        _service!.Kill();
+        await _service.WaitForExitAsync();
+    }
+
+    /// <summary>With this machine's folders for paths, and the loopback address for its name.</summary>
+    private List<string> Local(IEnumerable<string> words)
+    {
+        var local = words.Select(word => Paths.Any(word.StartsWith) ? Of(word) : word).ToList();
+        if (local.IndexOf("--host") is >= 0 and var at)
+        {
+            local.AddRange(["--name", local[at + 1]]);
+            local[at + 1] = "127.0.0.1";
+        }
+        if (local[0] == "server" && !local.Contains("--config"))
+            local.AddRange(["--config", Of("/etc/eos/eos.conf")]);
+        return local;
+    }
+
+    private void Keep(object sender, System.Diagnostics.DataReceivedEventArgs line)
+    {
+        lock (_log)
+            _log.Add(line.Data ?? "");
+    }
+}

@@ -1,0 +1,95 @@
+using System.Text.RegularExpressions;
+
+namespace Eos.Tests.Support;
+
+/// <summary>The three machines of the manual, and an administrator who types its lines.</summary>
+internal sealed partial class Site : IAsyncDisposable
+{
+    private readonly Dictionary<string, Machine> _machines = ((string[])["host1", "host2", "host3"]).ToDictionary(
+        name => name,
+        name => new Machine(name)
+    );
+
+    /// <summary>What words in capitals stand for. `TOKEN` and `BACKUP` are those that were printed last.</summary>
+    public Dictionary<string, string> Meanings { get; } = [];
+
+    public Machine this[string name] => _machines[name];
+
+    /// <summary>Runs the lines below a heading, each on the machines that its comment names, else on host1.</summary>
+    /// <returns>What they have printed.</returns>
+    public async Task<string> FollowAsync(string page, string heading)
+    {
+        var lines = File.ReadLines(RepositoryFile.Path(page))
+            .SkipWhile(line => line != $"## {heading}")
+            .Skip(1)
+            .TakeWhile(line => !line.StartsWith('#'))
+            .Where(line => line.StartsWith("    ", StringComparison.Ordinal))
+            .ToList();
+        Assert.NotEmpty(lines);
+        var printed = "";
+        foreach (var parts in lines.Select(line => line.Split('#', 2)))
+        {
+            var comment = parts.ElementAtOrDefault(1) ?? "";
+            var meant = _machines.Values.Where(m => comment.Contains("on each") || comment.Contains($"on {m.Name}"));
+            foreach (var machine in meant.DefaultIfEmpty(this["host1"]))
+                printed += await TypeAsync(machine, parts[0]);
+        }
+        return printed;
+    }
+
+    /// <summary>What a command prints on host1, where it must succeed.</summary>
+    public Task<string> EosAsync(string words) => TypeAsync(this["host1"], $"eos {words}");
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var machine in _machines.Values)
+            await machine.DisposeAsync();
+    }
+
+    private async Task<string> TypeAsync(Machine machine, string line)
+    {
+        var words = Sudo().Replace(line.Trim(), "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        switch (words)
+        {
+            case ["eos", "fs", "add", var node, var path]:
+                return await RunAsync(machine, ["fs", "add", node, this[node].Of(path)]);
+            case ["eos", .. var rest]:
+                return await RunAsync(machine, [.. rest.Select(word => Meanings.GetValueOrDefault(word, word))]);
+            case ["systemctl", var verb, .., "eos"]:
+                if (verb is "stop" or "restart")
+                    await machine.StopAsync();
+                if (verb != "stop")
+                    await machine.StartAsync();
+                return "";
+            case ["install", "-d", "-o", "eos", var path]:
+                Directory.CreateDirectory(machine.Of(path));
+                return "";
+            default:
+                Assert.True(words is ["apt", "install", _], $"what does this do: {line}");
+                return "";
+        }
+    }
+
+    private async Task<string> RunAsync(Machine machine, string[] words)
+    {
+        var (code, output, error) = await machine.EosAsync(words);
+        Assert.True(
+            code == 0,
+            $"eos {string.Join(' ', words)} on {machine.Name}: {code}\n{output}{error}\n{machine.Log}"
+        );
+        if (Token().Match(output) is { Success: true } token)
+            Meanings["TOKEN"] = token.Value;
+        if (Backup().Match(output) is { Success: true } backup)
+            Meanings["BACKUP"] = backup.Value;
+        return output;
+    }
+
+    [GeneratedRegex("^sudo (-u eos )?")]
+    private static partial Regex Sudo();
+
+    [GeneratedRegex(@"eosjoin:\S+")]
+    private static partial Regex Token();
+
+    [GeneratedRegex(@"(?<=^success: )\S+/host\d-\S+Z")]
+    private static partial Regex Backup();
+}

@@ -1,0 +1,31 @@
+using Eos.Admin;
+using Eos.Kernel;
+
+namespace Eos.Tests.Unit.Setup;
+
+public sealed class BackupHealthTests
+{
+    private const long Day = 86_400;
+    private static readonly BackupNote Daily = new("host1", "/backup/host1-x", Day, "", Day);
+
+    [Theory]
+    [InlineData(3, "Ok: the last good backup is 3 h old")]
+    [InlineData(47, "Ok: the last good backup is 47 h old")]
+    [InlineData(73, "Warning: the last good backup is 3 days old, and one is due every 24 h")]
+    public void The_age_is_told_and_warned_of_after_two_intervals(int hours, string said) =>
+        Assert.Equal([said], Said(hours, Daily));
+
+    [Fact]
+    public void The_newest_of_all_nodes_counts_and_each_failure_is_told() =>
+        Assert.Equal(
+            ["Ok: the last good backup is 4 h old", "Warning: the last backup on host1 has failed: no space"],
+            Said(100, Daily with { Trouble = "no space" }, Daily with { Node = "host2", Made = 5 * Day })
+        );
+
+    [Fact]
+    public void A_backup_by_hand_is_never_late() =>
+        Assert.StartsWith("Ok: ", Assert.Single(Said(10_000, Daily with { Interval = 0 })));
+
+    private static IEnumerable<string> Said(int hours, params BackupNote[] notes) =>
+        BackupNote.Problems(notes, Instant.Epoch + TimeSpan.FromHours(24 + hours)).Select(p => $"{p.Level}: {p.Text}");
+}

@@ -1,0 +1,114 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Configuration;
+using Eos.Host;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Unit.Setup;
+
+/// <summary>What is found out before a node starts, by `--check` and at each start.</summary>
+public sealed class NodeCheckTests : IDisposable
+{
+    private static readonly string[] AnyPorts =
+    [
+        .. from key in (string[])
+            [
+                "eos.http.mgm-port",
+                "eos.http.fst-port",
+                "eos.root.port",
+                "eos.root.fst-port",
+                "eos.resp.port",
+                NodeSetup.PortKey,
+            ]
+        from word in (string[])["--set", $"{key}=0"]
+        select word,
+    ];
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_good_node_passes_and_nothing_is_left_behind()
+    {
+        var (code, output) = await CheckAsync("--disk", _folder.Of("disk"));
+        Assert.Equal(0, code);
+        Assert.Superset(
+            new HashSet<string> { "settings", "data", "disk", "clock", "limits" },
+            output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line[8..17].Trim()).ToHashSet()
+        );
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact]
+    public async Task A_port_in_use_is_an_error()
+    {
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        var (code, output) = await CheckAsync("--set", $"eos.http.mgm-port={((IPEndPoint)other.LocalEndpoint).Port}");
+        Assert.Equal((int)Errno.Busy, code);
+        Assert.Contains("(eos.http.mgm-port)", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_clock_that_differs_from_that_of_the_inviting_node_is_an_error()
+    {
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        var checking = CheckAsync("--join", $"{JoinToken.Create($"{other.LocalEndpoint}")}");
+        using var caller = await other.AcceptTcpClientAsync();
+        await caller
+            .GetStream()
+            .WriteAsync(
+                "HTTP/1.1 200 OK\r\nDate: Mon, 01 Jan 2024 00:00:00 GMT\r\nContent-Length: 0\r\n\r\n"u8.ToArray()
+            );
+        var (code, output) = await checking;
+        Assert.Equal((int)Errno.Invalid, code);
+        Assert.Contains("error   clock", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("used", Errno.NotEmpty)]
+    [InlineData("used/file", Errno.NotADirectory)]
+    [InlineData("unmounted/eos", Errno.NoEntry)]
+    [InlineData("first/within", Errno.Invalid)]
+    public async Task A_disk_that_is_none_is_refused_by_the_check_and_at_the_start(string disk, Errno why)
+    {
+        Directory.CreateDirectory(_folder.Of("used"));
+        await File.WriteAllTextAsync(_folder.Of("used/file"), "");
+        string[] disks = ["--disk", _folder.Of("first"), "--disk", _folder.Of(disk)];
+        Assert.Equal((int)why, (await CheckAsync(disks)).Code);
+        Assert.Equal(why, (await Assert.ThrowsAsync<EosException>(() => SetUpAsync(disks))).Why);
+    }
+
+    [Fact]
+    public async Task A_folder_remembers_its_host_and_refuses_another()
+    {
+        Assert.Equal("host1", (await SetUpAsync("--host", "host1.example.org")).Name);
+        Directory.CreateDirectory(_folder.Of("data/qdb"));
+        var again = await SetUpAsync();
+        Assert.Equal(
+            ("host1", "host1.example.org"),
+            (again.Name, NodeConfig.Remembered(again).GetString("eos.node.host"))
+        );
+        await Assert.ThrowsAsync<ConfigurationException>(() => SetUpAsync("--host", "host2"));
+        var token = $"{JoinToken.Create("127.0.0.1:1")}";
+        Assert.Equal(Errno.Exists, (await Assert.ThrowsAsync<EosException>(() => SetUpAsync("--join", token))).Why);
+    }
+
+    private HostOptions OptionsOf(string[] more) =>
+        HostOptions.Parse(["--data", _folder.Of("data"), .. more, .. AnyPorts]);
+
+    private async Task<HostOptions> SetUpAsync(params string[] more)
+    {
+        using var folder = DataFolder.Take(_folder.Of("data"));
+        return await new NodeSetup(OptionsOf(more), folder).RunAsync(CancellationToken.None);
+    }
+
+    private async Task<(int Code, string Output)> CheckAsync(params string[] more)
+    {
+        await using var output = new StringWriter();
+        return (await new NodeCheck(OptionsOf(more), output).RunAsync(), output.ToString());
+    }
+}

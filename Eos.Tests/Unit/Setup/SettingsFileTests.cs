@@ -1,0 +1,150 @@
+using System.Text;
+using Akka.Configuration;
+using Eos.Host;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Unit.Setup;
+
+/// <summary>Files of settings as people write them, and their mistakes.</summary>
+public sealed class SettingsFileTests : IDisposable
+{
+    private const string Sample =
+        "# Zürich, \"the lab\" {\neos {\n  node.geotag = \"zürich::b1\" // it's here\n  gateway.replicas = 3\n}";
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("utf-8", "\n", false)]
+    [InlineData("utf-8", "\r\n", true)]
+    [InlineData("utf-8", "\r", false)]
+    [InlineData("utf-16", "\r\n", true)]
+    [InlineData("utf-16BE", "\n", true)]
+    [InlineData("latin1", "\r\n", false)]
+    public void It_is_read_as_editors_save_it(string encoding, string lineEnd, bool hasMark)
+    {
+        var code = Encoding.GetEncoding(encoding);
+        var text = Sample.Replace("\n", lineEnd).Replace("  gateway", "\u00a0\tgateway");
+        File.WriteAllBytes(_folder.Of("eos.conf"), [.. hasMark ? code.GetPreamble() : [], .. code.GetBytes(text)]);
+        var config = SettingsFile.Read(_folder.Of("eos.conf"), _ => null);
+        Assert.Equal(("zürich::b1", 3), (config.GetString("eos.node.geotag"), config.GetInt("eos.gateway.replicas")));
+    }
+
+    [Theory]
+    [InlineData("eos {\n  node {\n    geotag = a\n}\n", "line 1: this '{' is never closed")]
+    [InlineData("eos.node.geotag = a\n}\n", "line 2: this '}' closes nothing")]
+    [InlineData("eos {\n  node.disks = [\"/a\"\n}\n", "line 2: this '[' is never closed")]
+    [InlineData("\r\reos.node.geotag = \u201ca\u201d", "line 3: \u201c is no quote here")]
+    [InlineData("eos.node.geotag = 'a'", "line 1: ' is no quote here")]
+    [InlineData("eos.node.geotag = \"a\u201d\neos.node.space = \"b\"", "line 1: this quote is not closed")]
+    [InlineData("eos.node.geotag = ${NOT_SET}", "NOT_SET")]
+    [InlineData("eos.node.geotag = ${OPEN", "line 1: this '${' is never closed")]
+    [InlineData("include \"missing.conf\"", "missing.conf to include")]
+    [InlineData("include \"eos.conf\"", "without end")]
+    [InlineData("e\0o\0s\0", "line 1: this is no text")]
+    public void A_mistake_is_named_with_its_line(string text, string said) =>
+        Assert.Contains(
+            said,
+            Assert.Throws<ConfigurationException>(() => Read(text)).Message,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
+    public void Includes_count_where_they_stand_and_lie_beside_the_file_that_names_them()
+    {
+        Directory.CreateDirectory(_folder.Of("more"));
+        File.WriteAllText(_folder.Of("more/site.conf"), "{ space = far, geotag = a\r include file(\"group.conf\") }");
+        File.WriteAllText(_folder.Of("more/group.conf"), "group = 4 # no line end");
+        var node = Read("eos.node {\n  space = near\n  include \"more/site.conf\"\n  geotag = b\n}")
+            .GetConfig("eos.node");
+        Assert.Equal(("far", "b", 4), (node.GetString("space"), node.GetString("geotag"), node.GetInt("group")));
+    }
+
+    [Fact]
+    public void Variables_of_the_environment_are_text_and_keys_of_the_file_count_too()
+    {
+        var config = Read(
+            "base = /srv\na = ${ODD}\nb = ${base}/eos\nc = kept\nc = ${?NOT_SET}\nd = x${?NOT_SET}\ne = \"${ODD}\"\nf = ${?ODD}"
+        );
+        Assert.Equal(
+            ["\"a\" }\n# \\", "/srv/eos", "kept", "x", "${ODD}", "\"a\" }\n# \\"],
+            "abcdef".Select(key => config.GetString($"{key}"))
+        );
+    }
+
+    [Fact]
+    public void Whatever_is_cut_out_of_a_file_it_is_read_or_refused_as_a_mistake_of_settings()
+    {
+        var random = new Random(7);
+        var whole = Sample + "\nx = [1, \"2\", {y = ${?ODD}}]\nz = \"\"\"a\nb\"\"\"\n";
+        var refused = 0;
+        for (var round = 0; round < 500; round++)
+        {
+            var at = random.Next(whole.Length);
+            File.WriteAllText(
+                _folder.Of("eos.conf"),
+                whole.Remove(at, random.Next(Math.Min(6, whole.Length - at)) + 1)
+            );
+            refused += Mistakes("--config", _folder.Of("eos.conf")).Count > 0 ? 1 : 0;
+        }
+        Assert.InRange(refused, 100, 499);
+    }
+
+    [Theory]
+    [InlineData(
+        "eos.gateway.replica = 2",
+        "there is no setting eos.gateway.replica; the nearest is eos.gateway.replicas"
+    )]
+    [InlineData("eos { gatway { checksum = md5 } }", "eos.gatway.checksum; the nearest is eos.gateway.checksum")]
+    [InlineData("eos.geotag = a", "the nearest is eos.node.geotag")]
+    [InlineData("gateway.replicas = 2", "the nearest is eos.gateway.replicas")]
+    [InlineData("Eos.node.host = a", "the nearest is eos.node.host")]
+    [InlineData("eos.raft.presets.mine.heartbeat = 1s", "there is no setting eos.raft.presets.mine.heartbeat")]
+    [InlineData("eos.node.disks = \"/data1\"", "eos.node.disks takes a list")]
+    [InlineData("eos.node.geotag = [a, b]", "eos.node.geotag takes one value")]
+    [InlineData("eos.node.geotag { a = b }", "eos.node.geotag takes one value")]
+    [InlineData("eos.backup = on", "eos.backup is a section")]
+    [InlineData("eos.resp.max-clients = many", "eos.resp.max-clients")]
+    [InlineData("eos.http.enable-ssl = maybe", "eos.http.enable-ssl")]
+    [InlineData("eos.backup.interval = daily", "eos.backup.interval")]
+    [InlineData("eos.qdb.voters = 4", "eos.qdb.voters is 4")]
+    public void A_wrong_key_or_value_is_named(string text, string said)
+    {
+        File.WriteAllText(_folder.Of("eos.conf"), text);
+        Assert.Contains(said, Mistakes("--config", _folder.Of("eos.conf")).First(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("eos.raft.presets.mine { heartbeat-interval = 1s }")]
+    [InlineData("eos.persistence.journal.raft.circuit-breaker.max-failures = 3")]
+    [InlineData("akka.loglevel = WARNING\nmy.base = 1\neos.node {}\neos.qdb.members = []")]
+    [InlineData("")]
+    public void What_the_engine_knows_and_own_keys_are_no_mistake(string text)
+    {
+        File.WriteAllText(_folder.Of("eos.conf"), text);
+        Assert.Empty(Mistakes("--config", _folder.Of("eos.conf")));
+    }
+
+    [Fact]
+    public void All_defaults_as_a_file_are_no_mistake() =>
+        Assert.Empty(Mistakes("--config", RepositoryFile.Path("hocon/eos.reference.conf")));
+
+    [Fact]
+    public void Set_is_checked_too_and_takes_lists()
+    {
+        Assert.Contains("the nearest is eos.fst.headroom", Assert.Single(Mistakes("--set", "eos.fst.headrom=1G")));
+        Assert.Contains("no key", Assert.Single(Mistakes("--set", "eos{=1")));
+        Assert.Equal(["/a b", "/c"], NodeConfig.Pair("eos.node.disks=/a b, /c").GetStringList("eos.node.disks"));
+        Assert.Equal(["/a", "/c"], NodeConfig.Pair("eos.node.disks=[\"/a\",\"/c\"]").GetStringList("eos.node.disks"));
+    }
+
+    private IReadOnlyList<string> Mistakes(params string[] options) =>
+        SettingsCheck.Mistakes(HostOptions.Parse(["--data", _folder.Of("data"), .. options]));
+
+    private Config Read(string text)
+    {
+        File.WriteAllText(_folder.Of("eos.conf"), text);
+        return SettingsFile.Read(_folder.Of("eos.conf"), name => name == "ODD" ? "\"a\" }\n# \\" : null);
+    }
+}
