@@ -1,0 +1,1 @@
+complete -c eos -a '(eos --complete (commandline -cp))'
