@@ -35,6 +35,7 @@ public sealed partial class FolderDisk
             {
                 if (!labelled)
                     Volume.SyncFolder(Root); // an earlier life may have ended before it did so
+                Volume.CloseToOthers(Root);
                 _uuid = uuid;
                 return 0;
             }
@@ -57,6 +58,7 @@ public sealed partial class FolderDisk
                         + "needed"
                 );
             WriteLabel(uuid, wantedId);
+            Volume.CloseToOthers(Root);
             _folders.Clear();
             _uuid = uuid;
             return 0;

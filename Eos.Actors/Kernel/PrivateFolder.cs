@@ -5,7 +5,8 @@ internal static class PrivateFolder
 {
     private const UnixFileMode OfOthers = (UnixFileMode)0x3f; // 0077
 
-    /// <summary>Takes all rights from group and others. False: the folder is another user's, or read-only.</summary>
+    /// <summary>Takes all rights from group and others.</summary>
+    /// <returns>False: the folder is another user's, read-only, or everybody's, as `/tmp` is.</returns>
     public static bool TryClose(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -13,8 +14,11 @@ internal static class PrivateFolder
         try
         {
             var mode = File.GetUnixFileMode(path);
-            if ((mode & OfOthers) != 0)
-                File.SetUnixFileMode(path, mode & ~OfOthers);
+            if ((mode & OfOthers) == 0)
+                return true;
+            if (mode.HasFlag(UnixFileMode.StickyBit))
+                return false;
+            File.SetUnixFileMode(path, mode & ~OfOthers);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

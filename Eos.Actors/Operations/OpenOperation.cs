@@ -25,6 +25,10 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
     protected IEnumerable<FsId> JustLost =>
         Lost.Union(ViewRules.JustLost(Facts.View(), Facts.Now, Facts.Settings.LossPatience));
 
+    /// <summary>Filesystems of drained nodes that are down. Who needs them waits, since they will return.</summary>
+    private protected IEnumerable<FsId> Restarting =>
+        ViewRules.Drained(Facts.View()).Where(fs => Facts.Places.PresenceOf(fs) == Presence.Away);
+
     /// <summary>Whether one of them refuses connections: then <see cref="Lost"/> has it.</summary>
     protected async Task<bool> HasLostAsync(ImmutableArray<FsId> filesystems)
     {

@@ -150,7 +150,10 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             && file.Content.Locations.Any(fs => !excluded.Contains(fs) && !Facts.View().Filesystems.ContainsKey(fs))
         )
             return new Unknown(Op, $"{path}: the filesystems that have it are not known yet");
-        if (!isReadable && JustLost.Any(fs => file.Content.Locations.Contains(fs) && !excluded.Contains(fs)))
+        if (
+            !isReadable
+            && JustLost.Union(Restarting).Any(fs => file.Content.Locations.Contains(fs) && !excluded.Contains(fs))
+        )
             return new Unknown(Op, $"{path}: the filesystems that have it were lost just now");
         if (!isReadable)
             return new Refused(

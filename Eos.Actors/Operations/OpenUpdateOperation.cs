@@ -50,8 +50,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (AgainstUpdating(file) is { } against)
             return Refuse(against, path);
         var isLook = Held is { IsLook: true };
-        var places = await ArrangeAsync(file);
-        if (await AgainstPlacesAsync(path, real, file.Content, places.Length, isLook) is { } tooFew)
+        var serving = await ArrangeAsync(file);
+        if ((isLook ? serving : await SpareDrainedAsync(real, file.Content, serving)) is not { } places)
+            return new Unknown(Op, $"{path}: a replica is being made in place of one on a drained node");
+        if (await AgainstPlacesAsync(path, real, file.Content, places, isLook) is { } tooFew)
             return tooFew;
         var (directory, missing) = await KnowEffectiveAsync(real.Parent);
         if (missing is not null)
@@ -113,11 +115,42 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             ? new Refusal(Errno.NoDevice, "it has no replica that could be changed: store it whole")
         : LockRules.Against(file, Writer.Uid, Writer.App, Facts.Now);
 
-    /// <summary>The client waits while places may only be unknown here, or away for a moment. Null: they do.</summary>
-    private async Task<IFinal?> AgainstPlacesAsync(EosPath path, EosPath real, Content content, int online, bool isLook)
+    /// <summary>
+    /// Leaves out the places on drained nodes, which may stop in the middle of the change. They stay in if too few
+    /// others are there or can be made soon. Null: another is being made.
+    /// </summary>
+    private async Task<ImmutableArray<ReplicaPlace>?> SpareDrainedAsync(
+        EosPath real,
+        Content content,
+        ImmutableArray<ReplicaPlace> serving
+    )
     {
+        var drained = ViewRules.Drained(Facts.View());
+        if (!drained.Any(content.Locations.Contains))
+            return serving;
+        var others = serving.RemoveAll(place => drained.Contains(place.Fs));
+        if (others.Length >= OpenRules.LeastToUpdate(content.Layout, content.Locations.Length))
+            return others;
+
+        var mayWait = request.Opening == Opening.Transfer && content.Size <= SoonCopied;
+        return mayWait && others.Length >= content.Layout.Needed && await ReplaceLostAsync(real, drained)
+            ? null
+            : serving;
+    }
+
+    /// <summary>The client waits while places may only be unknown here, or away for a moment. Null: they do.</summary>
+    private async Task<IFinal?> AgainstPlacesAsync(
+        EosPath path,
+        EosPath real,
+        Content content,
+        ImmutableArray<ReplicaPlace> places,
+        bool isLook
+    )
+    {
+        var online = places.Length;
+        var missing = content.Locations.Except(places.Select(place => place.Fs)).ToList();
         var least = isLook ? content.Layout.Needed : OpenRules.LeastToUpdate(content.Layout, content.Locations.Length);
-        if (online >= least && (isLook || online == content.Locations.Length))
+        if (online >= least && (isLook || !missing.Except(ViewRules.Drained(Facts.View())).Any()))
             return null;
         var parts = content.Layout.IsCoded ? "stripes" : "replicas";
         var text = $"{path}: {online} of its {content.Locations.Length} {parts} are online, it takes {least}";
@@ -125,22 +158,29 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return new Unknown(Op, text);
         if (online >= least)
             return null;
-        if (online < content.Layout.Needed || !await ReplaceLostAsync(real))
-            return Refuse(Errno.TryAgain, text);
+
+        var isRestarting = Restarting.Any(missing.Contains);
+        if (online < content.Layout.Needed || !await ReplaceLostAsync(real, []))
+            return isRestarting ? new Unknown(Op, text) : Refuse(Errno.TryAgain, text);
         if (request.Opening != Opening.Transfer)
             return null; // its first commit waits for them
-        return content.Size <= SoonCopied
+        return content.Size <= SoonCopied || isRestarting
             ? new Unknown(Op, text)
             : Refuse(Errno.Busy, $"{text}; others are being made");
     }
 
     /// <summary>False: no other filesystem can take their place.</summary>
-    private async Task<bool> ReplaceLostAsync(EosPath file)
+    /// <param name="drained">Filesystems that count as lost, although they may serve.</param>
+    private async Task<bool> ReplaceLostAsync(EosPath file, ImmutableArray<FsId> drained)
     {
-        var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true) { Excluded = [.. Lost] };
+        var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true)
+        {
+            Excluded = [.. Lost, .. drained],
+        };
         var answer = await new AdjustOperation(adjust, HeldFileOperation.Finder, Facts)
         {
             Patience = TimeSpan.Zero,
+            Leaving = drained,
         }.RunAsync(Context);
         return answer is Arranged { Work.IsEmpty: false };
     }

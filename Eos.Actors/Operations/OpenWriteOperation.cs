@@ -106,7 +106,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     /// <summary>Filesystems that could take the file may only be unknown here, or away for a moment.</summary>
     private bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
         refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
-        && ((choice.Stripes > 1 && Facts.IsLearning) || JustLost.Any());
+        && (
+            (choice.Stripes > 1 && Facts.IsLearning)
+            || JustLost.Any()
+            || (refusal.Why != Errno.NoSpace && Restarting.Any())
+        );
 
     /// <summary>Causes the event of a new file. If its action fails, the open is given up.</summary>
     private async Task<IFinal?> AnnounceAsync(

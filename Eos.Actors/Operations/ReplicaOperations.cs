@@ -17,6 +17,9 @@ namespace Eos.Operations;
 public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
+    /// <summary>Filesystems whose copies are made elsewhere, as if they did not serve.</summary>
+    internal ImmutableArray<FsId> Leaving { get; init; } = [];
+
     protected override async Task<IFinal> RunAsync()
     {
         var ((path, found), end) = await FindFileAsync(request.Path);
@@ -26,7 +29,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
         var content = file.Content;
         if (content.NeedsNoPlace)
             return new Arranged(Op, []);
-        var serving = Serving(file);
+        var serving = Serving(file).RemoveAll(Leaving.Contains);
         var wanted = new AdjustmentRequest(content.Locations, serving, content.Layout, content.Size, Facts.Turn)
         {
             KeepsAll = request.KeepsAll,

@@ -171,6 +171,17 @@ public static class ViewRules
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>
         s.Filesystems.Where(f => f.Value.LostAt is { } at && now - at < patience).Select(f => f.Key);
 
+    /// <summary>The filesystems of nodes that are drained for a restart, whether they serve or not.</summary>
+    internal static ImmutableArray<FsId> Drained(ViewState s) =>
+        s.Configuration.Drained.IsEmpty
+            ? []
+            :
+            [
+                .. s
+                    .Filesystems.Where(f => s.Configuration.Drained.Contains(f.Value.Report.Identity.Node))
+                    .Select(f => f.Key),
+            ];
+
     /// <inheritdoc cref="FsView.Serves"/>
     public static bool IsReadable(FsView fs) => fs.Serves;
 

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
+using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -8,7 +9,7 @@ namespace Eos.Tests.Processes;
 /// <summary>A node starts on the data folder that an earlier version has left.</summary>
 public sealed class EarlierFolderTests
 {
-    private const string Folder = "Eos.Tests/Golden/node-of-format-1";
+    private const string Folder = "Eos.Tests/Golden/node-of-format-";
 
     private static readonly string[] Questions =
     [
@@ -30,11 +31,14 @@ public sealed class EarlierFolderTests
         "deque-len q",
     ];
 
-    [Fact]
-    public async Task A_folder_of_format_1_has_its_files_attributes_quota_and_keys()
+    /// <summary>The folder of format 2 is that of format 1, after the second release has run on it.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task An_earlier_folder_has_its_files_attributes_quota_and_keys_and_gets_format_3(int format)
     {
         await using var node = new EosProcess();
-        await UnpackAsync(node.Data);
+        await UnpackAsync(format, node.Data);
         var port = (await File.ReadAllTextAsync(Path.Combine(node.Data, "remoting.port"))).Trim(); // the member's name
         await node.StartAsync("--set", $"akka.remote.dot-netty.tcp.port={port}");
 
@@ -48,13 +52,30 @@ public sealed class EarlierFolderTests
         using var redis = await RespClient.ConnectAsync(int.Parse(node.Status.Values["redis"].Split(':')[^1]));
         foreach (var question in Keys)
             seen.Append($"> {question}\n{await redis.AskAsync(question)}\n");
-        RepositoryFile.MustEqual($"{Folder}.txt", seen.ToString());
+        RepositoryFile.MustEqual($"{Folder}1.txt", seen.ToString());
+        if (format == 2)
+        {
+            Assert.Equal(
+                "CHANGED by the second release\n",
+                (await line.RunAsync(["cat", "/eos/dev/second/changed"])).Output
+            );
+            Assert.Equal(":5000", await redis.AskAsync("strlen large"));
+        }
+
+        (await line.RunAsync(["token", "--path", "/eos/", "--expires", "4000000000"])).MustBe(
+            Errno.AccessDenied,
+            "switched off"
+        );
+        await node.KillAsync();
+        using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
+        Assert.Equal(3, state.Number("PRAGMA user_version"));
+        Assert.Equal("3\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
     }
 
-    private static async Task UnpackAsync(string to)
+    private static async Task UnpackAsync(int format, string to)
     {
         Directory.CreateDirectory(to);
-        await using var packed = File.OpenRead(RepositoryFile.Path($"{Folder}.tar.br"));
+        await using var packed = File.OpenRead(RepositoryFile.Path($"{Folder}{format}.tar.br"));
         await using var tar = new BrotliStream(packed, CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(tar, to, overwriteFiles: false);
     }

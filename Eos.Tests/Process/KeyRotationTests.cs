@@ -47,7 +47,8 @@ public sealed class KeyRotationTests
         users.Phase = "node3 returns with both keys";
         await nodes.StartAsync(2);
         await users.GoOnAsync();
-        Assert.Empty(await users.FinishAsync());
+        var faults = await users.FinishAsync();
+        Assert.True(faults.Length == 0, string.Join('\n', faults));
         Assert.Single(nodes.All.Select(node => File.ReadAllText(node.Keytab)).Distinct());
         Assert.DoesNotContain(Keytab.ClientKeyOf(oldCopy), await File.ReadAllTextAsync(nodes[2].Keytab));
         await Eventually.Is(

@@ -9,6 +9,10 @@ namespace Eos.Tests.Processes;
 public sealed class UpgradeTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task Three_nodes_are_upgraded_and_one_goes_back_while_no_request_fails() =>
-        Assert.Equal("", string.Join('\n', await UpgradeChaos.RunAsync(null, output.WriteLine)));
+    public async Task Three_nodes_are_upgraded_and_one_goes_back_while_no_request_fails()
+    {
+        var faults = await UpgradeChaos.RunAsync(null, output.WriteLine);
+
+        Assert.True(faults.Length == 0, string.Join('\n', faults));
+    }
 }

@@ -132,13 +132,13 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
         folder.Dispose();
     }
 
-    public string Log
+    public string Log => LastLines(60);
+
+    /// <summary>Of its log, through all its runs.</summary>
+    public string LastLines(int count)
     {
-        get
-        {
-            lock (_log)
-                return string.Join('\n', _log.TakeLast(60));
-        }
+        lock (_log)
+            return string.Join('\n', _log.TakeLast(count));
     }
 
     /// <summary>A connection to an earlier run would first have to notice that it is gone.</summary>

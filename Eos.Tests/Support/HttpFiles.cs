@@ -60,7 +60,14 @@ internal sealed class HttpFiles : IDisposable
     ) => PutAsync(node, path, () => new ByteArrayContent(bytes), announced, onlyNew);
 
     /// <summary>Writes pieces of a file at their offsets, all in one change.</summary>
-    public async Task<HttpStatusCode> ChangeAsync(string node, string path, params (long Offset, byte[] Bytes)[] pieces)
+    public async Task<HttpStatusCode> ChangeAsync(
+        string node,
+        string path,
+        params (long Offset, byte[] Bytes)[] pieces
+    ) => (await PatchAsync(node, path, pieces)).Status;
+
+    /// <summary>The same with the whole answer.</summary>
+    public async Task<HttpAnswer> PatchAsync(string node, string path, params (long Offset, byte[] Bytes)[] pieces)
     {
         var body = new MemoryStream();
         foreach (var (offset, bytes) in pieces)
@@ -75,7 +82,7 @@ internal sealed class HttpFiles : IDisposable
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(UpdateFrames.MediaType);
             using var answer = await _client.SendAsync(request);
             if (answer.StatusCode != HttpStatusCode.TemporaryRedirect)
-                return answer.StatusCode;
+                return await Read(answer);
             url = answer.Headers.Location!;
         }
     }

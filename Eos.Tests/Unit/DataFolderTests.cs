@@ -1,25 +1,59 @@
-using Akka.Configuration;
+using System.Runtime.Versioning;
+using Eos.Fst;
 using Eos.Host;
+using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit;
 
+/// <summary>Who may enter the folders of a node, and which versions may use them.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class DataFolderTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
-    public async Task A_process_that_still_has_the_folder_is_waited_for_when_its_node_has_ended_and_refuses_others_before()
+    [Theory]
+    [InlineData("755", "700", true)]
+    [InlineData("1777", "1777", false)]
+    public void A_data_folder_is_closed_unless_it_is_everybodys(string before, string after, bool isPrivate)
     {
-        var first = DataFolder.Take(_folder.Path);
-        first.WriteStatus("node1 roles=qdb state=up remoting=-");
-        await Assert.ThrowsAsync<ConfigurationException>(() => DataFolder.TakeAsync(_folder.Path));
-        first.WriteStatus("node1 roles=qdb state=down remoting=-");
-        var second = DataFolder.TakeAsync(_folder.Path);
-        Assert.False(second.IsCompleted);
-        first.Dispose();
-        (await second.WaitAsync(Eventually.Patience)).Dispose();
+        SetMode(before);
+
+        using var taken = DataFolder.Take(_folder.Path);
+
+        Assert.Equal((after, isPrivate), (Mode, taken.IsPrivate));
     }
+
+    [Fact]
+    public void The_folder_of_a_filesystem_is_closed_and_one_that_is_refused_stays_as_it_was()
+    {
+        var disk = new FolderDisk(_folder.Path);
+        foreach (var isLabelled in new[] { false, true })
+        {
+            SetMode("755");
+            disk.Attach(new FsId(1), "uuid", isLabelled);
+            Assert.Equal("700", Mode);
+        }
+
+        SetMode("755");
+        Assert.Throws<DiskFault>(() => disk.Attach(new FsId(2), "other", labelled: false));
+        Assert.Equal("755", Mode);
+    }
+
+    [Theory]
+    [InlineData("99\n", Errno.NotSupported)]
+    [InlineData("soon", Errno.BadMessage)]
+    public void A_folder_of_an_unknown_format_is_refused_and_left_as_it_was(string format, Errno why)
+    {
+        File.WriteAllText(_folder.Of("format"), format);
+
+        Assert.Equal(why, Assert.Throws<EosException>(() => DataFolder.Take(_folder.Path)).Why);
+        Assert.Single(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    private string Mode => Convert.ToString((int)File.GetUnixFileMode(_folder.Path), 8);
+
+    private void SetMode(string octal) => File.SetUnixFileMode(_folder.Path, (UnixFileMode)Convert.ToInt32(octal, 8));
 }

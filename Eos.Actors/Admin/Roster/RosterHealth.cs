@@ -16,7 +16,7 @@ internal static class RosterHealth
         if (Named(card => card.IsFolderOpen) is { Length: > 0 } readable)
             yield return Warning(
                 $"other users can enter the data folder of {readable}",
-                "Give it to the node's user with chown, and restart the node."
+                "Give it to the node's user with mode 0700, and restart the node."
             );
         if (Named(card => roster.Drains.ContainsKey(card.Place)) is { Length: > 0 } drained)
             yield return Warning($"clients are kept from {drained}", "After the restart, run 'eos node resume NODE'.");

@@ -53,6 +53,9 @@ internal interface IVolume
     /// <summary>The file counts as written now.</summary>
     void Touch(string path);
 
+    /// <summary>Keeps other users of the machine out, where the volume has users and allows it.</summary>
+    void CloseToOthers(string root) { }
+
     DiskSpace Measure(string root);
 
     /// <summary>Cheaper than <see cref="Measure"/>: the free bytes, and a number that tells devices apart.</summary>

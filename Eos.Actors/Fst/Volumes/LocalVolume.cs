@@ -74,6 +74,8 @@ internal sealed class LocalVolume : IVolume
     public void Touch(string path) =>
         File.SetLastWriteTimeUtc(path, SystemClock.Instance.Now.ToDateTimeOffset().UtcDateTime);
 
+    public void CloseToOthers(string root) => PrivateFolder.TryClose(root);
+
     public DiskSpace Measure(string root)
     {
         if (OperatingSystem.IsLinux())

@@ -32,6 +32,9 @@ internal sealed class SteadyUsers : IAsyncDisposable
         _client = new EosClient(ClusterLink.To(nodes.Places, nodes[0].Keytab), root, TimeSpan.FromSeconds(60));
     }
 
+    /// <summary>Of root.</summary>
+    public EosClient Client => _client;
+
     /// <summary>What happens to the instance now; faults name it.</summary>
     public string Phase { get; set; } = "start";
 
@@ -114,7 +117,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
                 }
                 catch (Exception e)
                 {
-                    _faults.Enqueue($"{Phase}: {user}: {e.Message}");
+                    _faults.Enqueue($"{DateTime.UtcNow:HH:mm:ss.fff} {Phase}: {user}: {e.Message}");
                 }
                 await pace.WaitForNextTickAsync();
             }
@@ -151,7 +154,8 @@ internal sealed class SteadyUsers : IAsyncDisposable
     private async Task ChangeByHttpAsync(int turn)
     {
         var (path, offset, bytes) = PlanChange("http", turn);
-        Assert.Equal(HttpStatusCode.NoContent, await _http.ChangeAsync(await ChooseAsync(turn), path, (offset, bytes)));
+        var answer = await _http.PatchAsync(await ChooseAsync(turn), path, (offset, bytes));
+        Assert.True(answer.Status == HttpStatusCode.NoContent, $"{answer}");
         bytes.CopyTo(_stored[path], offset);
     }
 

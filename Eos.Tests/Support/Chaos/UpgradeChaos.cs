@@ -1,3 +1,6 @@
+using System.IO.Pipelines;
+using Eos.Client;
+using Eos.Gateway;
 using Eos.Kernel;
 
 namespace Eos.Tests.Support.Chaos;
@@ -20,12 +23,15 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string nex
         await run.UpgradeAsync();
         var faults = await users.FinishAsync();
         say(users.Counts);
+        if (faults.Length > 0)
+            say(string.Join('\n', nodes.All.Select(node => $"{node.Name}:\n{node.LastLines(1000)}")));
         await run.RefuseTheWayBackAsync();
         return faults;
     }
 
     private async Task UpgradeAsync()
     {
+        await DrainUnderAnUploadAsync(nodes[0]);
         await RestartAsync(0, next);
         await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages=1");
         await ExpectAsync("upgrade finish", "not known to node2, node3", Errno.Busy);
@@ -41,6 +47,37 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string nex
         Assert.All(nodes.All, node => Assert.Equal($"{Format + 1}\n", FormatOf(node)));
         await ExpectAsync("upgrade status", $"format {Format + 1}, messages of level 2: all nodes have the same");
         await users.GoOnAsync();
+    }
+
+    /// <summary>The drain waits for an upload that has begun, and no later one is sent to the node.</summary>
+    private async Task DrainUnderAnUploadAsync(EosProcess node)
+    {
+        await ExpectAsync($"ns master {node.Name}", "");
+        var bytes = new Pipe();
+        var everywhere = new PutOptions
+        {
+            Query = GatewayProtocol.NoOptions.Add("eos.layout.type", "replica").Add("eos.layout.nstripes", "3"),
+        };
+        var upload = users.Client.PutAsync("/eos/dev/slow", bytes.Reader.AsStream(), everywhere);
+        await bytes.Writer.WriteAsync(new byte[2 << 20]);
+
+        var drain = ExpectAsync($"node drain {node.Name}", "may stop");
+        await Eventually.Stays(() => !drain.IsCompleted, TimeSpan.FromSeconds(3), "the drain has not waited");
+        await bytes.Writer.CompleteAsync();
+        await Task.WhenAll(upload, drain);
+
+        await Eventually.Is(
+            () => nodes.NsAsync(0, "master_id"),
+            nodes.Places.Skip(1).Contains,
+            "the master role has moved"
+        );
+        for (var i = 0; i < 10; i++)
+            Assert.DoesNotContain(new FsId(1), (await users.Client.OpenReadAsync("/eos/dev/slow")).Locations[..1]);
+        for (var i = 0; i < 10; i++)
+            Assert.DoesNotContain(
+                new FsId(1),
+                (await users.Client.OpenWriteAsync($"/eos/dev/later{i}", new PutOptions())).Locations
+            );
     }
 
     private async Task RestartAsync(int index, string program)
