@@ -128,8 +128,8 @@ public static class NodeConfig
             eos.persistence {
               journal.file.file = {{Quoted(folder.Journal)}}
               snapshot-store.file.file = {{Quoted(folder.Journal)}}
-              filesystem-journal-plugin = {{FileJournal.Id}}
-              filesystem-snapshot-plugin = {{FileSnapshotStore.Id}}
+              filesystem-journal-plugin = {{OwnJournal.JournalId}}
+              filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
             }
             {{(
                 options.Members.Count > 0

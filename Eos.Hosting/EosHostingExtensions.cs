@@ -70,24 +70,22 @@ public static class EosHostingExtensions
 
     private static Config ConfigurationOf(EosOptions options)
     {
-        var file = DataFolder.JournalOf(options.DataFolder).ToHocon();
-        return ConfigurationFactory.ParseString(
+        var own = ConfigurationFactory.ParseString(
             $$"""
             akka.remote.dot-netty.tcp {
               hostname = "127.0.0.1"
               port = 0
               maximum-frame-size = 4194304b
             }
-            {{FileJournal.Id}} { class = "{{typeof(FileJournal).FullName}}, Eos.Actors", file = {{file}} }
-            {{FileSnapshotStore.Id}} { class = "{{typeof(FileSnapshotStore).FullName}}, Eos.Actors", file = {{file}} }
             eos.persistence {
-              journal-plugin = {{(options.Shared?.JournalPlugin ?? FileJournal.Id).ToHocon()}}
-              snapshot-plugin = {{(options.Shared?.SnapshotPlugin ?? FileSnapshotStore.Id).ToHocon()}}
-              filesystem-journal-plugin = {{FileJournal.Id}}
-              filesystem-snapshot-plugin = {{FileSnapshotStore.Id}}
+              journal-plugin = {{(options.Shared?.JournalPlugin ?? OwnJournal.JournalId).ToHocon()}}
+              snapshot-plugin = {{(options.Shared?.SnapshotPlugin ?? OwnJournal.SnapshotsId).ToHocon()}}
+              filesystem-journal-plugin = {{OwnJournal.JournalId}}
+              filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
             }
             eos.namespace.role = {{options.Role.ToHocon()}}
             """
         );
+        return own.WithFallback(OwnJournal.At(DataFolder.JournalOf(options.DataFolder)));
     }
 }

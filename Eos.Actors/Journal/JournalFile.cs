@@ -1,15 +1,14 @@
 using Eos.Kernel;
+using Microsoft.Data.Sqlite;
 
 namespace Eos.Journal;
 
 /// <summary>
-/// The SQLite file in which a node keeps what is its own, in the tables of Akka.Persistence.Sql. One thread at a time
-/// works on it; what waits at the same time shares a transaction, and with it a sync. Opened when first needed, and
-/// anew after a failure to open.
+/// Makes a node's own file ready for Akka.Persistence.Sql. The library would restart without a pause on a disk that
+/// refuses its tables. Here only the request fails, and the next one tries again.
 /// </summary>
 internal sealed class JournalFile(string path) : IDisposable
 {
-    /// <summary>For journal and snapshots, which have a connection each.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static readonly string[] Tables =
@@ -29,112 +28,46 @@ internal sealed class JournalFile(string path) : IDisposable
             """,
     ];
 
-    private readonly Lock _gate = new();
-    private List<Job> _waiting = [];
-    private bool _isRunning;
-    private bool _isClosed;
+    /// <summary>Stays empty, but the library deletes from it.</summary>
+    private const string Tags = """
+        CREATE TABLE IF NOT EXISTS tags (
+          ordering_id INTEGER NOT NULL, tag NVarChar(64) NOT NULL, sequence_nr INTEGER NOT NULL,
+          persistence_id NVarChar(255) NOT NULL, PRIMARY KEY (ordering_id, tag))
+        """;
+
+    /// <summary>Keeps the write-ahead files while the library has no connection: a full disk can't make them.</summary>
     private SqliteFile? _file;
+    private bool _isReady;
 
-    private sealed record Job(Action<SqliteFile> Work, TaskCompletionSource Done);
-
-    /// <summary>Ends when the transaction of the work is on stable storage.</summary>
-    public async Task<T> RunAsync<T>(Func<SqliteFile, T> work)
+    /// <exception cref="SqliteFailure">The file can't be used now.</exception>
+    public void Prepare()
     {
-        T result = default!;
-        var job = new Job(
-            file => result = work(file),
-            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
-        );
-        lock (_gate)
-        {
-            ObjectDisposedException.ThrowIf(_isClosed, this);
-            _waiting.Add(job);
-            if (!_isRunning)
-                ThreadPool.UnsafeQueueUserWorkItem(_ => RunWaiting(), null);
-            _isRunning = true;
-        }
-        await job.Done.Task.ConfigureAwait(false);
-        return result;
+        if (_isReady)
+            return;
+        _file ??= Open();
+        _isReady = RunIfRoom(_file, Tags);
     }
 
-    /// <summary>Closes the file when what waits is done.</summary>
+    /// <summary>Also closes the library's pooled connections, which would outlive the actor system.</summary>
     public void Dispose()
     {
-        lock (_gate)
-        {
-            _isClosed = true;
-            if (!_isRunning)
-                _file?.Dispose();
-        }
+        using var pooled = new SqliteConnection(OwnJournal.ConnectionTo(path));
+        SqliteConnection.ClearPool(pooled);
+        _file?.Dispose();
     }
 
-    private void RunWaiting()
-    {
-        while (true)
-        {
-            List<Job> jobs;
-            lock (_gate)
-            {
-                if (_waiting.Count == 0)
-                {
-                    _isRunning = false;
-                    if (_isClosed)
-                        _file?.Dispose();
-                    return;
-                }
-                jobs = _waiting;
-                _waiting = [];
-            }
-            Commit(jobs);
-        }
-    }
-
-    /// <summary>One that fails takes no other with it.</summary>
-    private void Commit(IReadOnlyList<Job> jobs)
+    /// <summary>A file of an earlier release can be read also when its disk has no room for a change.</summary>
+    private static bool RunIfRoom(SqliteFile file, string change)
     {
         try
         {
-            var file = _file ??= Open();
-            file.Run("BEGIN IMMEDIATE");
-            try
-            {
-                foreach (var job in jobs)
-                    job.Work(file);
-                file.Run("COMMIT");
-            }
-            catch
-            {
-                if (file.InTransaction)
-                    file.Run("ROLLBACK");
-                throw;
-            }
+            file.Run(change);
+            return true;
         }
-        catch (Exception) when (jobs.Count > 1)
+        catch (SqliteFailure full) when (full.IsFull)
         {
-            foreach (var job in jobs)
-                Commit([job]);
-            return;
+            return false;
         }
-        catch (Exception failure)
-        {
-            jobs[0].Done.SetException(failure);
-            return;
-        }
-        foreach (var job in jobs)
-            job.Done.SetResult();
-    }
-
-    /// <summary>
-    /// One sync a commit, where SQLite's usual way needs several. A file of an earlier release that has no room for the
-    /// change on its disk can be read nevertheless.
-    /// </summary>
-    private static void WriteAhead(SqliteFile file)
-    {
-        try
-        {
-            file.Number("PRAGMA journal_mode = WAL");
-        }
-        catch (SqliteFailure full) when (full.IsFull) { }
     }
 
     private SqliteFile Open()
@@ -142,8 +75,7 @@ internal sealed class JournalFile(string path) : IDisposable
         var file = SqliteFile.Open(path, create: true, Patience);
         try
         {
-            WriteAhead(file);
-            file.Run("PRAGMA synchronous = FULL");
+            RunIfRoom(file, "PRAGMA journal_mode = WAL"); // one sync a commit, instead of several
             foreach (var table in Tables)
                 file.Run(table);
             StableStorage.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);

@@ -3,6 +3,7 @@ using Akka.Persistence;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Tests.Support;
+using Microsoft.Data.Sqlite;
 
 namespace Eos.Tests.Cluster;
 
@@ -12,6 +13,29 @@ public sealed class FileJournalConformance : JournalConformance, IDisposable
     private readonly TemporaryFolder _folder = new();
 
     protected override string Hocon => FilePlugins.Hocon(_folder.Of("journal.db"));
+
+    /// <summary>The library stores an id of its own run instead.</summary>
+    protected override string StoredWriter(string sent)
+    {
+        using var stored = SqliteFile.Open(_folder.Of("journal.db"), create: false, Eventually.Patience);
+        using var rows = stored.Query("SELECT writer_uuid FROM journal").Rows();
+        Assert.True(rows.Next());
+        return rows.Text(0);
+    }
+
+    /// <summary>The library gives all events of a transaction one time.</summary>
+    [Fact]
+    public async Task Writes_of_many_actors_share_transactions()
+    {
+        const int actors = 200;
+        var ids = Enumerable.Range(0, actors).Select(i => $"id{i}");
+        foreach (var id in ids)
+            Journal.Tell(new WriteMessages([new AtomicWrite(Event(id, 1))], Probe.Ref, 1));
+        Assert.Equal(actors, (await Answers(2 * actors)).OfType<WriteMessageSuccess>().Count());
+
+        using var stored = SqliteFile.Open(_folder.Of("journal.db"), create: false, Eventually.Patience);
+        Assert.InRange(stored.Number("SELECT COUNT(DISTINCT created) FROM journal"), 1, actors / 2);
+    }
 
     public void Dispose() => _folder.Dispose();
 }
@@ -26,7 +50,7 @@ public sealed class FileSnapshotStoreConformance : SnapshotStoreConformance, IDi
     public void Dispose() => _folder.Dispose();
 }
 
-/// <summary>Nodes of earlier releases kept their own file by Akka.Persistence.Sql.</summary>
+/// <summary>A node's own file is that of Akka.Persistence.Sql, by whichever name the plugins go.</summary>
 public sealed class FilePluginTests : IDisposable
 {
     private const string Quiet = "\nakka.loglevel = OFF\nakka.stdout-loglevel = OFF";
@@ -88,6 +112,37 @@ public sealed class FilePluginTests : IDisposable
         Assert.Equal("abcd", await SayAsync(SqlitePlugins.Hocon(file) + Quiet, "d"));
     }
 
+    [Fact]
+    public async Task The_classes_of_the_last_release_lead_to_the_same_file()
+    {
+        var file = _folder.Of("a; b.db");
+        await SayAsync(FilePlugins.ByEarlierClasses(file) + Quiet, "a");
+        await SayAsync(FilePlugins.Hocon(file) + Quiet, "b");
+        await SnapshotAsync(FilePlugins.ByEarlierClasses(file) + Quiet, "c");
+        Assert.Equal("abcd", await SayAsync(FilePlugins.Hocon(file) + Quiet, "d"));
+    }
+
+    [Fact]
+    public async Task The_connections_of_the_library_sync_each_commit()
+    {
+        const long full = 2;
+        await SayAsync(FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet, "a");
+        using var connection = new SqliteConnection(OwnJournal.ConnectionTo(_folder.Of("journal.db")));
+        connection.Open();
+        using var pragma = new SqliteCommand("PRAGMA synchronous", connection);
+        Assert.Equal(full, pragma.ExecuteScalar());
+    }
+
+    [Fact]
+    public async Task No_connection_outlives_its_actor_system()
+    {
+        var hocon = FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet;
+        await SayAsync(hocon, "a");
+        Assert.Equal([_folder.Of("journal.db")], Directory.GetFiles(_folder.Path));
+        File.Delete(_folder.Of("journal.db"));
+        Assert.Equal("b", await SayAsync(hocon, "b"));
+    }
+
     /// <summary>SQLite notes it in the head of the file.</summary>
     [Fact]
     public async Task The_file_is_written_ahead()
@@ -97,16 +152,17 @@ public sealed class FilePluginTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_no_database_is_refused_by_name_and_left_as_it_is()
+    public void What_is_no_database_is_refused_by_name_and_left_as_it_is()
     {
         var path = _folder.Of("journal.db");
         File.WriteAllText(path, new string('x', 5000));
         using var file = new JournalFile(path);
-        var refusal = await Assert.ThrowsAsync<SqliteFailure>(() => file.RunAsync(_ => 0));
+        var refusal = Assert.Throws<SqliteFailure>(file.Prepare);
         Assert.Contains(path, refusal.Message, StringComparison.Ordinal);
         Assert.Equal(new string('x', 5000), File.ReadAllText(path));
         File.Delete(path);
-        Assert.Equal(1, await file.RunAsync(_ => 1));
+        file.Prepare();
+        Assert.True(File.Exists(path));
     }
 
     private static async Task<string> SayAsync(string hocon, string word)

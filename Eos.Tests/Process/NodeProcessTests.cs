@@ -111,6 +111,14 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
+    public void Its_own_journal_runs_on_Akka_Persistence_Sql()
+    {
+        var mapped = File.ReadAllText($"/proc/{Node.Pid}/maps");
+        string[] libraries = ["Akka.Persistence.Sql.dll", "linq2db.dll", "Microsoft.Data.Sqlite.dll"];
+        Assert.All(libraries, library => Assert.Contains(library, mapped, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_second_process_on_the_same_folder_is_refused()
     {
         var second = await Child.RunAsync("Eos.Host.dll", ["--data", Node.Data]);

@@ -5,13 +5,29 @@ namespace Eos.Tests.Support;
 /// <summary>HOCON that makes a node's own file the default for journal and snapshots.</summary>
 public static class FilePlugins
 {
+    private const string AsDefault = $$"""
+        akka.persistence {
+          journal.plugin = "{{OwnJournal.JournalId}}"
+          snapshot-store.plugin = "{{OwnJournal.SnapshotsId}}"
+        }
+        """;
+
     public static string Hocon(string file) =>
         $$"""
-            akka.persistence {
-              journal.plugin = "{{FileJournal.Id}}"
-              snapshot-store.plugin = "{{FileSnapshotStore.Id}}"
+            {{File.ReadAllText(RepositoryFile.Path("hocon/journal.conf"))}}
+            {{AsDefault}}
+            {{OwnJournal.JournalId}}.file = "{{file}}"
+            {{OwnJournal.SnapshotsId}}.file = "{{file}}"
+            """;
+
+    /// <summary>The same as programs for `cf1843e` say it.</summary>
+    public static string ByEarlierClasses(string file) =>
+        $$"""
+            {{AsDefault}}
+            eos.persistence.journal.file { class = "Eos.Journal.FileJournal, Eos.Actors", file = "{{file}}" }
+            eos.persistence.snapshot-store.file {
+              class = "Eos.Journal.FileSnapshotStore, Eos.Actors"
+              file = "{{file}}"
             }
-            {{FileJournal.Id}} { class = "{{typeof(FileJournal).FullName}}, Eos.Actors", file = "{{file}}" }
-            {{FileSnapshotStore.Id}} { class = "{{typeof(FileSnapshotStore).FullName}}, Eos.Actors", file = "{{file}}" }
             """;
 }

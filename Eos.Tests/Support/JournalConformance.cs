@@ -10,6 +10,9 @@ public abstract class JournalConformance : JournalTest
     /// <summary>False for what forgets everything with its actor system, and takes a number twice.</summary>
     protected virtual bool IsDurable => true;
 
+    /// <summary>Whom the journal names as the writer of an event that this one has sent.</summary>
+    protected virtual string StoredWriter(string sent) => sent;
+
     [Fact]
     public async Task An_id_without_events_has_number_zero()
     {
@@ -181,7 +184,7 @@ public abstract class JournalConformance : JournalTest
         Journal.Tell(new ReplayMessages(1, 1, 1, "a", Probe.Ref), Probe.Ref);
         var replayed = (await Probe.Next<ReplayedMessage>()).Persistent;
         Assert.Equal(
-            (1, "a", "some-writer", false),
+            (1, "a", StoredWriter("some-writer"), false),
             (replayed.SequenceNr, replayed.PersistenceId, replayed.WriterGuid, replayed.IsDeleted)
         );
         Assert.InRange(replayed.Timestamp, DateTime.UtcNow.AddMinutes(-5).Ticks, DateTime.UtcNow.AddMinutes(5).Ticks);

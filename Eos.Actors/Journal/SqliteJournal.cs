@@ -1,0 +1,131 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Sql.Journal;
+
+namespace Eos.Journal;
+
+/// <summary>
+/// The journal of Akka.Persistence.Sql on a node's own file. Writes that wait together share a transaction and its
+/// sync. The library's own batches stay empty with SQLite, whose driver never yields.
+/// </summary>
+internal sealed class SqliteJournal(Config config)
+    : SqlWriteJournal(OwnJournal.ForLibrary(config, createsTables: false))
+{
+    private readonly JournalFile _file = new(config.GetString("file"));
+    private readonly IActorRef _self = Context.Self;
+    private List<Write> _waiting = [];
+
+    /// <summary>Ends when all writes so far are answered. It never fails.</summary>
+    private Task _written = Task.CompletedTask;
+
+    /// <summary>Searches from the start: the library answers 0 if no event follows the given number.</summary>
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId,
+        long fromSequenceNr,
+        CancellationToken cancellationToken
+    )
+    {
+        await _written.ConfigureAwait(false);
+        return await CallAsync(() => base.ReadHighestSequenceNrAsync(persistenceId, 0, cancellationToken))
+            .Unwrap()
+            .ConfigureAwait(false);
+    }
+
+    protected override Task<IImmutableList<Exception>> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages,
+        CancellationToken cancellationToken
+    )
+    {
+        var write = new Write([.. messages], new(TaskCreationOptions.RunContinuationsAsynchronously));
+        _waiting.Add(write);
+        if (_waiting.Count == 1)
+            _written = StoreWaitingAsync(_written);
+        return write.Done.Task;
+    }
+
+    protected override async Task DeleteMessagesToAsync(
+        string persistenceId,
+        long toSequenceNr,
+        CancellationToken cancellationToken
+    )
+    {
+        await _written.ConfigureAwait(false);
+        await CallAsync(() => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken))
+            .Unwrap()
+            .ConfigureAwait(false);
+    }
+
+    protected override bool ReceivePluginInternal(object message)
+    {
+        if (message is not Turn turn)
+            return base.ReceivePluginInternal(message);
+        turn.Work.RunSynchronously(TaskScheduler.Default);
+        return true;
+    }
+
+    protected override void PostStop()
+    {
+        base.PostStop();
+        _file.Dispose();
+    }
+
+    private async Task StoreWaitingAsync(Task earlier)
+    {
+        await earlier.ConfigureAwait(false);
+        var batch = await InTurnAsync(() => Interlocked.Exchange(ref _waiting, [])).ConfigureAwait(false);
+        await StoreAsync(batch).ConfigureAwait(false);
+    }
+
+    /// <summary>A write that fails takes no other with it.</summary>
+    private async Task StoreAsync(List<Write> batch)
+    {
+        try
+        {
+            var events = batch.SelectMany(write => write.Events);
+            var rejections = await CallAsync(() => base.WriteMessagesAsync(events, CancellationToken.None))
+                .Unwrap()
+                .ConfigureAwait(false);
+            var answered = 0;
+            foreach (var write in batch)
+            {
+                write.Done.SetResult([.. rejections.Skip(answered).Take(write.Events.Length)]);
+                answered += write.Events.Length;
+            }
+        }
+        catch (Exception) when (batch.Count > 1)
+        {
+            foreach (var write in batch)
+                await StoreAsync([write]).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            batch[0].Done.SetException(failure);
+        }
+    }
+
+    /// <summary>Calls the library, which needs the actor's context and a file that is ready.</summary>
+    private Task<T> CallAsync<T>(Func<T> call) =>
+        InTurnAsync(() =>
+        {
+            _file.Prepare();
+            return call();
+        });
+
+    /// <summary>Runs in the actor, behind what its mailbox has.</summary>
+    private Task<T> InTurnAsync<T>(Func<T> work)
+    {
+        var task = new Task<T>(work);
+        _self.Tell(new Turn(task), ActorRefs.NoSender);
+        return task;
+    }
+
+    /// <param name="Done">Gets a rejection or null for each of the events.</param>
+    private sealed record Write(
+        ImmutableArray<AtomicWrite> Events,
+        TaskCompletionSource<IImmutableList<Exception>> Done
+    );
+
+    private sealed record Turn(Task Work) : INoSerializationVerificationNeeded;
+}
