@@ -62,12 +62,12 @@ internal static class ServerCommand
             return 0;
         }
 
+        await NodeConfig.RefuseEarlierVersionsAsync(options);
         FolderFiles.NoteProcess(folder);
         starting?.Invoke(options);
         using var stop = new CancellationTokenSource();
         using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-        await NodeConfig.RefuseEarlierVersionsAsync(options);
         var node = new Node(options, folder);
         using var trimmer = MemoryTrimmer.Start(node.TrimAfter);
         await node.TakePortAsync();

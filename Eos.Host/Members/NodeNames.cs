@@ -6,6 +6,11 @@ namespace Eos.Host;
 /// <summary>Which node an administrator means: by its name, one of its addresses, or its host.</summary>
 internal sealed class NodeNames(NodeRoster roster)
 {
+    /// <summary>Longer than a session outlives its node, by default.</summary>
+    private const int LooksForEnd = 20;
+
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
+
     public NodeCard Self => roster.Self;
 
     /// <summary>Of `host:port`.</summary>
@@ -18,6 +23,19 @@ internal sealed class NodeNames(NodeRoster roster)
     /// <exception cref="EosException">EINVAL: the word may mean other nodes too.</exception>
     public async Task<bool> IsSelfAsync(string word) =>
         Self.IsMeantBy(word) && Find(await ReadAsync(), word) is not null;
+
+    /// <summary>Waits for the session of a node that has just died to end.</summary>
+    public async Task<bool> KeepsRunningAsync(NodeCard node)
+    {
+        using var timer = new PeriodicTimer(Look);
+        for (var looks = 0; looks < LooksForEnd; looks++)
+        {
+            if (!(await ReadAsync()).Living.Any(run => run.Place == node.Place))
+                return false;
+            await timer.WaitForNextTickAsync();
+        }
+        return true;
+    }
 
     /// <summary>Null: it means none.</summary>
     /// <exception cref="EosException">EINVAL: it may mean several.</exception>
