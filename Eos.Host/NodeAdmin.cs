@@ -168,8 +168,7 @@ internal sealed class NodeAdmin
     private async Task<List<string>> GiveUpAsync(string word)
     {
         var root = _parts.Root;
-        var node =
-            NodeNames.Find(await _names.ReadAsync(), word)
+        var node = NodeNames.Find(await _names.ReadAsync(), word)
             ?? throw new EosException(Errno.NoEntry, $"there is no node '{word}'");
         if (await _names.KeepsRunningAsync(node))
             throw new EosException(Errno.Busy, $"{node.Name} runs: only a node that is stopped or lost is replaced");

@@ -30,7 +30,7 @@ public class InterruptTests
         await Good(node, commands);
         Assert.Equal("nfiles=0 ndirectories=1212\n", await Good(node, "find", "--count", "/eos/dev/w"));
 
-        var cli = Path.Combine(AppContext.BaseDirectory, "eos-cli.dll");
+        var cli = Child.PathOf("eos-cli.dll");
         using var terminal = Child.Start(
             "script",
             ["-qefc", $"env --default-signal=INT dotnet '{cli}' rm -r --no-confirmation /eos/dev/w", "/dev/null"],

@@ -50,7 +50,11 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         await using var line = new CommandLineInProcess([one.Node.Status.Remoting], one.Node.Keytab);
         foreach (
             var before in (string[])
-                ["mkdir /eos/dev/old /eos/dev/project /eos/dev/rules /eos/dev/big", "cp - /eos/dev/f"]
+                [
+                    "mkdir /eos/dev/old /eos/dev/project /eos/dev/rules /eos/dev/big",
+                    "cp - /eos/dev/f",
+                    "space define ssd",
+                ]
         )
             Assert.Equal(0, (await line.RunAsync(before.Split(' '), "some bytes")).Code);
         var failed = new List<string>();
@@ -59,7 +63,7 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         )
             if (await line.RunAsync(Examples.WordsOf(example)) is { Code: not 0 } outcome)
                 failed.Add($"{example}: {outcome.Error}");
-        Assert.Empty(failed);
+        Assert.True(failed.Count == 0, string.Join('\n', failed));
     }
 
     /// <summary>The others show commands that need a key, a file or a second instance.</summary>
@@ -74,9 +78,10 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         "docs/cleaning.md",
     ];
 
-    /// <summary>Some need more nodes; `ns check` finds differences until totals have come up.</summary>
+    /// <summary>Some start a node or need more; `ns check` finds differences until totals have come up.</summary>
     private static bool IsLeftOut(string example) =>
-        example.Contains(" node2 ", StringComparison.Ordinal)
+        example.StartsWith("eos server ", StringComparison.Ordinal)
+        || example.Contains(" node2 ", StringComparison.Ordinal)
         || example.Contains("drain", StringComparison.Ordinal)
         || example.Contains(" file drop ", StringComparison.Ordinal)
         || example.Contains(" ns check", StringComparison.Ordinal);

@@ -14,12 +14,20 @@ internal sealed record Outcome(int Code, string Output, string Error)
     }
 }
 
-/// <summary>
-/// Starts programs: those of this solution by the name of their dll (beside the tests), others by their path.
-/// </summary>
+/// <summary>Starts programs: those of this solution by the name of their dll, others by their path.</summary>
 internal static class Child
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
+
+    /// <summary>
+    /// Where a program of this solution is: beside the tests, unless `./eos` names the node that users run. That one is
+    /// compiled ahead of time, and starts in a fraction of the time.
+    /// </summary>
+    public static string PathOf(string dll) =>
+        Path.Combine(
+            Path.GetDirectoryName(Environment.GetEnvironmentVariable("EOS_NODE")) ?? AppContext.BaseDirectory,
+            dll
+        );
 
     /// <summary>Why a test that needs these programs can't run; null if it can, or must.</summary>
     public static string? Missing(string text, params string[] programs)
@@ -46,9 +54,7 @@ internal static class Child
             StandardOutputEncoding = new UTF8Encoding(false),
         };
         if (ours)
-            foreach (
-                var word in new[] { "--default-signal=INT", "dotnet", Path.Combine(AppContext.BaseDirectory, program) }
-            )
+            foreach (var word in new[] { "--default-signal=INT", "dotnet", PathOf(program) })
                 start.ArgumentList.Add(word);
         foreach (var word in words)
             start.ArgumentList.Add(word);

@@ -36,10 +36,7 @@ internal sealed class StartScript : IDisposable
             .Split(':')
             .Select(folder => Path.Combine(folder, "dotnet"))
             .First(File.Exists);
-        script.Program(
-            "artifacts/host/eos",
-            $"exec '{dotnet}' '{Path.Combine(AppContext.BaseDirectory, "eos.dll")}' \"$@\""
-        );
+        script.Program("artifacts/host/eos", $"exec '{dotnet}' '{Child.PathOf("eos.dll")}' \"$@\"");
         return script;
     }
 

@@ -64,7 +64,7 @@ public sealed class WorkflowNode : IAsyncLifetime
             "--set",
             "eos.audit.mode=default"
         );
-        var cli = Path.Combine(AppContext.BaseDirectory, "eos-cli.dll");
+        var cli = Child.PathOf("eos-cli.dll");
         await File.WriteAllLinesAsync(
             Path.Combine(Programs, "environment"),
             [

@@ -6,10 +6,6 @@ namespace Eos.Tests.Support.Chaos;
 /// </summary>
 internal sealed class QdbProcess(string name, string folder, int redis, IReadOnlyList<string> words) : IAsyncDisposable
 {
-    /// <summary>`./eos chaos` names the node that users run: compiled ahead, it recovers sooner.</summary>
-    private static readonly string Program = Environment.GetEnvironmentVariable("EOS_NODE")
-        ?? Path.Combine(AppContext.BaseDirectory, "Eos.Host.dll");
-
     private NodeProcess? _process;
 
     public string Name => name;
@@ -30,7 +26,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         _process = NodeProcess.Start(
             name,
             Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
-            [Program, "--data", folder, "--name", name, .. words]
+            [Child.PathOf("Eos.Host.dll"), "--data", folder, "--name", name, .. words]
         );
     }
 
