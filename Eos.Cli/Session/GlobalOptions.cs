@@ -42,7 +42,10 @@ internal sealed record GlobalOptions
     public string? KeyFile { get; init; }
 
     /// <summary>Where a node of this machine usually has its socket.</summary>
-    public const string UsualSocket = "/run/eos/socket";
+    public const string UsualSocket = $"{UsualSocketFolder}/socket";
+
+    /// <summary>It is there also while the node's service starts or restarts, so that a command waits for it.</summary>
+    public const string UsualSocketFolder = "/run/eos";
 
     /// <summary>Unix sockets of nodes of this machine, tried in turn; none: the network is used.</summary>
     public IReadOnlyList<string> Sockets { get; init; } = [];
@@ -72,7 +75,7 @@ internal sealed record GlobalOptions
             return [];
         if (variable is not null)
             return variable.Split(',', StringSplitOptions.RemoveEmptyEntries);
-        return !knowsNetwork && isThere(UsualSocket) ? [UsualSocket] : [];
+        return !knowsNetwork && isThere(UsualSocketFolder) ? [UsualSocket] : [];
     }
 
     public Claim Claim { get; init; } = Claim.Nobody;

@@ -58,7 +58,7 @@ internal sealed class GlobalArguments
     {
         Description =
             "Unix socket of a node on this machine; no key is needed (EOS_SOCKET, also several with commas; default: "
-            + $"{GlobalOptions.UsualSocket}, if it exists and neither --mgm nor --key is given).",
+            + $"{GlobalOptions.UsualSocket}, if its folder exists and neither --mgm nor --key is given).",
         HelpName = "file",
     };
 

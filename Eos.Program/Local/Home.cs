@@ -5,6 +5,9 @@ namespace Eos.Program;
 /// <param name="Checkout">The sources whose script has called this program; null: it is installed.</param>
 internal sealed record Home(string Folder, string? Checkout)
 {
+    /// <summary>The data folder of the package's service.</summary>
+    public const string ServiceData = "/var/lib/eos";
+
     public static Home OfThisUser { get; } =
         Variable("EOS_CHECKOUT") is { } checkout
             ? new(Path.Combine(checkout, ".eos"), checkout)
@@ -21,7 +24,7 @@ internal sealed record Home(string Folder, string? Checkout)
         Variable("EOS_DATA") is null && TextFile.Read(CurrentFile) is { } current ? current : DefaultData;
 
     /// <summary>For `eos server` without `--data`: the package's folder, for its user; null: there is none.</summary>
-    public string? ServerData => Variable("EOS_DATA") ?? (Environment.UserName == "eos" ? "/var/lib/eos" : null);
+    public string? ServerData => Variable("EOS_DATA") ?? (Environment.UserName == "eos" ? ServiceData : null);
 
     private static string UserFolder =>
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);

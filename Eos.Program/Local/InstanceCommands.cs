@@ -47,11 +47,17 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
     public Task<int> StatusAsync(IReadOnlyList<string> words)
     {
         var instance = Existing("status", words);
-        foreach (
-            var line in instance.Nodes.Select(node => node.Describe()).DefaultIfEmpty($"no instance in {instance.Data}")
-        )
+        var meansService =
+            instance.Nodes.Count == 0
+            && words.Count == 0
+            && home.Checkout is null
+            && Directory.Exists(Home.ServiceData);
+        var nodes = meansService ? LocalNode.In(Home.ServiceData) : instance.Nodes;
+        var none =
+            $"no instance in {instance.Data}{(meansService ? "; for this machine's service, run 'eos health'" : "")}";
+        foreach (var line in nodes.Select(node => node.Describe()).DefaultIfEmpty(none))
             output.WriteLine(line);
-        return Task.FromResult(instance.Nodes.Count > 0 ? 0 : 1);
+        return Task.FromResult(nodes.Count > 0 ? 0 : 1);
     }
 
     public async Task<int> DownAsync(IReadOnlyList<string> words)

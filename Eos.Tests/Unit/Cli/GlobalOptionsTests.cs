@@ -23,7 +23,6 @@ public class GlobalOptionsTests
     [Fact]
     public void Sockets_of_this_machine_are_taken_when_they_are_named_or_when_nothing_else_is()
     {
-        var usual = GlobalOptions.UsualSocket;
         Assert.Equal(["/s"], GlobalOptions.SocketsOf("/s", "/v", choosesNetwork: true, knowsNetwork: true, _ => false));
         Assert.Empty(GlobalOptions.SocketsOf(null, "/v", choosesNetwork: true, knowsNetwork: true, _ => true));
         Assert.Equal(
@@ -31,8 +30,8 @@ public class GlobalOptionsTests
             GlobalOptions.SocketsOf(null, "/v,/w", choosesNetwork: false, knowsNetwork: true, _ => false)
         );
         Assert.Equal(
-            [usual],
-            GlobalOptions.SocketsOf(null, null, choosesNetwork: false, knowsNetwork: false, path => path == usual)
+            ["/run/eos/socket"],
+            GlobalOptions.SocketsOf(null, null, choosesNetwork: false, knowsNetwork: false, path => path == "/run/eos")
         );
         Assert.Empty(GlobalOptions.SocketsOf(null, null, choosesNetwork: false, knowsNetwork: false, _ => false));
         Assert.Empty(GlobalOptions.SocketsOf(null, null, choosesNetwork: false, knowsNetwork: true, _ => true));
