@@ -5,13 +5,17 @@ using Eos.Remoting;
 namespace Eos;
 
 /// <summary>
-/// The only serializer of our messages, events and snapshots: looks the type or the manifest up in
-/// <see cref="Manifests"/>.
+/// The serializer of events, snapshots and all messages but <see cref="AdminMessages"/>: looks the type or the
+/// manifest up in <see cref="Manifests"/>.
 /// </summary>
 public sealed class EosSerializer(ExtendedActorSystem system) : MessageSerializer(system, Manifests.Table)
 {
     /// <summary>
-    /// Binds every type of the table to this serializer: part of what a node's configuration falls back to.
+    /// Binds every type of the table to its serializer: part of what a node's configuration falls back to.
     /// </summary>
-    public static Config Bindings { get; } = Bind(Manifests.All);
+    public static Config Bindings { get; } =
+        ConfigurationFactory.ParseString(
+            WriteBindings(Manifests.All.Select(m => m.Type).Except(AdminMessages.All).Append(typeof(AsProtobuf)))
+                + WriteBindings(AdminMessages.All, "eos-hyperion", typeof(AdminSerializer).FullName!)
+        );
 }

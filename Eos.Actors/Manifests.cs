@@ -51,7 +51,7 @@ public static class Manifests
         .. TrafficProtocol.Manifests,
     ];
 
-    public static ManifestTable Table { get; } = new(All);
+    public static ManifestTable Table { get; } = new(All) { ForHyperion = AdminMessages.All };
 
     public static Manifest? Find(Type type) => Table.Find(type);
 

@@ -24,7 +24,7 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
     /// <summary>A release that adds a level keeps the highest one of the release before it as its lowest.</summary>
-    public static Levels OfThisBuild { get; } = Parse("messages 1..1, formats 3..3")!;
+    public static Levels OfThisBuild { get; } = Parse("messages 1..2, formats 3..3")!;
 
     public override string ToString() => $"messages {Messages}, formats {Formats}";
 

@@ -16,7 +16,11 @@ internal sealed class DirectRef(RemoteTransport remote, Address local, ActorPath
 
     protected override void TellInternal(object message, IActorRef sender)
     {
-        if (lanes.Messages?.Find(message.GetType()) is { } manifest && lanes.To(_place) is { } link)
+        var link = lanes.To(_place);
+        var table = lanes.Messages;
+        if (table is not null)
+            message = AsProtobuf.Below(link?.Level ?? 0, message, table);
+        if (table?.Find(message.GetType()) is { } manifest && !table.IsForHyperion(message) && link is not null)
         {
             _recipient ??= Encoding.UTF8.GetBytes(Path.ToSerializationFormat());
             var from = sender.IsNobody() ? [] : lanes.Paths.Encode(sender.Path, LocalAddressToUse);

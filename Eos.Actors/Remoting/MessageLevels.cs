@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Security;
 using Eos.Kernel;
 
@@ -9,6 +10,11 @@ namespace Eos.Remoting;
 /// </summary>
 internal static class MessageLevels
 {
+    /// <summary>From this level on, messages of administration travel by Hyperion.</summary>
+    public const int Hyperion = 2;
+
+    private const string Prefix = "eos/";
+
     /// <summary>Why a node is refused that names no level, or none of this build.</summary>
     public static string Mismatch =>
         $"it runs a version of Eos without messages of level {Levels.OfThisBuild.Messages}: stop all nodes, then "
@@ -23,9 +29,18 @@ internal static class MessageLevels
             .. Enumerable
                 .Range(lowest, highest - lowest + 1)
                 .Reverse()
-                .Select(level => new SslApplicationProtocol($"eos/{level}")),
+                .Select(level => new SslApplicationProtocol($"{Prefix}{level}")),
         ];
     }
 
     public static bool AreAgreed(SslStream stream) => !stream.NegotiatedApplicationProtocol.Protocol.IsEmpty;
+
+    /// <summary>The level that both sides have agreed on; 0: one of them is a client.</summary>
+    public static int Of(SslStream stream) =>
+        AreAgreed(stream)
+            ? int.Parse(
+                stream.NegotiatedApplicationProtocol.Protocol.Span[Prefix.Length..],
+                CultureInfo.InvariantCulture
+            )
+            : 0;
 }

@@ -34,23 +34,31 @@ public abstract class MessageSerializer : SerializerWithStringManifest
 
     /// <summary>Binds messages to the serializer of Eos: part of an actor system's configuration.</summary>
     public static Config Bind(IEnumerable<Manifest> messages) =>
-        ConfigurationFactory.ParseString(
-            $$"""
+        ConfigurationFactory.ParseString(WriteBindings(messages.Select(m => m.Type)));
+
+    /// <summary>HOCON that binds types to a serializer of this assembly.</summary>
+    private protected static string WriteBindings(
+        IEnumerable<Type> types,
+        string key = "eos",
+        string serializer = Name
+    ) =>
+        $$"""
             akka.actor {
-              serializers.eos = "{{Name}}, {{typeof(MessageSerializer).Assembly.GetName().Name}}"
+              serializers.{{key}} = "{{serializer}}, {{typeof(MessageSerializer).Assembly.GetName().Name}}"
               serialization-bindings {
-                {{string.Join(
-                "\n    ",
-                messages.Select(m => $"\"{m.Type.FullName}, {m.Type.Assembly.GetName().Name}\" = eos")
-            )}}
+                {{string.Join("\n", types.Select(t => $"\"{t.FullName}, {t.Assembly.GetName().Name}\" = {key}"))}}
               }
             }
-            """
-        );
 
-    public override string Manifest(object o) => Row(o).Name;
+            """;
 
-    public override byte[] ToBinary(object obj) => Row(obj).Encode(obj);
+    public override string Manifest(object o) => Row(AsProtobuf.Unwrap(o)).Name;
+
+    public override byte[] ToBinary(object obj)
+    {
+        var message = AsProtobuf.Unwrap(obj);
+        return Row(message).Encode(message);
+    }
 
     public override object FromBinary(byte[] bytes, string manifest) =>
         (

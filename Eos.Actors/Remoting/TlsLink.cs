@@ -62,7 +62,7 @@ internal sealed class TlsLink : AssociationHandle
     {
         _direct = direct;
         _stream = stream;
-        IsBetweenNodes = MessageLevels.AreAgreed(stream);
+        Level = MessageLevels.Of(stream);
         Shown = stream.RemoteCertificate is X509Certificate2 shown ? new X509Certificate2(shown) : null;
         _socket = socket;
         _largestFrame = largestFrame;
@@ -72,7 +72,10 @@ internal sealed class TlsLink : AssociationHandle
         _ = RunAsync();
     }
 
-    public bool IsBetweenNodes { get; }
+    /// <summary>Of messages; 0 with a client.</summary>
+    public int Level { get; }
+
+    public bool IsBetweenNodes => Level > 0;
 
     /// <summary>By what the other side has proved itself.</summary>
     public X509Certificate2? Shown { get; }

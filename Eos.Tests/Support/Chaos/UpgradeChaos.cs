@@ -10,6 +10,7 @@ namespace Eos.Tests.Support.Chaos;
 internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string next, Action<string> say)
 {
     private static readonly int Format = Levels.OfThisBuild.Formats.Highest;
+    private static readonly int Level = Levels.OfThisBuild.Messages.Highest;
 
     /// <param name="program">Of a build with the next format; null: <see cref="NextBuild"/>.</param>
     /// <returns>The requests that have failed.</returns>
@@ -33,19 +34,22 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string nex
     {
         await DrainUnderAnUploadAsync(nodes[0]);
         await RestartAsync(0, next);
-        await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages=1");
+        await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages={Level}");
         await ExpectAsync("upgrade finish", "not known to node2, node3", Errno.Busy);
         await RestartAsync(1, next);
         await RestartAsync(0, EosProcess.ThisBuild);
         await RestartAsync(2, next);
         await RestartAsync(0, next);
-        await ExpectAsync("upgrade status -m", $"state=ready format={Format} messages=2");
+        await ExpectAsync("upgrade status -m", $"state=ready format={Format} messages={Level + 1}");
         Assert.All(nodes.All, node => Assert.Equal($"{Format}\n", FormatOf(node)));
 
         users.Phase = "upgrade finish";
         await ExpectAsync("upgrade finish", $"success: the instance has format {Format + 1}");
         Assert.All(nodes.All, node => Assert.Equal($"{Format + 1}\n", FormatOf(node)));
-        await ExpectAsync("upgrade status", $"format {Format + 1}, messages of level 2: all nodes have the same");
+        await ExpectAsync(
+            "upgrade status",
+            $"format {Format + 1}, messages of level {Level + 1}: all nodes have the same"
+        );
         await users.GoOnAsync();
     }
 

@@ -1,0 +1,32 @@
+using Akka.Actor;
+using Eos.Logs;
+using Eos.Remoting;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A real node is asked by systems that have one serializer of Eos only.</summary>
+public sealed class AdminEncodingTests
+{
+    [Fact]
+    public async Task A_node_answers_by_Hyperion_and_by_protobuf_where_the_caller_has_no_level_for_that()
+    {
+        await using var node = await EosProcess.StartedAsync();
+        await using var peers = new Peers();
+        var keyed = $"{NodeTransport.Hocon}\n{File.ReadAllText(node.Keytab)}\n";
+        const string hyperion = """
+            akka.actor.serializers.only = "Eos.AdminSerializer, Eos.Actors"
+            akka.actor.serialization-bindings { "Eos.Logs.LogProtocol+AskLevel, Eos.Actors" = only }
+            """;
+        var protobuf = $"akka.remote.dot-netty.tcp.client = on\n{MessageSerializer.Bind(LogWire.Manifests)}";
+
+        foreach (var serializer in new[] { hyperion, protobuf })
+        {
+            var log = peers
+                .Start("eos", keyed + serializer)
+                .ActorSelection($"akka.tcp://eos@{node.Status.Remoting}/user/{LogProtocol.Name}");
+            var level = await log.Ask<LogProtocol.Level>(new LogProtocol.AskLevel("*"), Hearing.Patience);
+            Assert.Equal(node.Name, level.Name);
+        }
+    }
+}
