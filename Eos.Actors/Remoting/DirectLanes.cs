@@ -9,13 +9,13 @@ namespace Eos.Remoting;
 /// <summary>
 /// The open connections of an actor system, by whom they lead to. Messages of Eos are written into them by who sends
 /// them, and given to their receiver by who reads them, past the engine's own four actors on that way. As with the
-/// engine, a message may be lost, and those of one actor to another keep their order; messages that go the engine's way
-/// may be overtaken.
+/// engine, a message may be lost, and those of one actor to another keep their order: see <see cref="Lane"/>.
 /// </summary>
 internal sealed class DirectLanes
 {
     private static readonly ConditionalWeakTable<ActorSystem, DirectLanes> All = [];
-    private readonly ConcurrentDictionary<string, TlsLink> _links = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
+    private readonly Lock _changing = new();
     private readonly ExtendedActorSystem _system;
     private ManifestTable? _messages;
     private long _delivered;
@@ -38,19 +38,33 @@ internal sealed class DirectLanes
 
     public static string PlaceOf(Address address) => $"{address.Host}:{address.Port}";
 
-    /// <summary>The connection to a place, `host:port`; null: there is none now.</summary>
-    public TlsLink? To(string place) => _links.GetValueOrDefault(place);
+    /// <summary>The way to a place, `host:port`; null: there is no connection now.</summary>
+    public Lane? To(string place) => _lanes.GetValueOrDefault(place);
 
-    /// <summary>A newer connection to the same place takes over.</summary>
-    public void Open(string place, TlsLink link)
+    /// <summary>Adds a connection to the lane of that place, until it is closed.</summary>
+    public async Task KeepAsync(string place, TlsLink link)
     {
-        _links[place] = link;
-        link.Closed.ContinueWith(
-            _ => _links.TryRemove(KeyValuePair.Create(place, link)),
-            CancellationToken.None,
-            TaskContinuationOptions.ExecuteSynchronously,
-            TaskScheduler.Default
-        );
+        Lane lane;
+        lock (_changing)
+        {
+            lane = _lanes.GetOrAdd(place, _ => new Lane());
+            lane.Add(link);
+        }
+        await link.Closed.ConfigureAwait(false);
+        lock (_changing)
+        {
+            if (!lane.Remove(link))
+                _lanes.TryRemove(place, out _);
+        }
+    }
+
+    /// <summary>Takes a frame that has come from that place.</summary>
+    public void Hear(string place, TlsLink link, byte[] frame)
+    {
+        if (To(place) is { } lane)
+            lane.Hear(link, frame, this);
+        else
+            Deliver(frame);
     }
 
     /// <summary>What can't be read is lost, like any message may be.</summary>

@@ -1,36 +1,83 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Dispatch.SysMsg;
 using Akka.Remote;
+using Eos.Wire;
+using Google.Protobuf;
 
 namespace Eos.Remoting;
 
-/// <summary>
-/// An actor of another system. Messages of Eos go by <see cref="DirectLanes"/> while there is a connection, all others
-/// as the engine sends them.
-/// </summary>
-internal sealed class DirectRef(RemoteTransport remote, Address local, ActorPath path, DirectLanes lanes)
-    : RemoteActorRef(remote, local, path, ActorRefs.Nobody, Props.None, Deploy.None)
+/// <summary>An actor of another system. What it is told passes the <see cref="Lane"/> to that system.</summary>
+internal sealed class DirectRef : RemoteActorRef
 {
-    private readonly string _place = DirectLanes.PlaceOf(path.Address);
+    private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(5);
+
+    private readonly RemoteTransport _remote;
+    private readonly DirectLanes _lanes;
+    private readonly string _place;
     private byte[]? _recipient;
+
+    public DirectRef(RemoteTransport remote, Address local, ActorPath path, DirectLanes lanes)
+        : base(remote, local, path, ActorRefs.Nobody, Props.None, Deploy.None)
+    {
+        _remote = remote;
+        _lanes = lanes;
+        _place = DirectLanes.PlaceOf(path.Address);
+    }
+
+    /// <summary>The news of an actor's end must not overtake its last words.</summary>
+    public override void SendSystemMessage(ISystemMessage message) =>
+        Send(_lanes.To(_place), new Outgoing(this, message, null, null));
+
+    public void SendByEngine(Outgoing outgoing)
+    {
+        if (outgoing.Message is ISystemMessage system)
+            base.SendSystemMessage(system);
+        else
+            base.TellInternal(outgoing.Message, outgoing.Sender);
+    }
+
+    /// <summary>Ends when the other system's engine has delivered all that this one's engine has for it.</summary>
+    public Task ProbeAsync() =>
+        new RemoteActorRef(
+            _remote,
+            LocalAddressToUse,
+            Path.Root / "user",
+            ActorRefs.Nobody,
+            Props.None,
+            Deploy.None
+        ).Ask<ActorIdentity>(new Identify(Lane.ProbeId), ProbePatience);
 
     protected override void TellInternal(object message, IActorRef sender)
     {
-        var link = lanes.To(_place);
-        var table = lanes.Messages;
-        if (table is not null)
-            message = AsProtobuf.Below(link?.Level ?? 0, message, table);
-        if (table?.Find(message.GetType()) is { } manifest && !table.IsForHyperion(message) && link is not null)
+        // An echo is never held: two systems that probe at once would wait for each other.
+        if (message is null or ActorIdentity { MessageId: Lane.ProbeId } || _lanes.Messages is not { } table)
         {
-            _recipient ??= Encoding.UTF8.GetBytes(Path.ToSerializationFormat());
-            var from = sender.IsNobody() ? [] : lanes.Paths.Encode(sender.Path, LocalAddressToUse);
-            if (
-                DirectFrame.Write(_recipient, from, manifest, message) is { } frame
-                && frame.Length <= link.LargestFrame
-                && link.Write(frame)
-            )
-                return;
+            base.TellInternal(message, sender);
+            return;
         }
-        base.TellInternal(message, sender);
+
+        var lane = _lanes.To(_place);
+        var known = AsProtobuf.Below(lane?.Level ?? 0, message, table);
+        Send(lane, new Outgoing(this, known, sender, lane is null ? null : FrameOf(message, sender, table)));
+    }
+
+    private void Send(Lane? lane, Outgoing outgoing)
+    {
+        if (lane is null)
+            SendByEngine(outgoing);
+        else
+            lane.Send(outgoing);
+        if (_lanes.To(_place) is { } newer && newer != lane)
+            newer.NoteInEngine(outgoing.Pair);
+    }
+
+    private ByteString? FrameOf(object message, IActorRef sender, ManifestTable table)
+    {
+        if (table.Find(message.GetType()) is not { } manifest || table.IsForHyperion(message))
+            return null;
+        _recipient ??= Encoding.UTF8.GetBytes(Path.ToSerializationFormat());
+        var from = sender.IsNobody() ? [] : _lanes.Paths.Encode(sender.Path, LocalAddressToUse);
+        return DirectFrame.Write(_recipient, from, manifest, message);
     }
 }

@@ -29,12 +29,14 @@ internal sealed class TlsLink : AssociationHandle
     /// <summary>Wait for the other side to close after this one has.</summary>
     private static readonly TimeSpan CloseWait = TimeSpan.FromSeconds(2);
 
+    private static long _made;
+
     private readonly SslStream _stream;
     private readonly Socket _socket;
     private readonly int _largestFrame;
     private readonly TimeSpan _readerLimit;
     private readonly LinkMetrics _metrics;
-    private readonly Action<byte[]> _direct;
+    private readonly Action<TlsLink, byte[]> _direct;
     private readonly Channel<ByteString> _outbox = Channel.CreateUnbounded<ByteString>(
         new UnboundedChannelOptions { AllowSynchronousContinuations = true }
     );
@@ -56,13 +58,14 @@ internal sealed class TlsLink : AssociationHandle
         int largestFrame,
         TimeSpan readerLimit,
         LinkMetrics metrics,
-        Action<byte[]> direct
+        Action<TlsLink, byte[]> direct
     )
         : base(local, remote)
     {
         _direct = direct;
         _stream = stream;
         Level = MessageLevels.Of(stream);
+        IsDialled = !stream.IsServer;
         Shown = stream.RemoteCertificate is X509Certificate2 shown ? new X509Certificate2(shown) : null;
         _socket = socket;
         _largestFrame = largestFrame;
@@ -76,6 +79,15 @@ internal sealed class TlsLink : AssociationHandle
     public int Level { get; }
 
     public bool IsBetweenNodes => Level > 0;
+
+    /// <summary>Later connections have higher ones.</summary>
+    public long Number { get; } = Interlocked.Increment(ref _made);
+
+    /// <summary>This side has opened it.</summary>
+    public bool IsDialled { get; }
+
+    /// <summary>False once the engine or the other side has ended it.</summary>
+    public bool IsOpen => !_isEnding;
 
     /// <summary>By what the other side has proved itself.</summary>
     public X509Certificate2? Shown { get; }
@@ -202,9 +214,11 @@ internal sealed class TlsLink : AssociationHandle
                         Write(NodeProbe.Answer(LocalAddress));
                         return;
                     }
+                    if (_isEnding)
+                        continue;
                     if (DirectFrame.IsOne(frame))
-                        _direct(frame);
-                    else if (!_isEnding)
+                        _direct(this, frame);
+                    else
                         listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(frame)));
                 }
                 if (read.IsCompleted)
@@ -221,6 +235,7 @@ internal sealed class TlsLink : AssociationHandle
             _outbox.Writer.TryComplete();
             if (!_isEnding)
                 listener?.Notify(new Disassociated(DisassociateInfo.Unknown));
+            _isEnding = true;
         }
     }
 

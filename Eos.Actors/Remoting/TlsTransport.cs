@@ -116,7 +116,7 @@ public sealed class TlsTransport : Transport
                     _settings.LargestFrame,
                     _settings.OpeningTimeout,
                     _metrics!,
-                    _lanes.Deliver
+                    (from, frame) => _lanes.Hear(place, from, frame)
                 ),
                 place
             );
@@ -242,7 +242,7 @@ public sealed class TlsTransport : Transport
                 _settings.LargestFrame,
                 _settings.OpeningTimeout,
                 _metrics!,
-                _lanes.Deliver
+                (from, frame) => _lanes.Hear(place, from, frame)
             );
             engine.Notify(new InboundAssociation(Keep(link, place)));
         }
@@ -311,7 +311,7 @@ public sealed class TlsTransport : Transport
     private TlsLink Keep(TlsLink link, string place)
     {
         if (place.Length > 0)
-            _lanes.Open(place, link);
+            _ = _lanes.KeepAsync(place, link);
         _links[link] = true;
         _ = ForgetAsync(link);
         return link;

@@ -1,5 +1,8 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Remote;
+using Akka.Remote.Transport;
 using Eos.Kernel;
 using Eos.Remoting;
 using Eos.Tests.Support;
@@ -56,6 +59,130 @@ public sealed class DirectLaneTests : IAsyncDisposable
         Assert.Equal(Numbered(8), await echo.Ask<Done>(Numbered(8), Hearing.Patience));
     }
 
+    [Fact]
+    public async Task They_keep_their_order_while_the_connection_opens()
+    {
+        var here = Start("here");
+        var there = Start("there");
+        var (ear, heard) = Hearing.In(there);
+        var receiver = Peers.Seen(here, there, ear);
+
+        var sent = 0;
+        while (sent < 5000)
+            receiver.Tell(Numbered(++sent));
+        await SendUntilAsync(() => receiver.Tell(Numbered(++sent)), () => DirectLanes.Find(there).Delivered > 0);
+
+        for (var i = 1; i <= sent; i++)
+            Assert.Equal(Numbered(i), await heard.Next<Done>($"message {i}"));
+    }
+
+    [Fact]
+    public async Task They_keep_their_order_when_the_connection_is_full()
+    {
+        var (receiver, heard) = await ConnectAsync();
+        var large = new string('x', 50_000);
+
+        const int count = 1000;
+        for (var i = 1; i <= count; i++)
+            receiver.Tell(new Refused(Numbered(i).Op, Errno.Invalid, large));
+
+        for (var i = 1; i <= count; i++)
+            Assert.Equal(Numbered(i).Op, (await heard.Next<Refused>($"message {i}")).Op);
+    }
+
+    [Fact]
+    public async Task They_do_not_overtake_messages_that_only_the_engine_can_send()
+    {
+        var (receiver, heard) = await ConnectAsync();
+        List<object> messages = [.. Enumerable.Range(1, 1000).Select(i => i % 10 == 0 ? $"{i}" : (object)Numbered(i))];
+
+        messages.ForEach(receiver.Tell);
+
+        foreach (var message in messages)
+            Assert.Equal(message, await heard.Next<object>($"{message}"));
+    }
+
+    [Fact]
+    public async Task A_quarantined_system_is_not_heard_by_a_new_connection()
+    {
+        var here = Start("here");
+        var there = Start("there");
+        var (ear, heard) = Hearing.In(there);
+        var receiver = Peers.Seen(here, there, ear);
+        var ends = Peers.Events<DisassociatedEvent>(here);
+        var refusals = Peers.Events<ThisActorSystemQuarantinedEvent>(here);
+        await SendUntilAsync(() => receiver.Tell(Numbered(1)), () => DirectLanes.Find(there).Delivered > 0);
+
+        var provider = (IRemoteActorRefProvider)((ExtendedActorSystem)there).Provider;
+        provider.Quarantine(Peers.AddressOf(here), AddressUidExtension.Uid(here));
+        await ends.Next("the end of the connection");
+        for (var connection = 0; connection < 3; connection++)
+        {
+            await SendUntilAsync(() => receiver.Tell(Numbered(2)), () => !refusals.IsEmpty);
+            await refusals.Next("the end of a new connection");
+        }
+
+        ear.Tell("end");
+        while ((await heard.Next("the end")).Message is Done message)
+            Assert.Equal(Numbered(1), message);
+    }
+
+    /// <summary>A quarantine ends connections in this way.</summary>
+    [Fact]
+    public async Task A_connection_that_the_engine_has_ended_delivers_nothing_more()
+    {
+        var there = Start("there");
+        var (engine, told) = Hearing.In(there);
+        var (listening, dialling) = (TransportOf(there), TransportOf(Start("here")));
+        var (address, listener) = await listening.Listen();
+        listener.SetResult(new ActorAssociationEventListener(engine));
+        await dialling.Listen();
+        var sending = (TlsLink)await dialling.Associate(address);
+        var receiving = (TlsLink)(await told.Next<InboundAssociation>("a connection")).Association;
+        receiving.ReadHandlerSource.SetResult(new ActorHandleEventListener(engine));
+        var path = Encoding.UTF8.GetBytes(engine.Path.ToSerializationFormat());
+        var frame = DirectFrame.Write(path, [], Manifests.Find(typeof(Done))!, Numbered(1))!;
+        sending.Write(frame);
+        await told.Next<Done>("the first message");
+
+        receiving.Disassociate("quarantined", there.Log);
+        Assert.True(sending.Write(frame));
+        sending.Disassociate("done", there.Log);
+        await receiving.Closed;
+
+        Assert.Equal(1, DirectLanes.Find(there).Delivered);
+        sending.ReadHandlerSource.SetResult(new ActorHandleEventListener(engine));
+        await Task.WhenAll(listening.Shutdown(), dialling.Shutdown());
+
+        static TlsTransport TransportOf(ActorSystem system) =>
+            new(system, system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+    }
+
+    /// <summary>Sends a few messages each millisecond.</summary>
+    private static async Task SendUntilAsync(Action send, Func<bool> isEnough)
+    {
+        using var patience = new CancellationTokenSource(Hearing.Patience);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
+        while (!isEnough() && await timer.WaitForNextTickAsync(patience.Token))
+            for (var i = 0; i < 5; i++)
+                send();
+    }
+
+    /// <summary>An ear in another system, to which a message of Eos has gone before.</summary>
+    private async Task<(IActorRef Receiver, Hearing Heard)> ConnectAsync()
+    {
+        var here = Start("here");
+        var there = Start("there");
+        var (ear, heard) = Hearing.In(there);
+        var receiver = Peers.Seen(here, there, ear);
+        foreach (var greeting in new object[] { "hello", Numbered(0) })
+        {
+            receiver.Tell(greeting);
+            await heard.Next("a greeting");
+        }
+        return (receiver, heard);
+    }
+
     private static Done Numbered(int number) => new(new OpId(Guid.Empty, (ulong)number));
 
     private ActorSystem Start(string name) =>
@@ -63,6 +190,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
             name,
             NodeTransport.WithKey
                 + "\nakka.remote.dot-netty.tcp.maximum-frame-size = 128000b\n"
+                + "akka.remote.retry-gate-closed-for = 50ms\nakka.log-dead-letters = off\n"
                 + EosSerializer.Bindings.ToString(),
             provider: "\"Eos.Remoting.ClientRefProvider, Eos.Actors\""
         );
