@@ -24,8 +24,14 @@ public sealed class RaftJournal : WriteJournalBase
     private readonly KvGroup _group;
     private readonly JournalSettings _settings;
     private readonly EventBytes _bytes;
+
+    /// <summary>Gets replays and deletions that are done; null unless `publish-plugin-commands` is on.</summary>
+    private readonly EventStream? _published;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
+
+    /// <summary>Actors that may still have answers to get, and the lanes of their writes.</summary>
+    private readonly Dictionary<IActorRef, Lane> _writers = [];
 
     public RaftJournal(Config config)
     {
@@ -33,6 +39,9 @@ public sealed class RaftJournal : WriteJournalBase
         _group = KvGroup.Get(system);
         _settings = JournalSettings.From(new Settings(system.Settings.Config, "eos.journal"));
         _bytes = new EventBytes(system, _settings.MostBytes, SystemClock.Instance);
+        _published = Persistence.Instance.Apply(system).Settings.Internal.PublishPluginCommands
+            ? system.EventStream
+            : null;
     }
 
     protected override bool Receive(object message)
@@ -59,10 +68,28 @@ public sealed class RaftJournal : WriteJournalBase
     private void Write(WriteMessages request)
     {
         var envelopes = request.Messages as IReadOnlyList<IPersistentEnvelope> ?? [.. request.Messages];
+        var writer = request.PersistentActor;
         if (envelopes.OfType<AtomicWrite>().FirstOrDefault() is { } first)
+        {
             StartWork(first.PersistenceId, () => WriteAsync(first.PersistenceId, request, envelopes));
+            var lane = _writers[writer] = _lanes[first.PersistenceId];
+            lane.Writers.Add(writer);
+        }
+        else if (_writers.TryGetValue(writer, out var busy))
+        {
+            // Deferred calls name no id. They must not overtake the answers for the events before them.
+            busy.Waiting.Enqueue(AnswerAsync);
+        }
         else
+        {
+            AnswerAsync();
+        }
+
+        Task AnswerAsync()
+        {
             WriteReplies.Send(request, envelopes, [], 0, null);
+            return Task.CompletedTask;
+        }
     }
 
     private void StartWork(string id, Func<Task> work)
@@ -80,9 +107,13 @@ public sealed class RaftJournal : WriteJournalBase
     private void Next(Lane lane)
     {
         if (lane.Waiting.TryDequeue(out var work))
+        {
             Run(lane, work);
-        else if (_lanes.GetValueOrDefault(lane.Id) == lane)
-            _lanes.Remove(lane.Id);
+            return;
+        }
+        _lanes.Remove(lane.Id);
+        foreach (var writer in lane.Writers.Where(writer => _writers.GetValueOrDefault(writer) == lane))
+            _writers.Remove(writer);
     }
 
     private void Run(Lane lane, Func<Task> work)
@@ -177,6 +208,7 @@ public sealed class RaftJournal : WriteJournalBase
                     break;
             }
             m.PersistentActor.Tell(new RecoverySuccess(highest), ActorRefs.NoSender);
+            _published?.Publish(m);
         }
         catch (Exception failure)
         {
@@ -213,6 +245,7 @@ public sealed class RaftJournal : WriteJournalBase
             reply = new DeleteMessagesFailure(failure, m.ToSequenceNr);
         }
         m.PersistentActor.Tell(reply, ActorRefs.NoSender);
+        _published?.Publish(m);
     }
 
     private async Task<T> LookAsync<T>(string id, Kv.KvProtocol.IQuestion question)
@@ -245,6 +278,8 @@ public sealed class RaftJournal : WriteJournalBase
         public string Id => id;
 
         public Queue<Func<Task>> Waiting { get; } = new();
+
+        public HashSet<IActorRef> Writers { get; } = [];
     }
 
     private sealed record Ended(Lane Lane) : INoSerializationVerificationNeeded;

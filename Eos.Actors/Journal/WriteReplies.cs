@@ -4,8 +4,8 @@ using Akka.Persistence;
 namespace Eos.Journal;
 
 /// <summary>
-/// The answers to one WriteMessages: event by event with the sender of each, then for the whole. The whole comes last:
-/// only then the actor writes again.
+/// The answers to one WriteMessages, in the order of Akka's protocol: for the whole, then event by event with the
+/// sender of each.
 /// </summary>
 internal static class WriteReplies
 {
@@ -22,9 +22,14 @@ internal static class WriteReplies
     {
         var actor = request.PersistentActor;
         var id = request.ActorInstanceId;
+        var failed = writes.Skip(stored).Count(write => write.Rejection is null);
+        var cause = failure ?? writes.Select(write => write.Rejection).FirstOrDefault(why => why is not null);
+        actor.Tell(
+            failed == 0 ? WriteMessagesSuccessful.Instance : new WriteMessagesFailed(cause!, failed),
+            ActorRefs.NoSender
+        );
+
         var number = 0;
-        var failed = 0;
-        Exception? before = null;
         foreach (var envelope in envelopes)
         {
             if (envelope is not AtomicWrite write)
@@ -34,9 +39,6 @@ internal static class WriteReplies
             }
             var isStored = number < stored;
             var rejection = writes[number++].Rejection;
-            var cause = failure ?? before;
-            if (!isStored && rejection is null)
-                failed++;
             foreach (var e in (IEnumerable<IPersistentRepresentation>)write.Payload)
                 actor.Tell(
                     isStored ? new WriteMessageSuccess(e, id)
@@ -44,12 +46,6 @@ internal static class WriteReplies
                         : new WriteMessageFailure(e, cause!, id),
                     e.Sender
                 );
-            before ??= rejection;
         }
-        var whole = failure ?? before;
-        actor.Tell(
-            failed == 0 ? WriteMessagesSuccessful.Instance : new WriteMessagesFailed(whole!, failed),
-            ActorRefs.NoSender
-        );
     }
 }

@@ -124,6 +124,39 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
+    public async Task The_answer_for_a_whole_request_comes_before_those_for_its_events()
+    {
+        Send(new AtomicWrite(Event("a", 1)), new AtomicWrite(Event("a", 2)));
+        Assert.IsType<WriteMessagesSuccessful>((await Answers(3))[0]);
+        if (!IsDurable)
+            return;
+        Send(new AtomicWrite(Event("a", 2, "usurper")));
+        Assert.Equal(1, Assert.IsType<WriteMessagesFailed>((await Answers(2))[0]).WriteCount);
+    }
+
+    [Fact]
+    public async Task A_deferred_call_is_answered_after_the_events_before_it()
+    {
+        Send(new AtomicWrite(Event("a", 1)));
+        Send(new Deferred("call"));
+        var answers = (await Answers(4)).Where(answer => answer is not WriteMessagesSuccessful);
+        Assert.Equal([typeof(WriteMessageSuccess), typeof(LoopMessageSuccess)], answers.Select(a => a.GetType()));
+    }
+
+    [Fact]
+    public async Task Deletions_and_replays_are_published_for_whoever_has_asked_for_that()
+    {
+        await Write("a", 1, 2);
+        var listener = new Collector(System);
+        System.EventStream.Subscribe(listener.Ref, typeof(DeleteMessagesTo));
+        await Delete("a", 1);
+        Assert.Equal(1, (await listener.Next<DeleteMessagesTo>()).ToSequenceNr);
+        System.EventStream.Subscribe(listener.Ref, typeof(ReplayMessages));
+        await Replay("a", from: 2);
+        Assert.Equal(2, (await listener.Next<ReplayMessages>()).FromSequenceNr);
+    }
+
+    [Fact]
     public async Task Each_answer_carries_the_sender_of_its_event()
     {
         var one = new Collector(System);
@@ -233,5 +266,12 @@ public abstract class JournalConformance : JournalTest
         Assert.Equal("a", Assert.Single(answers.OfType<WriteMessageFailure>()).Persistent.PersistenceId);
         Assert.Equal(Payloads("b", 1, 20), (await Replay("b")).Payloads);
         Assert.Equal(Payloads("c", 1, 20), (await Replay("c")).Payloads);
+    }
+
+    private sealed record Deferred(object Payload) : IPersistentEnvelope
+    {
+        public IActorRef Sender => ActorRefs.Nobody;
+
+        public int Size => 1;
     }
 }

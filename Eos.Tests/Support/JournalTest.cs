@@ -37,6 +37,7 @@ public abstract class JournalTest : IAsyncLifetime
 
                     akka.loglevel = OFF
                     akka.stdout-loglevel = OFF
+                    akka.persistence.publish-plugin-commands = on
                     akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
                     """
             )
