@@ -13,15 +13,19 @@ public sealed class HealBench : IBenchmark
     private const int LargeFile = 64 << 20,
         SmallFile = 64 << 10;
 
+    /// <summary>So long after the uploads, the disks count as free of users.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(3);
+
     public string Name => "heal";
 
     public string Purpose =>
-        "repair of a dead disk, against cp with sync: [large files, default 24] [small files, 10000]";
+        "repair of a dead disk, against cp with sync: [large files, default 24] [small files, 10000] [rounds, 5]";
 
     public async Task Run(string[] args)
     {
         var large = int.Parse(args.ElementAtOrDefault(0) ?? "24", CultureInfo.InvariantCulture);
         var small = int.Parse(args.ElementAtOrDefault(1) ?? "10000", CultureInfo.InvariantCulture);
+        var rounds = int.Parse(args.ElementAtOrDefault(2) ?? $"{Report.Rounds}", CultureInfo.InvariantCulture);
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try
         {
@@ -45,10 +49,20 @@ public sealed class HealBench : IBenchmark
                 async () => (await client.FilesystemsAsync()).Rows.Count(fs => fs.Serves) == 9,
                 "nine filesystems"
             );
-            await MeasureAsync(client, folder, "replica", large, LargeFile);
-            await MeasureAsync(client, folder, "raid6", large, LargeFile);
-            await MeasureAsync(client, folder, "replica", small, SmallFile);
-            await MeasureAsync(client, folder, "replica", large, LargeFile, hasUser: true);
+            Load[] loads =
+            [
+                new("replica", large, LargeFile),
+                new("raid6", large, LargeFile),
+                new("replica", small, SmallFile),
+                new("replica", large, LargeFile, HasUser: true),
+            ];
+            foreach (var load in loads.Where(load => load.Count > 0))
+            {
+                var results = new List<Result>();
+                while (results.Count < rounds)
+                    results.Add(await MeasureAsync(nodes, client, folder, load));
+                Print(load, results);
+            }
         }
         finally
         {
@@ -56,19 +70,29 @@ public sealed class HealBench : IBenchmark
         }
     }
 
+    private static void Print(Load load, List<Result> results)
+    {
+        var against = load.Size == SmallFile ? "" : $", {Median(r => r.CopySeconds / r.Seconds):0.00} x cp with sync";
+        Console.WriteLine(
+            $"{load.Layout}, {load.Count} files of {load.Size >> 10} KiB: {Median(r => load.Count / r.Seconds):0} files/s, "
+                + $"{Median(r => r.Bytes / r.Seconds / 1e6):0} MB/s{against}, {Median(r => r.Spent / r.Seconds):0.0} cores"
+        );
+        if (load.HasUser)
+            Console.WriteLine(
+                $"  that was beside a user, whose p99 of an upload and a download went from {Median(r => r.CalmP99):0} "
+                    + $"to {Median(r => r.BusyP99):0} ms: {Median(r => r.BusyP99 / r.CalmP99):0.00} x"
+            );
+
+        double Median(Func<Result, double> figure) => results.Select(figure).Order().ElementAt(results.Count / 2);
+    }
+
     /// <summary>
     /// Each file has one copy on filesystem 1, because the other two of its node take nothing meanwhile.
     /// </summary>
-    private static async Task MeasureAsync(
-        EosClient client,
-        string folder,
-        string layout,
-        int count,
-        int size,
-        bool hasUser = false
-    )
+    private static async Task<Result> MeasureAsync(HostNodes nodes, EosClient client, string folder, Load load)
     {
-        var directory = $"/eos/dev/{layout}-{size}-{hasUser}";
+        var (layout, count, size, hasUser) = load;
+        var directory = $"/eos/dev/{Guid.NewGuid():n}";
         var isReplica = layout == "replica";
         uint[] closed = isReplica ? [101, 201, 3, 103, 203] : [101, 201, 3];
         await ConfigureAsync(client, closed, "ro");
@@ -84,10 +108,12 @@ public sealed class HealBench : IBenchmark
         );
         await ConfigureAsync(client, closed, "rw");
 
+        await Task.Delay(Rest);
         var calm = hasUser ? await UserP99Async(client, Task.Delay(TimeSpan.FromSeconds(10))) : 0;
         var before = await DoneAsync(client);
-        var clock = Stopwatch.StartNew();
         await ConfigureAsync(client, [1], "off");
+        var spent = Spent();
+        var clock = Stopwatch.StartNew();
         await client.AdministerAsync("service", "config", ["repair", "grace=0"]);
         var share = isReplica ? (ulong)size : (ulong)size / 4;
         var healed = AwaitBytesAsync(client, before + (share * (ulong)count));
@@ -95,27 +121,23 @@ public sealed class HealBench : IBenchmark
         await healed;
 
         var seconds = clock.Elapsed.TotalSeconds;
+        spent = Spent() - spent;
         var made = await DoneAsync(client) - before;
-        var against =
-            size == SmallFile ? "" : $", {await CopySecondsAsync(folder, made, bytes) / seconds:0.00} x cp with sync";
-        Console.WriteLine(
-            $"{layout}, {count} files of {size >> 10} KiB: {made / share / seconds:0} files/s, {made / seconds / 1e6:0} MB/s{against}"
-        );
-        if (hasUser)
-            Console.WriteLine(
-                $"  that was beside a user, whose p99 of an upload and a download went from {calm:0} to {busy:0} ms: {busy / calm:0.00} x"
-            );
+        var copySeconds = size == SmallFile ? 0 : await CopySecondsAsync(folder, made, bytes);
         await client.AdministerAsync("service", "config", ["repair", "grace=900"]);
         await ConfigureAsync(client, [1], "rw");
         await Parallel.ForAsync(0, count, async (i, cancel) =>
             await client.RemoveAsync($"{directory}/f{i}", cancel: cancel)
         );
+        return new Result(made, seconds, spent, copySeconds, calm, busy);
+
+        double Spent() => nodes.All.Sum(node => node.Spent.TotalSeconds);
     }
 
     private static async Task AwaitBytesAsync(EosClient client, ulong bytes)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(30));
         while (await DoneAsync(client) < bytes)
             await pace.WaitForNextTickAsync(limit.Token);
     }
@@ -174,4 +196,16 @@ public sealed class HealBench : IBenchmark
         File.Delete(source + ".copy");
         return seconds;
     }
+
+    private sealed record Load(string Layout, int Count, int Size, bool HasUser = false);
+
+    /// <param name="Spent">Seconds of processor time, of all nodes.</param>
+    private sealed record Result(
+        ulong Bytes,
+        double Seconds,
+        double Spent,
+        double CopySeconds,
+        double CalmP99,
+        double BusyP99
+    );
 }

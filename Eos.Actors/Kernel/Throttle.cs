@@ -8,7 +8,7 @@ namespace Eos.Kernel;
 /// </summary>
 internal sealed class Throttle
 {
-    /// <summary>With users, each background transfer works a quarter of the time.</summary>
+    /// <summary>With users, all background work together takes a quarter of the time.</summary>
     private const int PauseFactor = 3;
 
     /// <summary>Longer than the time between two notes of a transfer that goes on.</summary>
@@ -19,7 +19,12 @@ internal sealed class Throttle
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
+    private readonly long _created = Now;
+    private readonly Lock _lock = new();
     private long _lastUser;
+
+    /// <summary>When the last of the pauses ends, counted from <see cref="_created"/>.</summary>
+    private TimeSpan _free;
 
     public bool HasUsers =>
         Volatile.Read(ref _lastUser) is var last and not 0 && Stopwatch.GetElapsedTime(last) < Remembered;
@@ -38,8 +43,19 @@ internal sealed class Throttle
             return since;
 
         if (HasUsers)
-            await Task.Delay(worked * PauseFactor < LongestPause ? worked * PauseFactor : LongestPause, cancel)
-                .ConfigureAwait(false);
+            await Task.Delay(PauseAfter(worked, Stopwatch.GetElapsedTime(_created)), cancel).ConfigureAwait(false);
         return Now;
+    }
+
+    /// <summary>Each pause ends after those that have begun before it, so that workers take turns.</summary>
+    public TimeSpan PauseAfter(TimeSpan worked, TimeSpan now)
+    {
+        lock (_lock)
+        {
+            var began = now - worked;
+            var free = (_free > began ? _free : began) + (worked * (PauseFactor + 1));
+            _free = free < now + LongestPause ? free : now + LongestPause;
+            return _free - now;
+        }
     }
 }

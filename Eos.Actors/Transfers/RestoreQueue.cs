@@ -14,8 +14,6 @@ internal sealed class RestoreQueue(int inFlight)
     /// </summary>
     private const int SmallOfLarge = 16;
 
-    private const ulong LargeFile = 4 << 20;
-
     private readonly LinkedList<RestoreJob> _readers = new();
     private readonly LinkedList<RestoreJob> _writers = new();
     private readonly HashSet<FileId> _written = [];
@@ -73,6 +71,5 @@ internal sealed class RestoreQueue(int inFlight)
 
     private static bool Writes(RestoreJob job) => job.Task is not (RestoreTask.Look or RestoreTask.Verify);
 
-    private static int WeightOf(RestoreJob job) =>
-        job.Task == RestoreTask.Look || job.Grant.Capability.Content.Size < LargeFile ? 1 : SmallOfLarge;
+    private static int WeightOf(RestoreJob job) => job.Task == RestoreTask.Look || !job.IsLarge ? 1 : SmallOfLarge;
 }

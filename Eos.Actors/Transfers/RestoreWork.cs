@@ -63,7 +63,7 @@ internal sealed class RestoreWork(
             );
             var began = Throttle.Now;
             var outcome = await MendAsync(job, verdict.Kind);
-            if (job.Grant.Capability.IsBackground)
+            if (job.Grant.Capability.IsBackground && !job.IsLarge)
                 await gate.Meter.Throttle.YieldAsync(began, CancellationToken.None);
             return new RestoreEnd(job, outcome) { Verdict = verdict };
         }

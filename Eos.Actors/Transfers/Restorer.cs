@@ -32,6 +32,9 @@ public sealed record RestoreJob(RestoreTask Task, ChainGrant Grant, FsId? Replac
 
     /// <summary>What is to be made is a stripe, not all of the file.</summary>
     public bool IsStripe => Grant.Capability.Content.Layout.IsCoded;
+
+    /// <summary>Its time goes into moving bytes. A small file waits for syncs and answers instead.</summary>
+    internal bool IsLarge => Grant.Capability.Content.Size is not < (4 << 20);
 }
 
 /// <summary>Append only.</summary>
