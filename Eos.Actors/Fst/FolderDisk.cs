@@ -12,8 +12,9 @@ namespace Eos.Fst;
 /// </remarks>
 public sealed partial class FolderDisk(string root) : IDisk
 {
+    internal const string UuidLabel = ".eosfsuuid";
+
     private const string IdLabel = ".eosfsid",
-        UuidLabel = ".eosfsuuid",
         Orphans = ".eosorphans";
     private const string PartSuffix = ".part",
         PagesSuffix = ".pages",
@@ -28,6 +29,9 @@ public sealed partial class FolderDisk(string root) : IDisk
 
     /// <summary>Folders of files whose names are known to be on stable storage.</summary>
     private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
+
+    /// <summary>Uploads that were given up, and that the disk has failed to remove.</summary>
+    private readonly ConcurrentDictionary<(FileId, OpenId), bool> _unremoved = new();
 
     /// <summary>Held while a file's record is replaced or removed; a file has one of them.</summary>
     private readonly Lock[] _records = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
@@ -69,6 +73,8 @@ public sealed partial class FolderDisk(string root) : IDisk
     public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         Guarded<IResumableUpload>(() =>
         {
+            if (_unremoved.TryRemove((file, open), out _))
+                GiveUp(file, open);
             if (IsUnsettled(file, open))
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
             CheckLabel();
@@ -108,10 +114,15 @@ public sealed partial class FolderDisk(string root) : IDisk
             return;
         }
         var replaces = Volume.Exists(PathOf(file));
+        var part = PartPath(file, open);
+        if (!replaces && !Volume.Exists(part))
+        {
+            Volume.Remove(record); // its bytes were renamed without it, and deleted since
+            return;
+        }
         // nobody takes the new bytes for what another open wrote
         if (Volume.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open != open)
             Volume.Remove(RecordPath(file));
-        var part = PartPath(file, open);
         if (Volume.Exists(part))
             Volume.Move(part, PathOf(file));
         Volume.Move(record, RecordPath(file));
@@ -143,7 +154,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            // the next sweep finds what is left
+            _unremoved[(file, open)] = true; // for the next copy of these bytes; else the next sweep finds them
         }
     }
 

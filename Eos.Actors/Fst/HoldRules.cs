@@ -59,6 +59,8 @@ public static class HoldRules
             return FilesystemStep.To(s);
         switch (x.Verdicts[0])
         {
+            case FstProtocol.Ownership.Keep when transfer is { Restores: true, Refused: { } refusal }:
+                return KeepRefusedCopy(s, id, transfer, refusal);
             case FstProtocol.Ownership.Keep:
                 return Settle(s, id, transfer, Settlement.Keep);
             case FstProtocol.Ownership.Drop or FstProtocol.Ownership.GivenUp:
@@ -138,6 +140,16 @@ public static class HoldRules
             : FilesystemStep.To(next, discard);
     }
 
+    /// <summary>
+    /// It has the file's bytes, and an earlier try to attach it may count or still come. Else fsck finds it.
+    /// </summary>
+    private static FilesystemStep KeepRefusedCopy(FilesystemState s, TransferId id, Transfer transfer, Refusal why)
+    {
+        var step = Settle(s, id, transfer, Settlement.Keep);
+        return step with { Effects = step.Effects.Add(new FilesystemEffect.Answer(id, new NotStored(id, why))) };
+    }
+
+    /// <summary>A copy is judged by its version, as an update is: the file may have other bytes here by now.</summary>
     private static (FilesystemState State, FilesystemEffect Question) Ask(
         FilesystemState s,
         TransferId id,
@@ -155,7 +167,7 @@ public static class HoldRules
                     awaiting.Elsewhere ?? c.Directory,
                     op,
                     facts.Identity.Id,
-                    [new FstProtocol.Held(c.File, c.Open) { IsUpdate = c.ChangesFile }]
+                    [new FstProtocol.Held(c.File, c.Open) { IsUpdate = c.ChangesFile || transfer.Restores }]
                 )
             )
         );

@@ -52,6 +52,7 @@ public static class SweepRules
         var unlisted = folder.Kept.Where(record => !listed.Contains(record.File));
         var suspects = folder
             .Complete.Select(record => ToSuspect(record, complete: true))
+            .Select(suspect => folder.Kept.Any(kept => IsRival(kept, suspect)) ? ByVersion(suspect) : suspect)
             .Concat(unlisted.Select(record => ToSuspect(record, complete: false)));
         var questions = suspects
             .GroupBy(suspect => suspect.Directory)
@@ -104,8 +105,15 @@ public static class SweepRules
         var all = question.Suspects.Zip(answer.Verdicts).ToArray();
         var known = all.Where(IsKnown).Select(j => j.First).ToArray();
         var moved = known
-            .Where(suspect => found[suspect.File] != answer.Directory)
-            .Select(suspect => suspect with { Directory = found[suspect.File] })
+            .Where(suspect => !IsUnclaimed(suspect))
+            .Select(suspect =>
+                found[suspect.File] == answer.Directory
+                    ? ByVersion(suspect)
+                    : suspect with
+                    {
+                        Directory = found[suspect.File],
+                    }
+            )
             .GroupBy(suspect => suspect.Directory)
             .Select(group => new Question(group.Key, [.. group], default));
         var judged = all.Where(j => !IsKnown(j)).ToArray();
@@ -123,7 +131,7 @@ public static class SweepRules
         var drop = notWanted[false].ToArray();
         var givenUp = notWanted[true].Select(suspect => suspect.Held).ToImmutableArray();
         var unclaimed =
-            known.Count(suspect => found[suspect.File] == answer.Directory)
+            known.Count(IsUnclaimed)
             + judged.Count(j =>
                 j.Second == FstProtocol.Ownership.Stranger
                 || (j.Second == FstProtocol.Ownership.Unknown && !j.First.Complete)
@@ -169,6 +177,9 @@ public static class SweepRules
 
         bool IsKnown((Suspect Suspect, FstProtocol.Ownership Verdict) judged) =>
             judged.Verdict == FstProtocol.Ownership.Unknown && found.ContainsKey(judged.Suspect.File);
+
+        bool IsUnclaimed(Suspect suspect) =>
+            found[suspect.File] == answer.Directory && (!suspect.Complete || suspect.IsUpdate);
     }
 
     /// <summary>Files that a directory has said to know nothing of.</summary>
@@ -260,6 +271,14 @@ public static class SweepRules
 
     private static FstProtocol.WhoOwns Message(OpId op, Question question, FsId fs) =>
         new(question.Directory, op, fs, [.. question.Suspects.Select(suspect => suspect.Held)]);
+
+    private static bool IsRival(ReplicaRecord kept, Suspect suspect) =>
+        kept.File == suspect.File && kept.Open != suspect.Open;
+
+    /// <summary>
+    /// A copy that was refused is judged as an update is: it stays only if it has the file's present bytes.
+    /// </summary>
+    private static Suspect ByVersion(Suspect suspect) => suspect with { IsUpdate = true };
 
     private static Suspect ToSuspect(ReplicaRecord record, bool complete) =>
         new(record.File, record.Open, record.Directory, complete)

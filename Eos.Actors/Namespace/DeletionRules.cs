@@ -82,7 +82,9 @@ public static class DeletionRules
         if (file is not null)
             return file.Open == update.Open ? FstProtocol.Ownership.Keep : FstProtocol.Ownership.GivenUp;
         // the file is removed, and its deletion waits for these bytes to be settled
-        if (!s.Away.Contains(update.File) && !s.UnlinkedOf(update.File).IsEmpty)
+        var isHere =
+            !s.Away.Contains(update.File) || s.Detached.Find(DirectoryState.DetachedKey(update.File)) is not null;
+        if (isHere && !s.UnlinkedOf(update.File).IsEmpty)
             return FstProtocol.Ownership.GivenUp;
         return s.Life == Life.Unborn ? FstProtocol.Ownership.Stranger : FstProtocol.Ownership.Unknown;
     }

@@ -23,7 +23,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         var capability = job.Grant.Capability;
         var others = job.Grant.Others.Where(place => place.Place.Fs != gate.Id).ToList();
         var found = await Task.WhenAll(others.Select(FindAsync));
-        var own = OwnRecord(capability);
+        var (own, isUnread) = ReadOwnRecord(capability);
         var ownIndex = own?.Stripe?.Index;
         var index = StripeRules.Choose(
             new StripeQuestion(capability.Content.Layout.Stripes, gate.Id, [.. found], hasLeftover ? null : ownIndex)
@@ -31,6 +31,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
                 Replaces = job.Replaces,
                 Ordinal = job.Ordinal,
                 IsPlace = capability.Locations.Contains(gate.Id),
+                IsOwnUnread = isUnread,
             }
         );
         if (hasLeftover && ownIndex == index)
@@ -113,16 +114,16 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
     }
 
     /// <summary>The record of the stripe that lies here, broken or not; null: there is none.</summary>
-    private ReplicaRecord? OwnRecord(Capability capability)
+    private (ReplicaRecord? Record, bool IsUnread) ReadOwnRecord(Capability capability)
     {
         try
         {
             using var stored = gate.Disk.Open(capability.File, capability.Open);
-            return stored.Record;
+            return (stored.Record, false);
         }
-        catch (DiskFault)
+        catch (DiskFault fault)
         {
-            return null;
+            return (null, fault.Why != Errno.NoEntry);
         }
     }
 }

@@ -22,6 +22,9 @@ internal sealed record StripeQuestion(int Stripes, FsId Fs, ImmutableArray<Strip
 
     /// <summary>The filesystem is a place of the file, and its stripe was lost; else it becomes one.</summary>
     public bool IsPlace { get; init; }
+
+    /// <summary>Its disk has failed to read the record. No guess overwrites a stripe that may be sound.</summary>
+    public bool IsOwnUnread { get; init; }
 }
 
 /// <summary>
@@ -37,7 +40,8 @@ internal static class StripeRules
         var there = q.Others.Where(place => place.Index is not null).ToList();
         if (there.Find(place => place.Fs == q.Replaces) is { Index: { } moved })
             return moved;
-        if (q.Own is { } own && there.All(place => place.Index != own))
+        var isUntold = q.Others.Any(place => place.Fs == q.Replaces);
+        if (!isUntold && q.Own is { } own && there.All(place => place.Index != own))
             return own;
         if (q.Others.Any(place => place.IsSilent))
             throw new EosException(Errno.TryAgain, "a server that has a stripe does not say which");
@@ -45,11 +49,21 @@ internal static class StripeRules
         var missing = Enumerable.Range(0, q.Stripes).Except(there.Select(place => place.Index!.Value)).ToList();
         if (missing.Count == 0)
             throw new EosException(Errno.Exists, "no stripe is missing");
+
+        // the place that is given up may still have its stripe, so no other one is made for it
+        if (isUntold)
+            return missing is [var only]
+                ? only
+                : throw new EosException(Errno.TryAgain, "it can't be told which stripe is to be moved");
+
         var empty = q.Others.Where(place => place.Index is null).Select(place => place.Fs).ToList();
         if (!q.IsPlace)
             return empty.Count + q.Ordinal < missing.Count
                 ? missing[empty.Count + q.Ordinal]
                 : throw new EosException(Errno.Exists, "no further stripe is missing");
+
+        if (q.IsOwnUnread && missing.Count > 1)
+            throw new EosException(Errno.InputOutput, "the disk does not say which stripe it has");
 
         // somebody may have one of them and not serve now
         if (missing.Count > empty.Count + 1)

@@ -24,7 +24,7 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
         {
             disk.CheckLabel();
             if (!_volume.Exists(_folder))
-                _volume.CreateFolder(_folder);
+                CreateFolder();
             return Open(name, FileMode.Create);
         });
 
@@ -51,6 +51,15 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
     }
 
     public void Remove(string name) => Guarded(() => _volume.Remove(PathOf(name)));
+
+    /// <summary>A node that has just started does not know yet whether its disk is mounted.</summary>
+    private void CreateFolder()
+    {
+        if (!_volume.Exists(Path.Combine(disk.Root, FolderDisk.UuidLabel)))
+            throw new DiskFault(Errno.NoDevice, $"{disk.Root} has no label: its disk is not mounted");
+
+        _volume.CreateFolder(_folder);
+    }
 
     private string PathOf(string name) => Path.Combine(_folder, name);
 

@@ -27,8 +27,10 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         var file = entry.File;
         if (file.Id != judged.Id || file.Times.Changed != judged.Times.Changed)
             return null;
-        if (found.IsBeingWritten || await HasDraftAsync(new FoundFile(path, directory, entry)))
-            return new Refusal(Errno.Busy, $"{path}: it is being written");
+        if (found.IsBeingWritten)
+            return BeingWritten(path);
+        if (await AskForDraftsAsync(new FoundFile(path, directory, entry) { Writer = found.Writer }) is { } busy)
+            return busy;
 
         var answer = await WithOwnIdAsync(call =>
             new RemoveFileOperation(new RemoveFile(HeadOf(call), path.ToString()) { Only = file.Id }, Who, Facts)
@@ -39,16 +41,29 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         return answer is Refused { Why: Errno.NoEntry or Errno.Stale } ? null : JobResult.Of(answer).Failure;
     }
 
-    /// <summary>Until a writer in place commits, only its data server knows of it.</summary>
-    private async Task<bool> HasDraftAsync(FoundFile file)
+    private static Refusal BeingWritten(EosPath path) => new(Errno.Busy, $"{path}: it is being written");
+
+    /// <summary>
+    /// Until a writer in place commits, only its data server knows of it. That is no place of a file that has moved.
+    /// </summary>
+    /// <returns>Null: no server has a draft.</returns>
+    private async Task<Refusal?> AskForDraftsAsync(FoundFile file)
     {
-        foreach (var fs in file.Record.Content.Locations.Where(fs => Facts.Places.PresenceOf(fs) == Presence.Online))
+        var places = Facts.Places with { Overdue = start.Terms.Overdue };
+        var servers = file.Record.Content.Locations.Union(file.Writer is { } writer ? [writer] : []);
+        foreach (var fs in servers.Where(fs => places.PresenceOf(fs) != Presence.Dead))
         {
-            if (await AskAnsweredLengthAsync(file, fs) > 0)
-                return true;
+            var length = places.PresenceOf(fs) == Presence.Online ? await AskAnsweredLengthAsync(file, fs) : null;
+            if (length is null)
+                return new Refusal(
+                    Errno.Busy,
+                    $"{file.Path}: filesystem {fs} does not say whether it is being written"
+                );
+            if (length > 0)
+                return BeingWritten(file.Path);
         }
 
-        return false;
+        return null;
     }
 }
 

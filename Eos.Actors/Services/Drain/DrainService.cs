@@ -125,10 +125,15 @@ internal abstract class DrainService : IService
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
     /// <summary>The filesystem takes no new file, and has no upload that began earlier.</summary>
-    private static bool IsClosed(FsId fs, ServiceFacts facts) =>
-        facts.Places.PresenceOf(fs) != Presence.Online && facts.AwaySince.ContainsKey(fs)
-        || facts.View.Reported.GetValueOrDefault(fs)?.Report
-            is { Status: < FstProtocol.ConfigStatus.ReadOnly, Load.OpenForWrite: 0 };
+    private static bool IsClosed(FsId fs, ServiceFacts facts)
+    {
+        var heard = facts.View.Reported.GetValueOrDefault(fs);
+        if (heard is { Report.Load.OpenForWrite: > 0 } && facts.Now - heard.At <= facts.Places.OfflineAfter)
+            return false;
+
+        return facts.Places.PresenceOf(fs) != Presence.Online && facts.AwaySince.ContainsKey(fs)
+            || heard?.Report is { Status: < FstProtocol.ConfigStatus.ReadOnly, Load.OpenForWrite: 0 };
+    }
 
     private Revision Advance(Revision revision, ViewState.Heard fs, DrainStatus drain, ServiceFacts facts)
     {

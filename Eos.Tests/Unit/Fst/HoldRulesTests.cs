@@ -176,6 +176,28 @@ public class HoldRulesTests
         Assert.Empty(c.State.Transfers);
     }
 
+    [Theory]
+    [InlineData(FstProtocol.Ownership.Keep)]
+    [InlineData(FstProtocol.Ownership.GivenUp)]
+    public void A_copy_whose_repeated_attachment_is_refused_ends_and_stays_if_it_has_the_files_bytes(
+        FstProtocol.Ownership verdict
+    )
+    {
+        var c = FilesystemCase.Booted();
+        var capability = FilesystemCase.Capability(5, CapabilityOperation.Restore);
+        var finish = new Finish(c.Begin(capability), FilesystemCase.Record(capability));
+        var attach = (FstProtocol.AttachReplica)c.Only<FilesystemEffect.ToDirectory>(finish).Message;
+        c.Now += FilesystemCase.Settings.RetryInterval;
+        c.Take(new RetryTick());
+        var refused = new FstProtocol.CommitRefused(attach.Op, Errno.Busy, "the file is being written");
+        var asked = (FstProtocol.WhoOwns)c.Only<FilesystemEffect.ToDirectory>(refused).Message;
+        Assert.True(asked.Replicas[0].IsUpdate);
+
+        var effects = c.Take(Answer(asked, verdict));
+        Assert.Equal(verdict == FstProtocol.Ownership.Keep, effects[0] is FilesystemEffect.Keep);
+        Assert.IsType<NotStored>(Assert.IsType<FilesystemEffect.Answer>(effects[1]).Message);
+    }
+
     [Fact]
     public void A_stranger_decides_nothing_and_is_asked_again()
     {

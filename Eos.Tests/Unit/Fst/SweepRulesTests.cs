@@ -150,19 +150,31 @@ public class SweepRulesTests
     {
         var question = Found(complete: [Record(1, 7)]).OfType<SweepEffect.Ask>().Single().Question;
         var here = new Dictionary<FileId, DirectoryId> { [new FileId(1)] = question.Directory };
-        Assert.Empty(
-            Go(
-                    SweepRules.OnOwned(
-                        _state,
-                        new Owned(question.Asked, question.Directory, [Ownership.Unknown]),
-                        Fs,
-                        Session,
-                        here
-                    )
-                )
-                .Where(e => e is SweepEffect.Delete or SweepEffect.Ask)
-        );
+        var again = Assert.Single(Unknown(question).OfType<SweepEffect.Ask>()).Question;
+        Assert.True(Assert.Single(again.Replicas).IsUpdate);
+        Assert.DoesNotContain(Unknown(again), e => e is SweepEffect.Delete or SweepEffect.Discard or SweepEffect.Ask);
         Assert.Equal(1ul, _state.Counts.Unclaimed);
+
+        IEnumerable<SweepEffect> Unknown(WhoOwns asked) =>
+            Go(
+                SweepRules.OnOwned(
+                    _state,
+                    new Owned(asked.Asked, asked.Directory, [Ownership.Unknown]),
+                    Fs,
+                    Session,
+                    here
+                )
+            );
+    }
+
+    [Fact]
+    public void A_copy_that_was_left_beside_other_bytes_of_its_file_is_asked_about_by_its_version()
+    {
+        Go((_state, []));
+        var newer = Record(1, 7) with { Open = new OpenId(new OpId(Session, 99)) };
+        var folder = new FoundFolder([newer], [Record(1, 7)], [], []);
+        var effects = Go(SweepRules.OnFolder(_state, folder, new HashSet<FileId> { newer.File }, Settings));
+        Assert.True(Assert.Single(effects.OfType<SweepEffect.Ask>().Single().Question.Replicas).IsUpdate);
     }
 
     [Fact]

@@ -41,8 +41,20 @@ public class StripeRulesTests
         Assert.Equal(Errno.TryAgain, Why(silent));
         var away = new StripeQuestion(3, new FsId(3), [new(new FsId(1), 0, false)], null) { IsPlace = true };
         Assert.Equal(Errno.TryAgain, Why(away));
+        var unread = away with { Others = [.. away.Others, new(new FsId(2), null, false)], IsOwnUnread = true };
+        Assert.Equal(Errno.InputOutput, Why(unread));
         var whole = new StripeQuestion(2, new FsId(3), [new(new FsId(1), 0, false), new(new FsId(2), 1, false)], null);
         Assert.Equal(Errno.Exists, Why(whole));
+    }
+
+    [Fact]
+    public void A_move_from_a_place_that_cannot_read_its_stripe_makes_that_stripe_or_none()
+    {
+        StripePlace[] there = [new(new FsId(1), 0, false), new(new FsId(2), 1, false), new(new FsId(3), null, false)];
+        var oneIsAway = new StripeQuestion(4, new FsId(5), [.. there], null) { Replaces = new FsId(3) };
+        Assert.Equal(Errno.TryAgain, Why(oneIsAway));
+        Assert.Equal(Errno.TryAgain, Why(oneIsAway with { Own = 3 }));
+        Assert.Equal(2, StripeRules.Choose(oneIsAway with { Others = [.. there, new(new FsId(4), 3, false)] }));
     }
 
     private static Errno Why(StripeQuestion question) =>
