@@ -13,17 +13,18 @@ public class OpenFilesSimulation
         {
             var film = OpenFilesFilm.Show(seed);
             commits += film.Model.Commits;
-            services.UnionWith(film.World.Jobs.Keys);
+            services.UnionWith(film.World.Work.Select(kind => kind.Split(' ')[0]));
         }
 
         Assert.InRange(commits, 300, int.MaxValue);
-        Assert.Superset(new HashSet<string> { "RepairJob", "DrainJob", "ConverterJob" }, services);
+        string[] all = ["repair", "fsck", "scan", "drain", "groupdrain", "clone", "converter", "lru"];
+        Assert.Superset(new HashSet<string>([.. all, "balancer", "groupbalancer", "geobalancer"]), services);
     }
 
     [Fact]
     public void A_seed_tells_the_same_story_again()
     {
-        for (var seed = 1ul; seed <= 3; seed++)
+        for (var seed = 1ul; seed <= 4; seed++)
             Assert.Equal(OpenFilesFilm.Show(seed).World.Story, OpenFilesFilm.Show(seed).World.Story);
     }
 }

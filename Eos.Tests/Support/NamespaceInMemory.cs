@@ -258,6 +258,8 @@ public sealed partial class NamespaceInMemory : IClock
         {
             var before = State(id);
             _directories[id] = before.Apply(e);
+            foreach (var ghost in e.TouchedIn(before).Ghosts) // its row may have gone since a job has seen it
+                _rows.Apply(id, [ghost with { Change = Kv.SystemProtocol.IndexChange.Set }]);
             _rows.Apply(id, IndexRules.Changes(before, e, _directories[id]));
         }
     }

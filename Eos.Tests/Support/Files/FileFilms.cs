@@ -14,6 +14,7 @@ internal static class FileFilms
         var end = DateTime.UtcNow + time;
         var shown = 0L;
         var violations = 0;
+        var work = new ConcurrentDictionary<string, int>();
         var seeds = Films.Seeds(first, last).TakeWhile(_ => DateTime.UtcNow < end && violations < MostViolations);
         Parallel.ForEach(
             Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering),
@@ -22,7 +23,8 @@ internal static class FileFilms
             {
                 try
                 {
-                    OpenFilesFilm.Show(seed);
+                    foreach (var kind in OpenFilesFilm.Show(seed).World.Work)
+                        work.AddOrUpdate(kind, 1, (_, count) => count + 1);
                 }
                 catch (Violation violation)
                 {
@@ -32,6 +34,8 @@ internal static class FileFilms
                 Interlocked.Increment(ref shown);
             }
         );
+        foreach (var (kind, count) in work.OrderBy(kind => kind.Key, StringComparer.Ordinal))
+            Console.WriteLine($"{count, 8} seeds with: {kind}");
         Console.WriteLine(
             $"{shown} seeds done, {(violations == 0 ? "no violation" : $"{violations} with a violation")}"
         );

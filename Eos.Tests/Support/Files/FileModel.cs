@@ -25,6 +25,11 @@ internal sealed class FileModel
         world.Committed += Accept;
     }
 
+    /// <summary>LRU has removed a file from these filesystems, by a job that began at that time.</summary>
+    public event Action<ModelFile, FsId[], Instant>? Expired;
+
+    public IEnumerable<string> Folders => _folders.Values;
+
     public OrderedDictionary<string, ModelFile> Files { get; } = [];
 
     public int Commits { get; private set; }
@@ -54,11 +59,32 @@ internal sealed class FileModel
         }
     }
 
-    private FileRecord? Find(string name)
+    public FileRecord? Find(string name) => (FolderOf(name).Entries.Find(Path.GetFileName(name)) as FileEntry)?.File;
+
+    /// <summary>Replicas with the right bytes, or different stripes.</summary>
+    public int CountGoodCopies(string name)
     {
-        var folder = _folders.First(folder => SimDisk.IsIn(name, folder.Value)).Key;
-        return (_world.Eos.State(folder).Entries.Find(Path.GetFileName(name)) as FileEntry)?.File;
+        var found = Find(name)!;
+        var good = found.Content.Locations.Select(fs => Inspect(found, Files[name], fs)).OfType<int>();
+        return (found.Content.Layout.IsCoded ? good.Distinct() : good).Count();
     }
+
+    public bool HasSurplus(string name) =>
+        Find(name)!.Content is var content && content.Locations.Length > content.Layout.Stripes;
+
+    /// <summary>A client's open of that name may still commit.</summary>
+    public bool IsOpen(string name) =>
+        FolderOf(name).Current.TryGetValue(Path.GetFileName(name), out var open)
+        && FolderOf(name).Opens[open].Plan.Converts is null;
+
+    public void Expire(string name, FsId[] places, Instant jobBegun)
+    {
+        Files.Remove(name, out var file);
+        Expired?.Invoke(file!, places, jobBegun);
+    }
+
+    private DirectoryState FolderOf(string name) =>
+        _world.Eos.State(_folders.First(folder => SimDisk.IsIn(name, folder.Value)).Key);
 
     private void Accept(FstProtocol.CommitFile commit, DirectoryProtocol.OpenRecord open)
     {
@@ -68,7 +94,6 @@ internal sealed class FileModel
             Assert.True(Files[name].Version == source, $"the conversion of {name} undoes a write");
             Files[name].Version = commit.Open;
             _versions[commit.Open] = Files[name].Bytes;
-            _world.Note($"{name} is converted, on {string.Join(',', commit.Locations)}");
             return;
         }
 
@@ -77,6 +102,7 @@ internal sealed class FileModel
         var file = commit.IsUpdate ? Files[name] : Files[name] = new ModelFile(commit.File);
         file.Bytes = _versions[commit.Open] = FileChange.Apply(file.Bytes, writer.Changes[from..to]);
         file.Version = commit.Open;
+        file.Written = _world.Eos.Now;
         file.Writers.Add(writer);
         writer.File = file;
         writer.Stored = Math.Max(writer.Stored, to);
@@ -102,12 +128,16 @@ internal sealed class FileModel
                 fs == file.Damaged,
                 $"filesystem {fs} has not the bytes of {name} ({found.Open}) that were answered, but: {NamesOf(found.Id, fs)}"
             );
-        if (good.Count == places.Length && file.Damaged is { } healed && _world[healed].Disk.HasStoredNames)
+        var copies = CountGoodCopies(name);
+        if (copies == places.Length && file.Damaged is { } healed && IsSettled(_world[healed], found))
             file.Damaged = null;
-        var copies = layout.IsCoded ? good.DistinctBy(fs => Inspect(found, file, fs)).Count() : good.Count;
+        var stripes = places.Select(fs => $"{fs}:{Inspect(found, file, fs)}");
         var least = OpenRules.LeastToUpdate(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
-        Assert.True(copies >= least, $"{name} has {copies} good copies");
+        Assert.True(copies >= least, $"{name} has {copies} good copies: {string.Join(' ', stripes)}");
     }
+
+    private static bool IsSettled(SimNode node, FileRecord file) =>
+        node.Disk.HasStoredNames && !node.Inspector.IsUnsettled(file.Id, file.Open);
 
     private string NamesOf(FileId file, FsId fs) =>
         string.Join(' ', _world[fs].Disk.Names.Keys.Where(path => path.Contains($"/{file}", StringComparison.Ordinal)));
@@ -165,6 +195,9 @@ internal sealed class ModelFile(FileId id)
 
     public OpenId Version { get; set; }
 
+    /// <summary>When a client has committed last.</summary>
+    public Instant Written { get; set; }
+
     /// <summary>The version whose checksum was compared last.</summary>
     public OpenId Summed { get; set; }
 
@@ -173,6 +206,9 @@ internal sealed class ModelFile(FileId id)
 
     /// <summary>The place whose copy the simulation has damaged.</summary>
     public FsId? Damaged { get; set; }
+
+    /// <summary>A job reads its copies to drop a surplus one, and could not know of later damage.</summary>
+    public bool IsVouchedFor { get; set; }
 }
 
 /// <summary>What was answered to a client that writes.</summary>

@@ -14,10 +14,10 @@ internal sealed class FileNemesis
     private readonly double _often;
     private readonly ServiceNemesis? _services;
 
-    /// <param name="hasServices">False: commands repair the files.</param>
-    public FileNemesis(SimServers world, FileModel model, bool hasServices)
+    /// <summary>Where no services run, commands repair the files.</summary>
+    public FileNemesis(SimServers world, FileModel model)
     {
-        _services = hasServices ? new ServiceNemesis(world, model) : null;
+        _services = world.HasServices ? new ServiceNemesis(world, model) : null;
         _world = world;
         _model = model;
         Action[] all = [FailCalls, FailSyncs, Fill, Unmount, BreakLinks, Stall, () => Kill(false), () => Kill(true)];
@@ -42,6 +42,9 @@ internal sealed class FileNemesis
             node.Restart();
         if (Damages && _model.Files.Count > 0 && Chances.Of(0.1))
             Damage(Chances.Pick(_model.Files.Keys));
+        // a drop will come, and must not take the good copy
+        foreach (var name in _model.Files.Keys.Where(name => Damages && _model.HasSurplus(name) && Chances.Of(0.5)))
+            Damage(name);
         if (_services?.Strike() == true)
             NoteTrouble();
         if (_services is null && _model.Files.Count > 0 && Chances.Of(0.06))
@@ -60,11 +63,12 @@ internal sealed class FileNemesis
             EndFaults();
     }
 
+    public void CheckServices() => _services?.Check();
+
     /// <summary>All nodes run, and have the time to settle what they have begun.</summary>
     public async Task RecoverAsync()
     {
         EndFaults();
-        _services?.EndDrain();
         foreach (var node in _world.Nodes)
         {
             node.Process.Volume.Fuse = 0;
@@ -73,6 +77,8 @@ internal sealed class FileNemesis
         }
         _world.Note("all is well for a while");
         await _world.Loop.PauseAsync(Recovery / 3);
+        CheckServices();
+        _services?.EndDrain();
         foreach (var name in _model.Files.Keys.Where(_ => _services is null))
             Adjust(name);
         await _world.Loop.PauseAsync(Recovery * 2 / 3);
@@ -80,7 +86,7 @@ internal sealed class FileNemesis
     }
 
     /// <summary>
-    /// Services or adjusting, and a scan, heal every file, and a restart leaves nothing else on the disks.
+    /// Services alone, or adjusting and verifying, heal every file, and a restart leaves nothing else on the disks.
     /// </summary>
     public async Task CheckHealsAsync()
     {
@@ -89,14 +95,16 @@ internal sealed class FileNemesis
             node.LosesPower = Chances.Of(0.5);
             node.Kill();
         }
+        _services?.Calm();
         await RecoverAsync();
-        foreach (var repair in (Action<string>[])[_services is null ? Adjust : _ => { }, Verify])
+        foreach (var repair in (Action<string>[])[Adjust, Verify])
         {
-            foreach (var name in _model.Files.Keys)
+            foreach (var name in _model.Files.Keys.Where(_ => _services is null))
                 repair(name);
             _services?.CleanOrphans();
             await _world.Loop.PauseAsync(Recovery / 3);
         }
+        _services?.CheckIsIdleFor(Recovery / 3);
         foreach (var node in _world.Nodes)
             node.Disk.SyncFolder(SimDisk.Replicas);
         _model.Check([.. _model.Files.Keys]);
@@ -105,6 +113,7 @@ internal sealed class FileNemesis
             var content = _world.Find(name)!.Content;
             Assert.True(file.Damaged is null, $"{name} is not healed on filesystem {file.Damaged}");
             Assert.True(content.Locations.Length >= content.Layout.Stripes, $"{name} lacks a copy");
+            Assert.True(_model.CountGoodCopies(name) >= content.Layout.Stripes, $"{name} has a stripe twice");
         }
         foreach (var node in _world.Nodes)
             if (string.Join(' ', LeftoversOf(node)) is { Length: > 0 } left)
@@ -122,9 +131,14 @@ internal sealed class FileNemesis
 
     private void Verify(string name) => _world.Ask(h => new VerifyReplicas(h, name, null));
 
+    /// <summary>Fsck deletes no copy of a file while the open of a dead writer lasts.</summary>
     private IEnumerable<string> LeftoversOf(SimNode node)
     {
-        var copies = _world.Eos.FilesOn(node.Id).Select(node.Inspector.PathOf);
+        var open = _model.Files.Where(file => _services is not null && _model.IsOpen(file.Key));
+        var copies = _world
+            .Eos.FilesOn(node.Id)
+            .Concat(open.Select(file => file.Value.Id))
+            .Select(node.Inspector.PathOf);
         var wanted = copies.SelectMany(path => (string[])[path, $"{path}.rec", $"{path}.pages"]);
         return node
             .Disk.Names.Keys.Where(path => SimDisk.IsIn(path, SimDisk.Replicas))
@@ -206,7 +220,13 @@ internal sealed class FileNemesis
         var isWritten = node.Disk.Names.Keys.Any(other =>
             other.StartsWith($"{path}.", StringComparison.Ordinal) && other.Contains('-')
         );
-        if (file.Damaged is not null || content.Locations.Length <= content.Layout.Needed || isWritten)
+        file.IsVouchedFor &= _model.HasSurplus(name);
+        if (
+            file.Damaged is not null
+            || file.IsVouchedFor
+            || content.Locations.Length <= content.Layout.Needed
+            || isWritten
+        )
             return;
         var victim = path + Chances.Pick(["", "", "", ".rec", ".pages"]);
         if (Chances.Of(0.2) && node.Disk.Names.ContainsKey(victim))

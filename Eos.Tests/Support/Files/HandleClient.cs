@@ -13,6 +13,9 @@ internal sealed class HandleClient : SimClient
     private WriteHandle? _handle;
     private Guid _boot;
 
+    /// <summary>When it has changed its draft or come back to it last.</summary>
+    private Instant _changed;
+
     /// <summary>How many commits its file had when it read or committed last, or went away.</summary>
     private int _seen;
 
@@ -26,6 +29,7 @@ internal sealed class HandleClient : SimClient
         _writer = new ModelWriter(name) { File = Capability.Updates is null ? null : _replaces };
         _seen = _writer.File?.Writers.Count ?? 0;
         _boot = Node.Disk.Boot;
+        film.Model.Expired += CheckIsNotWriting;
         film.World.Reopened += (capability, open) =>
         {
             if (capability == Text)
@@ -86,16 +90,29 @@ internal sealed class HandleClient : SimClient
     public void NoteNames() =>
         _isExcused |= _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
 
+    /// <summary>A job asks the servers of the file, and so knows what they have answered before it began.</summary>
+    private void CheckIsNotWriting(ModelFile expired, FsId[] places, Instant jobBegun)
+    {
+        var isOpen = _writer.File == expired && _handle is not null && !IsOver && !Process.IsDead;
+        var hasDraft = !IsAllOrNothing && _writer.Stored < _writer.Changes.Count && _writer.Result().Length > 0;
+        var isKnown = places.Contains(Node.Id) && _changed < jobBegun;
+        Assert.False(isOpen && hasDraft && isKnown, $"LRU removes the file that {this} is writing");
+    }
+
     private async Task ChangeAsync(FileChange change)
     {
         if (!_handle!.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
             Learn(); // another writer may have had it committed
+        var stored = _writer.Stored;
         var refusal = await (
             change.Bytes is { } bytes
                 ? _handle.WriteAsync(change.At, bytes, default)
                 : _handle.SetLengthAsync(change.At, default)
         );
         Judge($"{change}", refusal);
+        _changed = Film.World.Eos.Now;
+        if (refusal is null && stored < _writer.Stored && _writer.Stored == _writer.Changes.Count)
+            Learn(); // the change has waited for such a commit
         if (refusal is null)
             _writer.Changes.Add(change);
         else
@@ -173,6 +190,7 @@ internal sealed class HandleClient : SimClient
         Process = Node.Process;
         (_handle, var refusal) = await Process.Handles.OpenAsync(Text, isAgain: true, default);
         Note("comes back", refusal);
+        _changed = Film.World.Eos.Now;
         IsOver = refusal is { Why: not Errno.TryAgain };
         if (_handle is null)
             return;

@@ -10,7 +10,7 @@ namespace Eos.Tests.Support.Files;
 /// <summary>
 /// One seeded run of clients that open, write, cut, read, sync, close, rename, remove and vanish, some at the same
 /// time, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. With
-/// an even seed all services run.
+/// an even seed all services run, and with every second of those there are two groups.
 /// </summary>
 internal sealed class OpenFilesFilm
 {
@@ -28,14 +28,17 @@ internal sealed class OpenFilesFilm
     private readonly int _blocks;
     private int _step;
 
-    private OpenFilesFilm(ulong seed)
+    private OpenFilesFilm(ulong seed, Func<object, object> tamper)
     {
         Chances = new Chances(seed);
-        World = new SimServers(Chances, nodes: 5);
+        World = new SimServers(Chances, SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1), hasServices: seed % 2 == 0)
+        {
+            Tamper = tamper,
+        };
         Model = new FileModel(World, Folders.ToDictionary(MakeFolder));
-        _nemesis = new FileNemesis(World, Model, hasServices: seed % 2 == 0);
+        _nemesis = new FileNemesis(World, Model);
         _blocks = Chances.Pick([0, 0, 0, 0, 0, 0, 0, 2, 2, 6]);
-        World.Loop.Lagging = Chances.Pick([0, 0.1, 0.5]);
+        World.Loop.Lagging = Chances.Pick([World.HasServices ? 0.9 : 0, 0.1, 0.5]);
     }
 
     public Chances Chances { get; }
@@ -53,10 +56,11 @@ internal sealed class OpenFilesFilm
 
     public bool Damages => _nemesis.Damages;
 
+    /// <param name="tamper">See <see cref="SimServers.Tamper"/>.</param>
     /// <exception cref="Violation">It names the seed and the step, and tells the story.</exception>
-    public static OpenFilesFilm Show(ulong seed)
+    public static OpenFilesFilm Show(ulong seed, Func<object, object>? tamper = null)
     {
-        var film = new OpenFilesFilm(seed);
+        var film = new OpenFilesFilm(seed, tamper ?? (message => message));
         try
         {
             film.World.Loop.Run(film.RunAsync);
@@ -110,7 +114,7 @@ internal sealed class OpenFilesFilm
         for (; _step < Steps; _step++)
         {
             World.Note($"step {_step}");
-            await World.Loop.PauseAsync(Chances.Between(1, Chances.Of(0.05) ? 8000 : 30));
+            await PauseAsync();
             if (Chances.Of(0.03))
                 await RecoverAsync();
             _nemesis.Strike();
@@ -130,11 +134,20 @@ internal sealed class OpenFilesFilm
         Check();
     }
 
+    /// <summary>Steps are short and services are slow, so many steps wait for a job to meet.</summary>
+    private async Task PauseAsync()
+    {
+        if (World.HasServices && Chances.Of(0.3))
+            await Task.WhenAny(World.WhenJobIsBusyAsync(), World.Loop.PauseAsync(TimeSpan.FromSeconds(2)));
+        await World.Loop.PauseAsync(Chances.Between(1, Chances.Of(0.05) ? 8000 : 30));
+    }
+
     private void Check()
     {
         _clients.RemoveAll(client => client.IsOver);
         _handles.ForEach(handle => handle.NoteNames());
         Model.Check(Names);
+        _nemesis.CheckServices();
     }
 
     private async Task RecoverAsync()

@@ -35,6 +35,9 @@ internal sealed class SimDisk(Chances chances, IClock clock)
     /// <summary>The next sync of a file with this in its path fails.</summary>
     public string? FailsSyncOf { get; set; }
 
+    /// <summary>The part that the disk reports as used by other programs. It takes no room from files.</summary>
+    public double ForeignShare { get; set; }
+
     /// <summary>Paths lead to <see cref="MountPoint"/>; files that are open stay.</summary>
     public bool IsUnmounted { get; set; }
 

@@ -99,6 +99,8 @@ internal sealed class SimFilesystem : IFilesystemGate
         }
     }
 
+    public void ExpireOrders() => _restorer.ExpireOrders();
+
     /// <summary>Returns the reply, if there is one.</summary>
     public object? Handle(object input)
     {

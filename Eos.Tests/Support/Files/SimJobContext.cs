@@ -12,7 +12,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>What a gateway's worker is to one job: questions and orders lag, get lost and are repeated.</summary>
-internal sealed class SimJobContext(SimServers world) : IOperationContext
+internal sealed class SimJobContext(SimServers world, ServiceAudit audit, SimJob job) : IOperationContext
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
 
@@ -23,6 +23,8 @@ internal sealed class SimJobContext(SimServers world) : IOperationContext
 
     public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
     {
+        if (message is DirectoryProtocol.ICommand command)
+            audit.NoteCommand(job, command.Call.Op);
         OpenQuestions++;
         var reply = await RepeatAsync(
             answered => world.TellDirectory(message, answered),
@@ -35,7 +37,16 @@ internal sealed class SimJobContext(SimServers world) : IOperationContext
     async Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
         ImmutableArray<ReplicaOrder> orders,
         TimeSpan? patience
-    ) => [.. await Task.WhenAll(orders.Select(OrderAsync).ToList())];
+    ) => [.. await Task.WhenAll(orders.Select(order => OrderAsync((ReplicaOrder)world.Tamper(order))).ToList())];
+
+    async Task<ulong?> IOperationContext.AskAnsweredLengthAsync(ReplicaPlace place, string capability)
+    {
+        world.NoteBusyJob();
+        var process = world[place.Fs].Process;
+        var length = process.Handles.AnsweredLength(SignedCapability.Peek(capability)!.File);
+        await world.Loop.LagAsync();
+        return process.IsDead || world.Chances.Of(world.Losing) ? null : (ulong)length;
+    }
 
     public void Order(ImmutableArray<FstProtocol.IOrder> orders) => orders.ToList().ForEach(world.Order);
 
@@ -76,20 +87,26 @@ internal sealed class SimJobContext(SimServers world) : IOperationContext
 
     private static NotSupportedException NotOfJobs() => new("no job of the simulation asks for this");
 
-    private async Task<OrderResult> OrderAsync(ReplicaOrder order) =>
-        (OrderResult)
-            await RepeatAsync(
-                answered =>
-                {
-                    if (world[order.Fs].Process.IsDead)
-                        answered(OrderResult.Of(order, Errno.NetworkUnreachable, "it is offline"));
-                    else
-                        world.Send(() =>
-                            world[order.Fs].Process.Gate.Take(order, result => world.Send(() => answered(result)))
-                        );
-                },
-                _ => true
-            );
+    private async Task<OrderResult> OrderAsync(ReplicaOrder order)
+    {
+        audit.NoteOrder(job, order);
+        if (order.Kind is not (OrderKind.Look or OrderKind.List))
+            world.NoteBusyJob();
+        var result = (OrderResult)await RepeatAsync(Send, answer => answer is OrderResult { IsPending: false });
+        if (result.Fault != CopyFault.None)
+            job.FoundBad.Add(result.Fs);
+        return result;
+
+        void Send(Action<object> answered)
+        {
+            if (world[order.Fs].Process.IsDead)
+                answered(OrderResult.Of(order, Errno.NetworkUnreachable, "it is offline"));
+            else
+                world.Send(() =>
+                    world[order.Fs].Process.Gate.Take(order, result => world.Send(() => answered(result)))
+                );
+        }
+    }
 
     private async Task<object> RepeatAsync(Action<Action<object>> send, Func<object, bool> isFinal)
     {

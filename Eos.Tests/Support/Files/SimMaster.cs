@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text;
+using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
@@ -19,30 +21,37 @@ internal sealed class SimMaster : IJobHost
         Interval: TimeSpan.FromSeconds(4),
         Grace: TimeSpan.FromSeconds(10),
         ReviewInterval: TimeSpan.FromSeconds(20),
-        OrderLease: TimeSpan.Zero // background work would pause by the real clock
-    );
+        OrderLease: TimeSpan.FromSeconds(5)
+    )
+    {
+        Instance = "dev",
+    };
 
     private readonly SimServers _world;
+    private readonly ServiceAudit _audit;
     private readonly ulong _token;
     private readonly ServiceRun[] _runs;
-    private readonly Absences _absences = new([], (_, _) => { });
+    private readonly Absences _absences;
     private readonly Dictionary<OpId, (SimJobContext Context, Action<IFinal> Answered)> _running = [];
-    private readonly HashSet<string> _rows;
     private readonly OwnOperationIds _ids;
+    private HashSet<(FileId, Finding)> _reported = [];
     private bool _isDead;
 
-    /// <param name="rows">The keys that masters have stored.</param>
-    private SimMaster(SimServers world, ulong token, HashSet<string> rows)
+    /// <summary>Goes on from the rows that earlier masters have stored.</summary>
+    public SimMaster(SimServers world, ServiceAudit audit, ulong token)
     {
         _world = world;
+        _audit = audit;
         _token = token;
-        _rows = rows;
         _ids = new OwnOperationIds { Lanes = new OpSequence { NewClient = world.NewSession } };
+        _absences = new Absences(world.ReadRows(ServiceRows.Absences, []), (key, value) =>
+            Store(ServiceRows.Absences, key, value)
+        );
         _runs =
         [
             .. ServiceTable
                 .OfFiles(Settings.Interval)
-                .Select(service => new ServiceRun(service, this, new(service.Name, "off"), [])),
+                .Select(service => new ServiceRun(service, this, new(service.Name, "off"), PassesOf(service.Name))),
         ];
         world.Loop.After(Settings.Tick, Tick);
     }
@@ -53,24 +62,6 @@ internal sealed class SimMaster : IJobHost
 
     public HashSet<FileId> Claims { get; } = [];
 
-    /// <summary>Switches all services on.</summary>
-    public static SimMaster Start(SimServers world)
-    {
-        foreach (var key in (string[])["converter.status", "fsck.collect", "fsck.repair"])
-            world.Eos.Instance.Set(ServiceKeys.Section, key, "on");
-        world.Eos.Instance.Set(ServiceKeys.Section, "fsck.collect-interval-min", "0.3");
-        string[] services = ["balancer", "groupbalancer", "geobalancer", "groupdrainer", "lru", "inspector"];
-        foreach (
-            var setting in services
-                .Select(name => $"{name}=on")
-                .Concat(["balancer.threshold=0", "balancer.update.interval=20"])
-        )
-            Assert.IsType<Report>(
-                world.Ask(h => new Administer(h, "space", "config", ["default", $"space.{setting}"], NoOptions))
-            );
-        return new SimMaster(world, 1, []);
-    }
-
     /// <summary>Its jobs end where they are, and the next master begins.</summary>
     public SimMaster Fail()
     {
@@ -78,7 +69,7 @@ internal sealed class SimMaster : IJobHost
         _isDead = true;
         foreach (var (context, _) in _running.Values)
             context.IsAbandoned = true;
-        return new SimMaster(_world, _token + 1, _rows);
+        return new SimMaster(_world, _audit, _token + 1);
     }
 
     public void Queue(string service, StoredJob job)
@@ -90,12 +81,18 @@ internal sealed class SimMaster : IJobHost
     public OpId Run(string command, Func<JobStart, Operation> create, Action<IFinal> answered)
     {
         var head = _world.Eos.HeadOfAnother();
-        var context = new SimJobContext(_world);
+        var job = new SimJob(
+            command.Replace("Job", "", StringComparison.Ordinal).ToLowerInvariant(),
+            Now,
+            Facts.Places
+        );
+        var context = new SimJobContext(_world, _audit, job);
         var start = new JobStart(
             head,
             _world.Eos.Facts with
             {
                 OwnIds = _ids,
+                Turn = _world.Chances.Next(),
             },
             new JobTerms(_token, Settings.OrderLease, Facts.Places.Overdue)
         );
@@ -103,8 +100,8 @@ internal sealed class SimMaster : IJobHost
         After(TimeSpan.Zero, () => _world.Loop.Start(async () =>
             {
                 var answer = await create(start).RunAsync(context);
-                if (answer is JobResult { Bytes: > 0 } or JobResult { Failure: not null })
-                    _world.NoteJob(command, (JobResult)answer);
+                if (answer is JobResult { Failure: { } failure })
+                    _world.Note($"{job.Service} fails: {failure.Text}");
                 End(answer);
             }));
         return head.Op;
@@ -124,10 +121,11 @@ internal sealed class SimMaster : IJobHost
 
     public void Store(string index, byte[] key, byte[]? value)
     {
-        var name = index + Convert.ToHexString(key);
-        if (value is not null)
-            _rows.Add(name);
-        else if (!_rows.Remove(name))
+        if (value is null && !_world.ReadRows(index, key).Any(row => row.Key.Span.SequenceEqual(key)))
+            return;
+
+        // as if the master had failed between a job's end and this write
+        if (value is null && index == ServiceRows.Jobs && _world.Chances.Of(_world.Overtaking))
             return;
 
         var change = value is null ? SystemProtocol.IndexChange.Delete : SystemProtocol.IndexChange.Set;
@@ -142,10 +140,34 @@ internal sealed class SimMaster : IJobHost
             Store(ServiceRows.Findings, ServiceRows.Key(item.File, known.Fs), null);
         foreach (var found in findings)
             Store(ServiceRows.Findings, ServiceRows.Key(item.File, found.Fs), [(byte)found.Fault]);
+        if (!findings.SequenceEqual(item.Findings))
+            Array.ForEach(_runs, run => run.Wake(DegradedFiles.Damaged));
     }
 
     public void Revise(Func<InstanceState, Revision> revise) =>
         _world.Eos.Instance.Answer(new InstanceProtocol.Change(_world.Eos.HeadOfAnother().Op, revise), Now);
+
+    private Dictionary<string, PassRecord> PassesOf(string service) =>
+        _world
+            .ReadRows(ServiceRows.Passes, ServiceRows.Key(service))
+            .ToDictionary(
+                row => Encoding.UTF8.GetString(row.Key.Span).Split('/', 2)[1],
+                ServiceRows.Decode<PassRecord>
+            );
+
+    private void TakeReportedDamage()
+    {
+        var reported = new HashSet<(FileId, Finding)>();
+        foreach (var (fs, heard) in Facts.View.Filesystems)
+        {
+            reported.UnionWith(heard.Report.Missing.Select(file => (file, new Finding(fs, CopyFault.Missing))));
+            reported.UnionWith(heard.Report.Broken.Select(file => (file, new Finding(fs, CopyFault.DiskChecksum))));
+        }
+
+        foreach (var (file, finding) in reported.Except(_reported))
+            Record(new SourceItem(file, default, null), [finding]);
+        _reported = reported;
+    }
 
     private void End(IFinal answer)
     {
@@ -173,6 +195,7 @@ internal sealed class SimMaster : IJobHost
         {
             AwaySince = away,
         };
+        TakeReportedDamage();
         foreach (var run in _runs)
         {
             run.EndRests();

@@ -1,12 +1,15 @@
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
+using Eos.Views;
 
 namespace Eos.Tests.Support.Files;
 
 /// <summary>A machine with one filesystem: what outlasts its processes.</summary>
 internal sealed class SimNode
 {
+    public const int GroupSize = 5;
+
     private readonly SimServers _world;
 
     public SimNode(SimServers world, uint number)
@@ -14,7 +17,9 @@ internal sealed class SimNode
         _world = world;
         Disk = new SimDisk(world.Chances, world.Eos);
         Inspector = new FolderDisk(SimDisk.Root) { Volume = new SimVolume(Disk, dies: null) };
-        Identity = new(new FsId(number), "uuid", $"node{number}", 8001, SimDisk.Root, "default", "default.0", "here");
+        var group = $"default.{(number - 1) / GroupSize}";
+        var geotag = number % 2 == 0 ? "east" : "west";
+        Identity = new(new FsId(number), "uuid", $"node{number}", 8001, SimDisk.Root, "default", group, geotag);
         Process = new SimProcess(world, this);
     }
 
@@ -106,9 +111,18 @@ internal sealed class SimProcess
         Every(SimFilesystem.Settings.ReportInterval, Report);
         Every(SimFilesystem.Settings.RetryInterval, () => Gate.Handle(new FilesystemProtocol.RetryTick()));
         _world.Loop.After(TimeSpan.Zero, SweepDrafts);
+        if (!_world.HasServices)
+            return;
+
+        Every(TimeSpan.FromSeconds(1), Gate.ExpireOrders);
+        Every(TimeSpan.FromSeconds(1), Configure);
+        new SimScanner(_world, Gate).Start();
     }
 
     public void Report() => Gate.Handle(new FilesystemProtocol.ReportTick());
+
+    private void Configure() =>
+        Gate.Handle(new FilesystemProtocol.Configure(ConfiguredFilesystems.Find(_world.Eos.Instance.State, Gate.Id)));
 
     private void SweepDrafts() =>
         _world.Loop.Start(async () =>

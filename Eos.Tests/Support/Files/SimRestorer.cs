@@ -1,6 +1,8 @@
+using Akka.Actor;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
+using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Support.Files;
 
@@ -15,24 +17,27 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         RestoreSettings.From(new Settings(Settings.Reference, "eos.fst.restore")),
         SimProcess.Settings
     );
-    private readonly Dictionary<OpId, Task<OrderResult>> _orders = [];
+    private readonly OrderBook _orders = new();
 
-    /// <summary>A repetition starts nothing twice.</summary>
-    public void Take(ReplicaOrder order, Action<object> answer) =>
-        world.Loop.Start(async () =>
-        {
-            if (!_orders.TryGetValue(order.Id, out var result))
-                _orders[order.Id] = result = RunAsync(order);
-            await result;
-            if (!fs.IsDead)
-                answer(await result);
-        });
+    public void Take(ReplicaOrder order, Action<object> answer)
+    {
+        var job = _work.JobOf(order)!;
+        var asker = new Asker(answer);
+        if (_orders.Answer(order, job.Grant.Capability, asker, world.Eos.Now))
+            return;
+
+        var cancel = _orders.Add(order, job.Grant.Capability, asker, world.Eos.Now);
+        world.Loop.Start(() => RunAsync(order, job with { Cancel = cancel }));
+    }
+
+    public void ExpireOrders() => _orders.Expire(world.Eos.Now);
 
     public void Take(object message)
     {
         var job = message switch
         {
             FilesystemProtocol.FoundBad x => new RestoreJob(RestoreTask.Heal, x.Replica, null),
+            ReplicaOrder { Kind: OrderKind.Repair } x => new RestoreJob(RestoreTask.Heal, GrantOf(x.Capability), null),
             ReplicaOrder x => new RestoreJob(RestoreTask.Attach, GrantOf(x.Capability), x.Replaces)
             {
                 Ordinal = (int)x.Ordinal,
@@ -52,10 +57,18 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
             throw new EosException(Errno.TryAgain, $"filesystem {fs.Id} is repairing file {file}");
     }
 
-    private async Task<OrderResult> RunAsync(ReplicaOrder order)
+    private async Task RunAsync(ReplicaOrder order, RestoreJob job)
     {
         await world.Loop.LagAsync();
-        return (await _work.RunAsync(_work.JobOf(order)!)).ResultOf(order)!;
+        var end = await _work.RunAsync(job);
+        if (fs.IsDead)
+            return;
+
+        _orders.End(job.Grant.Capability, order, end.ResultOf(order));
+        if (job.Task == RestoreTask.Heal && end.Outcome is RestoreOutcome.Made or RestoreOutcome.Good)
+            fs.Handle(new FilesystemProtocol.MadeGood(job.File));
+        if (job.Task == RestoreTask.Verify && end.Outcome == RestoreOutcome.Seen)
+            fs.Handle(new FilesystemProtocol.Examined(job.File));
     }
 
     private ChainGrant GrantOf(string text)
@@ -84,5 +97,14 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         }
         _running.Remove((job.File, job.Task), out var ended);
         ended!.SetResult();
+    }
+
+    private sealed class Asker(Action<object> answer) : MinimalActorRef
+    {
+        public override ActorPath Path => ActorRefs.Nobody.Path;
+
+        public override IActorRefProvider Provider => throw new NotSupportedException("it is in no actor system");
+
+        protected override void TellInternal(object message, IActorRef sender) => answer(message);
     }
 }

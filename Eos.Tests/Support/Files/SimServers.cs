@@ -1,8 +1,9 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Kv;
 using Eos.Namespace;
-using Eos.Operations;
 using Eos.Tests.Support.Raft;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
@@ -18,13 +19,15 @@ internal sealed class SimServers
     private static readonly TimeSpan DirectoryTick = TimeSpan.FromSeconds(15);
 
     private int _sessions;
+    private TaskCompletionSource? _busyJob;
 
-    public SimServers(Chances chances, int nodes)
+    public SimServers(Chances chances, int nodes, bool hasServices = false)
     {
+        HasServices = hasServices;
         Chances = chances;
         Loop = new SimLoop(Eos, chances);
         Eos.View = global::Eos.Views.ViewState.Empty;
-        Eos.Deleting = Order;
+        Eos.Deleting = hasServices ? order => Loop.After(TimeSpan.Zero, () => Order(order)) : Order;
         Nodes = [.. Enumerable.Range(1, nodes).Select(number => new SimNode(this, (uint)number))];
         foreach (var node in Nodes)
             node.Process.Start();
@@ -37,6 +40,17 @@ internal sealed class SimServers
     /// <summary>A handle, named by its capability, has got an open for its changes.</summary>
     public event Action<string, OpenId>? Reopened;
 
+    /// <summary>Before a directory takes a message of a job or a filesystem.</summary>
+    public event Action<IForDirectory>? Deciding;
+
+    /// <summary>After that.</summary>
+    public event Action<IForDirectory>? Decided;
+
+    public bool HasServices { get; }
+
+    /// <summary>Changes what jobs order and directories are told, to take a guard away.</summary>
+    public Func<object, object> Tamper { get; init; } = message => message;
+
     public NamespaceInMemory Eos { get; } = new();
 
     public Chances Chances { get; }
@@ -48,11 +62,14 @@ internal sealed class SimServers
     /// <summary>What has happened, for whoever looks into a failure.</summary>
     public List<string> Story { get; } = [];
 
-    /// <summary>How many jobs of each service have written a copy.</summary>
-    public Dictionary<string, int> Jobs { get; } = [];
+    /// <summary>The kinds of work that services have done.</summary>
+    public HashSet<string> Work { get; } = [];
 
     /// <summary>The chance of each message, and of each piece of a transfer, to be lost.</summary>
     public double Losing { get; set; }
+
+    /// <summary>The chance of a job's change to be so late that clients and later masters come first.</summary>
+    public double Overtaking { get; set; }
 
     /// <summary>What the loss looks like to a transfer.</summary>
     public Errno Loss { get; set; } = Errno.Communication;
@@ -67,12 +84,24 @@ internal sealed class SimServers
         Assert.True(Story.Count < 5000, "something goes on without end");
     }
 
-    public void NoteJob(string name, JobResult result)
+    public void NoteWork(string kind, string what)
     {
-        if (result.Failure is null)
-            Jobs[name] = Jobs.GetValueOrDefault(name) + 1;
-        Note($"{name}: {result.Failure?.Text ?? "done"}");
+        Work.Add(kind);
+        Note($"{kind}: {what}");
     }
+
+    /// <summary>A job begins to read, write or remove a file.</summary>
+    public void NoteBusyJob()
+    {
+        if (_busyJob is { } awaited)
+            Loop.After(TimeSpan.Zero, awaited.SetResult);
+        _busyJob = null;
+    }
+
+    public Task WhenJobIsBusyAsync() => (_busyJob ??= new()).Task;
+
+    public ImmutableArray<KvRow> ReadRows(string index, byte[] prefix) =>
+        Eos.Do(context => context.ReadRowsAsync(index, prefix, default, 1000))!.Rows;
 
     /// <summary>Asks the gateway, whose orders go to the filesystems.</summary>
     public IFinal Ask(Func<Head, IRequest> request, uint uid = 0)
@@ -119,24 +148,38 @@ internal sealed class SimServers
                 arrive();
         });
 
-    public void TellDirectory(IForDirectory message, Action<object> answered) =>
-        Send(() =>
-        {
-            var commit = message as FstProtocol.CommitFile;
-            var open = commit is null ? null : Eos.State(message.Directory).Opens.GetValueOrDefault(commit.Open);
-            var answer = Eos.Tell(message)!;
-            if (message is FstProtocol.AttachReplica made)
-                Note($"attach of file {made.Replica.File} on fs {made.Fs}: {answer.GetType().Name}");
-            if (open is not null && answer is FstProtocol.Committed)
-                Committed?.Invoke(commit!, open);
-            Send(() => answered(answer));
-        });
+    public void TellDirectory(IForDirectory message, Action<object> answered)
+    {
+        // a filesystem repeats what is lost
+        if (message is FstProtocol.AttachReplica { Condition: not null } && Chances.Of(Overtaking))
+            return;
+
+        if (message is DirectoryProtocol.DropReplica or DirectoryProtocol.RemoveFile && Chances.Of(Overtaking))
+            Loop.After(Chances.Between(0, 6000), () => Deliver(message, answered));
+        else
+            Deliver(message, answered);
+    }
 
     public void Order(FstProtocol.IOrder order)
     {
         var gate = this[order.Fs].Process.Gate;
         Send(() => gate.Handle(order));
     }
+
+    private void Deliver(IForDirectory message, Action<object> answered) =>
+        Send(() =>
+        {
+            var commit = message as FstProtocol.CommitFile;
+            var open = commit is null ? null : Eos.State(message.Directory).Opens.GetValueOrDefault(commit.Open);
+            Deciding?.Invoke(message);
+            var answer = Eos.Tell((IForDirectory)Tamper(message))!;
+            if (message is FstProtocol.AttachReplica made)
+                Note($"attach of file {made.Replica.File} on fs {made.Fs}: {answer.GetType().Name}");
+            if (open is not null && answer is FstProtocol.Committed)
+                Committed?.Invoke(commit!, open);
+            Decided?.Invoke(message);
+            Send(() => answered(answer));
+        });
 
     private void TickDirectories()
     {

@@ -117,7 +117,8 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         Disk.Names[path]!.Changed = Disk.Now;
     }
 
-    public DiskSpace Measure(string root) => new(1ul << 40, FindRoom(root).Free, 1 << 20, 1 << 20, TimeSpan.Zero);
+    public DiskSpace Measure(string root) =>
+        new(1ul << 40, (ulong)(FindRoom(root).Free * (1 - Disk.ForeignShare)), 1 << 20, 1 << 20, TimeSpan.Zero);
 
     public (ulong Free, ulong Device) FindRoom(string root)
     {

@@ -1,0 +1,50 @@
+using Eos.Fst;
+using Eos.Namespace;
+using Eos.Tests.Support.Files;
+using Eos.Tests.Support.Raft;
+using Xunit.Abstractions;
+
+namespace Eos.Tests.Simulation;
+
+/// <summary>
+/// Guards of the services, each taken out of their messages: the simulation must notice, or it proves nothing.
+/// </summary>
+public class ServiceMutations(ITestOutputHelper output)
+{
+    private const ulong MostSeeds = 2000;
+
+    [Fact]
+    public void A_drop_without_reading_the_copies_that_stay_is_noticed() =>
+        Notices("good copies of", firstSeed: 238, message =>
+            message is ReplicaOrder { Kind: OrderKind.Verify } order ? order with { Kind = OrderKind.Look } : message
+        );
+
+    [Fact]
+    public void A_copy_that_counts_whatever_other_masters_have_done_is_noticed() =>
+        Notices("twice", firstSeed: 234, message =>
+            message is FstProtocol.AttachReplica copy ? copy with { Condition = null } : message
+        );
+
+    [Fact]
+    public void A_removal_that_does_not_yield_to_writers_is_noticed() =>
+        Notices("undoes a write", firstSeed: 202, message =>
+            message is DirectoryProtocol.RemoveFile removal ? removal with { Unwritten = null } : message
+        );
+
+    /// <param name="firstSeed">One that notices it. When the simulation changes, the output names the next.</param>
+    private void Notices(string fault, ulong firstSeed, Func<object, object> tamper)
+    {
+        for (var seed = firstSeed; seed <= firstSeed + MostSeeds; seed += 4)
+        {
+            var violation = Record.Exception(() => OpenFilesFilm.Show(seed, tamper)) as Violation;
+            var headline = violation?.Message.Split('\n')[0];
+            if (headline?.Contains(fault, StringComparison.Ordinal) == true)
+            {
+                output.WriteLine(headline);
+                return;
+            }
+        }
+
+        Assert.Fail("no seed notices it");
+    }
+}

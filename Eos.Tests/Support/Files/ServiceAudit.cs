@@ -1,0 +1,172 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>One run of a job.</summary>
+/// <param name="Places">The filesystems as it sees them.</param>
+internal sealed record SimJob(string Service, Instant Begun, Places Places)
+{
+    /// <summary>Where a copy was found bad, be it for a read that failed once.</summary>
+    public HashSet<FsId> FoundBad { get; } = [];
+
+    public bool IsDead(FsId fs) => Places.PresenceOf(fs) == Presence.Dead;
+}
+
+/// <summary>
+/// Judges each change that a directory makes for a job, by the bytes that the disks have at that moment.
+/// </summary>
+internal sealed class ServiceAudit
+{
+    /// <summary>The least age of a file that LRU removes.</summary>
+    public static readonly TimeSpan ExpiryAge = TimeSpan.FromSeconds(3);
+
+    private readonly SimServers _world;
+    private readonly FileModel _model;
+    private readonly Dictionary<OpId, SimJob> _commands = [];
+    private readonly Dictionary<PlaceCondition, SimJob> _copies = new(ReferenceEqualityComparer.Instance);
+    private readonly List<Request> _requests = [];
+
+    /// <summary>What each request has made of its file.</summary>
+    private readonly Dictionary<Request, Content> _fulfilled = [];
+    private List<Seen> _before = [];
+
+    public ServiceAudit(SimServers world, FileModel model)
+    {
+        _world = world;
+        _model = model;
+        world.Deciding += message => _before = JobOf(message) is null ? [] : [.. model.Files.Keys.Select(Look)];
+        world.Decided += message => _before.ForEach(file => Judge(JobOf(message)!, file));
+    }
+
+    /// <summary>When a job has changed a file last.</summary>
+    public Instant LastChange { get; private set; }
+
+    public void NoteCommand(SimJob job, OpId op) => _commands[op] = job;
+
+    public void NoteOrder(SimJob job, ReplicaOrder order)
+    {
+        if (order.Condition is { } condition)
+            _copies[condition] = job;
+        foreach (var (name, file) in _model.Files.Where(file => file.Value.Id == order.File))
+            file.IsVouchedFor = _model.HasSurplus(name) && (file.IsVouchedFor || order.Kind == OrderKind.Verify);
+    }
+
+    /// <summary>An administrator has queued a job.</summary>
+    public void NoteRequest(string service, FileId file) => _requests.Add(new Request(service, file, _world.Eos.Now));
+
+    /// <summary>A filesystem that a drain calls empty can be removed.</summary>
+    public void CheckDrained()
+    {
+        var filesystems = _world.Eos.View.Filesystems;
+        foreach (var name in _model.Files.Keys)
+        foreach (var fs in _model.Find(name)!.Content.Locations)
+            Assert.True(
+                filesystems[fs].Configured.Status != FstProtocol.ConfigStatus.Empty,
+                $"filesystem {fs} is called empty, and has {name}"
+            );
+    }
+
+    private static bool IsSame(Content one, Content other) =>
+        one.Layout == other.Layout && one.Locations.SequenceEqual(other.Locations);
+
+    private SimJob? JobOf(IForDirectory message) =>
+        message switch
+        {
+            FstProtocol.AttachReplica { Condition: { } ofOrder } => _copies[ofOrder],
+            FstProtocol.CommitFile commit => _commands.GetValueOrDefault(commit.Open.Op),
+            DirectoryProtocol.ICommand command => _commands.GetValueOrDefault(command.Call.Op),
+            _ => null,
+        };
+
+    private Seen Look(string name) => new(name, _model.Find(name)!, _model.CountGoodCopies(name), _model.IsOpen(name));
+
+    private void Judge(SimJob job, Seen before)
+    {
+        var now = _model.Find(before.Name);
+        if (now?.Open == before.Record.Open && IsSame(now.Content, before.Record.Content))
+            return;
+
+        LastChange = _world.Eos.Now;
+        if (now is null)
+        {
+            _world.NoteWork($"{job.Service} removes", before.Name);
+            CheckRemoval(job, before);
+            return;
+        }
+
+        var change = ChangeOf(before.Record, now);
+        _world.NoteWork($"{job.Service} {change}", $"{before.Name}, on {string.Join(',', now.Content.Locations)}");
+        CheckCopies(job, before, now);
+        CheckOnce(job, before, now.Content);
+    }
+
+    private static string ChangeOf(FileRecord before, FileRecord now) =>
+        (now.Content.Locations.Length - before.Content.Locations.Length) switch
+        {
+            _ when now.Open != before.Open => "converts",
+            < 0 => "drops",
+            0 => "moves",
+            _ => "copies",
+        };
+
+    private void CheckRemoval(SimJob job, Seen before)
+    {
+        var written = _model.Files[before.Name].Written;
+        Assert.True(job.Service == "lru", $"{job.Service} removes {before.Name}");
+        Assert.False(
+            before.IsBeingWritten || _world.Eos.Now - written <= ExpiryAge,
+            $"the removal of {before.Name} undoes a write"
+        );
+        _model.Expire(before.Name, [.. before.Record.Content.Locations.Where(fs => !job.IsDead(fs))], job.Begun);
+    }
+
+    /// <summary>No job knows which stripe a dead or failing disk has, so it may make another one twice.</summary>
+    private void CheckCopies(SimJob job, Seen before, FileRecord now)
+    {
+        var wanted = now.Content.Layout.Stripes;
+        var given = before.Record.Content.Locations.Except(now.Content.Locations).ToList();
+        var isMove = now.Content.Locations.Length == before.Record.Content.Locations.Length;
+        var isUnknown =
+            isMove && now.Content.Layout.IsCoded && given.Exists(fs => job.IsDead(fs) || job.FoundBad.Contains(fs));
+        var unknown = isUnknown ? 1 : 0;
+        var least = now.Open == before.Record.Open ? Math.Min(before.Good, wanted) - unknown : wanted;
+        var added = now.Content.Locations.Except(before.Record.Content.Locations);
+        var good = _model.CountGoodCopies(before.Name) + added.Count(fs => IsHidden(fs, now));
+        Assert.True(good >= least, $"{job.Service} leaves {before.Name} with {good} good copies of {least}");
+    }
+
+    /// <summary>A new stripe lies behind an unregistered one of the same version, until it is renamed.</summary>
+    private bool IsHidden(FsId fs, FileRecord file)
+    {
+        IDisk disk = _world[fs].Inspector;
+        return file.Content.Layout.IsCoded
+            && disk.IsUnsettled(file.Id, file.Open)
+            && disk.FindRecord(file.Id)?.Open == file.Open;
+    }
+
+    /// <summary>A request may be carried out again only if something else has undone it.</summary>
+    private void CheckOnce(SimJob job, Seen before, Content now)
+    {
+        var earlier = before.Record.Content;
+        var request = _requests.FindLast(asked =>
+            asked.Service == job.Service && asked.File == before.Record.Id && asked.At <= job.Begun
+        );
+        var isRepeated = request is not null && _fulfilled.TryGetValue(request, out var left) && IsSame(left, earlier);
+        var isSurplus =
+            job.Service != RunnerProtocol.Clone
+            && now.Locations.Length > Math.Max(earlier.Locations.Length, now.Layout.Stripes);
+        Assert.False(isRepeated || isSurplus, $"a job of {job.Service} has its effect on {before.Name} twice");
+        if (request is not null)
+            _fulfilled[request] = now;
+    }
+
+    private sealed record Request(string Service, FileId File, Instant At);
+
+    private sealed record Seen(string Name, FileRecord Record, int Good, bool IsBeingWritten);
+}

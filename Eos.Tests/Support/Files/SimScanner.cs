@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Services;
+using Eos.Transfers;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>What <see cref="ScanActor"/> is in a node: it runs the real scanner, which is not paced.</summary>
+internal sealed class SimScanner : IScanNames
+{
+    private const ulong IntervalSeconds = 25;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
+
+    private readonly SimServers _world;
+    private readonly SimFilesystem _fs;
+    private readonly Scanner _scanner;
+    private readonly OpSource _ops;
+
+    public SimScanner(SimServers world, SimFilesystem fs)
+    {
+        _world = world;
+        _fs = fs;
+        _ops = new OpSource(world.NewSession());
+        var judge = new Restorer(fs, new SimPeers(world, () => fs.IsDead));
+        _scanner = new Scanner(fs, judge, this, world.Eos, Report);
+    }
+
+    public void Start() => _world.Loop.After(Tick, () => _world.Loop.Start(StepAsync));
+
+    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after)
+    {
+        var rows = _world.ReadRows(NamespaceIndex.Replicas, NamespaceIndex.Key(_fs.Id));
+        await CrossAsync();
+        return
+        [
+            .. from row in rows
+            let file = NamespaceIndex.FileOf(row.Key.Span)
+            where file.Value > after.Value
+            select (file, NamespaceIndex.DirectoryOf(row.Value.Span)),
+        ];
+    }
+
+    public async Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)
+    {
+        var found = _world.Eos.Tell(new LookupFiles(directory, _ops.Next(), files)) as FilesFound;
+        await CrossAsync();
+        return [.. found?.Files.Select(entry => entry.File) ?? []];
+    }
+
+    private static ulong ValueOf(string key) => key.EndsWith("rate", StringComparison.Ordinal) ? 0 : IntervalSeconds;
+
+    private async Task CrossAsync()
+    {
+        await _world.Loop.LagAsync();
+        if (_world.Chances.Of(_world.Losing))
+            throw new EosException(Errno.TryAgain, "the answer is lost");
+    }
+
+    private void Report(FileId file, ReplicaFault fault)
+    {
+        _world.NoteWork("scan", $"file {file} is {fault} on {_fs.Id}");
+        _fs.Handle(new FilesystemProtocol.ScanFound(file, fault));
+    }
+
+    private async Task StepAsync()
+    {
+        if (_fs.Handle(new FilesystemProtocol.AskScanTerms()) is FilesystemProtocol.ScanTerms { Serves: true } terms)
+            await TransferStep.Run(_scanner.StepAsync(ValueOf, terms.Doubts, default));
+        if (!_fs.IsDead)
+            Start();
+    }
+}
