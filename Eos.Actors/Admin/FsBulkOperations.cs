@@ -42,6 +42,8 @@ internal sealed class FsCloneOperation(
                 ? $"success: scheduled replication from source fs={Fs} => target fs={target} path={PlainText.Name(queued.File.Path)}"
                 : $"error: {queued.File.Path}: the master has not answered"
         );
+        if (isLast && isQueued && (jobs.Count > 0 || Request.From != 0))
+            Lines.Add("info: 'eos service queue clone' lists the jobs until they have ended");
     }
 }
 

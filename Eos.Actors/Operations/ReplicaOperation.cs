@@ -89,12 +89,15 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         if (results.FirstOrDefault(result => result.Why != Errno.None) is { } failed)
             return (new Refusal(failed.Why, $"filesystem {failed.Fs}: {failed.Text}"), null);
 
-        var isQueued =
-            Patience > TimeSpan.Zero
-            && results.Any(result => result.IsPending)
-            && await RunnerProtocol.QueueAsync(Context, service, sequel, Facts.Settings.NodePatience);
-        return (null, isQueued ? $"{service} {sequel.File}" : null);
+        var goesOn = Patience > TimeSpan.Zero && results.Any(result => result.IsPending);
+        return (null, goesOn ? await QueueAsync(service, sequel) : null);
     }
+
+    /// <returns>The name of the job; null: no master has taken it.</returns>
+    private protected async Task<string?> QueueAsync(string service, StoredJob job) =>
+        await RunnerProtocol.QueueAsync(Context, service, job, Facts.Settings.NodePatience)
+            ? $"{service} {job.File}"
+            : null;
 
     /// <summary>Where a new replica or stripe is read from, the first choice first.</summary>
     /// <param name="moves">The source comes last then: a repair of it would bring it back after the move.</param>

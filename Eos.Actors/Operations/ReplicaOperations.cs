@@ -88,7 +88,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
     }
 }
 
-/// <summary>`file verify`.</summary>
+/// <summary>`file verify`. With an option that corrects, glances or paces, filesystems do not answer.</summary>
 public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
@@ -112,6 +112,15 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
         if (request.Corrects != 0)
             asked = [asked[0]]; // several could say several things
         var text = Capability(path, found.Parent, found.Record, serving);
+        if (request is { Corrects: 0, Glance: false, Rate: 0 })
+        {
+            var job = await RepairAsync(found.Record, asked, text);
+            return new Arranged(
+                Op,
+                [.. asked.Select(fs => new ReplicaWork(ReplicaDeed.Verify, fs, null) { Job = job })]
+            );
+        }
+
         Context.Order([
             .. asked.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: !request.Glance)
             {
@@ -120,6 +129,16 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
             }),
         ]);
         return new Arranged(Op, [.. asked.Select(fs => new ReplicaWork(ReplicaDeed.Verify, fs, null))]);
+    }
+
+    /// <summary>What a filesystem can't repair, the service may make on another.</summary>
+    /// <returns>The job that goes on; null: none does.</returns>
+    private async Task<string?> RepairAsync(FileRecord file, ImmutableArray<FsId> places, string capability)
+    {
+        var orders = places.Select(fs => new ReplicaOrder(fs, Op, OrderKind.Repair, file.Id, capability));
+        var sequel = new StoredJob(file.Id, "", "verify and repair", file.Open, Op);
+        var (failure, job) = await AwaitOrdersAsync([.. orders], RunnerProtocol.Repair, sequel);
+        return failure is null ? job : await QueueAsync(RunnerProtocol.Repair, sequel);
     }
 }
 

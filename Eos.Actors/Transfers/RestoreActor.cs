@@ -194,6 +194,9 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             );
         else
         {
+            // what a command finds counts as a scanner's finding does
+            if (job is { Task: RestoreTask.Heal, Order.Token: 0 } && x.Verdict.Kind is { } fault)
+                Context.Parent.Tell(new FilesystemProtocol.ScanFound(job.File, fault));
             if (job.Task == RestoreTask.Heal && x.Outcome is RestoreOutcome.Made or RestoreOutcome.Good)
                 Context.Parent.Tell(new FilesystemProtocol.MadeGood(job.File));
             if (job.Order is { } order)
@@ -212,6 +215,15 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             Context.Parent.Tell(new FilesystemProtocol.Examined(order.File));
         if (x.Outcome == RestoreOutcome.Failed && order.Lease == TimeSpan.Zero)
             LogFailure(x);
+        if (order is { Kind: OrderKind.Repair, Token: 0 })
+            ReportGuess(x);
+    }
+
+    /// <summary>A stripe without a record is made as the one that seems missing: the master checks that.</summary>
+    private void ReportGuess(RestoreEnd x)
+    {
+        if (x is { Job.IsStripe: true, Outcome: RestoreOutcome.Made, Verdict.Stripe: null })
+            Context.Parent.Tell(new FilesystemProtocol.LeftBad(x.Job.File, ReplicaFault.Broken));
     }
 
     private void Report(RestoreEnd x)
@@ -238,9 +250,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             return;
         if (x is { Outcome: RestoreOutcome.Failed, Verdict.Kind: { } left })
             Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, left));
-        // A stripe without a record is made as the one that seems to be missing: the master sees whether it was.
-        if (job.IsStripe && x is { Outcome: RestoreOutcome.Made, Verdict.Stripe: null })
-            Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, ReplicaFault.Broken));
+        ReportGuess(x);
         AnswerAskers(job.File);
         if (_foundMeanwhile.Remove(job.File, out var again) && (again.IsAwaited || x.Outcome == RestoreOutcome.Made))
             TakeFinding(again);

@@ -181,6 +181,8 @@ internal static class FsckCommand
                     .PagesAsync(session, "fsck", "clean_orphans", options, cancel)
                     .CountAsync(cancel);
                 session.Out.WriteLine($"success: scheduled the deletion of {count} orphans");
+                if (count > 0)
+                    session.Out.WriteLine("info: 'eos service queue fsck' lists the jobs until they have ended");
                 return 0;
             }
         );

@@ -92,7 +92,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance)
         await SaysAsync($"fsid={space.Filesystems[0]} tag=\"orphans_n\" count=1 fxid={file.Id}", "fsck report -a -i");
         Assert.Contains("of 0 orphans", await MustAsync("fsck clean_orphans --fsid 9999"));
         Assert.True(File.Exists(path));
-        Assert.Contains("of 1 orphans", await MustAsync("fsck clean_orphans"));
+        Assert.Contains("of 1 orphans\ninfo: 'eos service queue fsck'", await MustAsync("fsck clean_orphans"));
         await SaysAsync("^$", "fsck report --error orphans_n");
         Assert.False(File.Exists(path));
     }

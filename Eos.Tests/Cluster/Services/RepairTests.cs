@@ -80,9 +80,22 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         var bad = file.Content.Locations[0];
         await MustAsync($"fs config {bad} configstatus=ro");
         space.Damage(bad, file);
-        await MustAsync($"file verify {space.PathOf("f")}");
+        Assert.Contains($"'eos service queue repair {file.Id}'", await MustAsync($"file verify {space.PathOf("f")}"));
 
         await space.WholeAsync(bad);
+    }
+
+    [Fact]
+    public async Task Verify_returns_when_the_replica_is_repaired()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var file = await space.PutAsync("f");
+        var path = space.OnDisk(file.Content.Locations[0], file);
+        var right = await File.ReadAllBytesAsync(path);
+        space.Damage(file.Content.Locations[0], file);
+
+        Assert.DoesNotContain("not done yet", await MustAsync($"file verify {space.PathOf("f")}"));
+        Assert.Equal(right, await File.ReadAllBytesAsync(path));
     }
 
     [Fact]

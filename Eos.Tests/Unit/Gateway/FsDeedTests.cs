@@ -58,7 +58,8 @@ public sealed class FsDeedTests
             return [new RunnerProtocol.JobsChanged("master")];
         };
         Assert.Equal(
-            "success: scheduled replication from source fs=1 => target fs=2 path=/eos/dev/a",
+            "success: scheduled replication from source fs=1 => target fs=2 path=/eos/dev/a\n"
+                + "info: 'eos service queue clone' lists the jobs until they have ended",
             Lines("fs clone 1 2")
         );
         var job = Assert.Single(queued);
