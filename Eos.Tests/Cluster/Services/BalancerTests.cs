@@ -53,6 +53,8 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
         await MustAsync($"geosched disabled add far plct {space.Name}.0");
         Assert.All(await space.PutManyAsync(10, Size), file => Assert.DoesNotContain(far, file.Content.Locations));
 
+        await SaysAsync($"fsid={far} placement=off", $"geosched show tree {space.Name}.0 -m");
+
         await MustAsync($"geosched disabled rm far plct {space.Name}.0");
         await BalanceAsync(space, "geobalancer", "threshold=5");
         await Eventually.Is(

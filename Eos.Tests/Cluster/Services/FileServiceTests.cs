@@ -61,6 +61,9 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
 
         var counted = await SaysAsync("repdelta:-1=1 ", "inspector -l -m");
         Assert.Contains("tag=user::bytes::disk username=root uid=0 bytes=5000", counted);
+        Assert.Contains("tag=group::bytes::disk groupname=root gid=0 bytes=5000", counted);
+        Assert.Matches("tag=user::cost::disk username=root uid=0 cost=[0.]+ price=20[0.]* currency=EOS", counted);
+        Assert.Contains("tag=birthtime::files bin=0 value=1", counted);
         Assert.Contains("tag=size::files bin=1048576 value=1", counted);
         Assert.Equal(
             $"fxid:{file.Id} layoutid:{file.Content.Layout} repdelta:-1\n",

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
@@ -14,7 +15,10 @@ namespace Eos.Tests.Unit.Services;
 public sealed class LargeViewTests(ITestOutputHelper output)
 {
     private const int Filesystems = 10_000,
-        GroupSize = 20;
+        GroupSize = 20,
+        MostTries = 50;
+
+    private static readonly TimeSpan LongestStep = TimeSpan.FromMilliseconds(100);
 
     [Theory]
     [InlineData("balancer")]
@@ -22,7 +26,7 @@ public sealed class LargeViewTests(ITestOutputHelper output)
     [InlineData("geobalancer")]
     public void A_round_of_a_balancer_takes_memory_in_proportion_to_the_view(string name)
     {
-        var facts = FactsWith(name);
+        var facts = FactsWith([name], hasTrouble: false);
         Assert.NotEmpty(Create(name).Sources(facts));
 
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -34,31 +38,70 @@ public sealed class LargeViewTests(ITestOutputHelper output)
         Assert.InRange(bytes, 0, 32 << 20);
     }
 
-    private static IService Create(string name) =>
-        new IService[] { new FilesystemBalancer(), new GroupBalancer(), new GeoBalancer() }.Single(service =>
-            service.Name == name
+    /// <summary>One node is dead and one is drained, each with a filesystem in every group.</summary>
+    [Fact]
+    public void A_step_of_every_service_takes_under_100_ms_and_32_MiB()
+    {
+        var facts = FactsWith(
+            ["balancer", "groupbalancer", "geobalancer", "groupdrainer", "lru", "inspector"],
+            hasTrouble: true
         );
+        foreach (var (index, service) in Services().Index())
+        {
+            // the best try counts: the first is compiled, and other tests run meanwhile
+            var step = Measure(service, facts);
+            for (var tries = 1; tries < MostTries && (tries < 3 || step.Time >= LongestStep); tries++)
+                step = new[] { step, Measure(Services()[index], facts) }.MinBy(one => one.Time);
 
-    private static ServiceFacts FactsWith(string balancer)
+            output.WriteLine($"{service.Name}: {step.Time.TotalMilliseconds:F0} ms, {step.Bytes >> 20} MiB");
+            Assert.True(step.Time < LongestStep && step.Bytes < 32 << 20, $"{service.Name} takes {step}");
+        }
+    }
+
+    private static IService[] Services() => ServiceTable.OfFiles(TimeSpan.FromSeconds(30));
+
+    /// <summary>What the runner asks of a service at a tick.</summary>
+    private static (TimeSpan Time, long Bytes) Measure(IService service, ServiceFacts facts)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var clock = Stopwatch.StartNew();
+        service.Width(facts);
+        _ = service.Sources(facts).ToList();
+        service.Revise(facts);
+        return (clock.Elapsed, GC.GetAllocatedBytesForCurrentThread() - before);
+    }
+
+    private static IService Create(string name) => Services().Single(service => service.Name == name);
+
+    private static ServiceFacts FactsWith(string[] switches, bool hasTrouble)
     {
         var now = SystemClock.Instance.Now;
-        var instance = InstanceState.Empty.With(
-            ViewConfiguration.Section,
-            ViewConfiguration.KeyOf("dev", ViewConfiguration.Space, "default", balancer),
-            "on"
+        var reports = Enumerable.Range(0, Filesystems).Select(fs => ReportOf(fs, now)).ToList();
+        var dead = OnNode("node0");
+        var revision = Revision.None;
+        foreach (var name in switches)
+        {
+            var key = ViewConfiguration.KeyOf("dev", ViewConfiguration.Space, "default", name);
+            revision = revision.And(ViewConfiguration.Section, key, "on");
+        }
+
+        foreach (var fs in dead.Concat(OnNode("node1")))
+            revision = revision
+                .Named(fs)
+                .With(fs.Id, FsConfiguration.StatusKey, dead.Contains(fs) ? "draindead" : "drain")
+                .With(fs.Id, DrainStatus.StateKey, DrainStatus.Draining);
+        var configuration = new InstanceInMemory();
+        configuration.Answer(new InstanceProtocol.Change(default, _ => revision), now);
+        var instance = configuration.State;
+        var view = reports.Aggregate(ViewState.Empty.Apply(ViewConfiguration.Parse(instance)), (some, report) =>
+            some.Apply(report, now)
         );
-        var view = Enumerable
-            .Range(0, Filesystems)
-            .Aggregate(ViewState.Empty.Apply(ViewConfiguration.Parse(instance)), (some, fs) =>
-                some.Apply(ReportOf(fs, now), now)
-            );
         var places = new Places(view, now, TimeSpan.FromMinutes(1), ImmutableHashSet<FsId>.Empty);
-        return new ServiceFacts(
-            places,
-            instance,
-            [],
-            ServiceSettings.From(new Settings(Settings.Reference, "eos.services"))
-        );
+        var settings = ServiceSettings.From(new Settings(Settings.Reference, "eos.services"));
+        return new ServiceFacts(places, instance, [.. dead.Select(fs => fs.Id)], settings);
+
+        List<FstProtocol.FsIdentity> OnNode(string node) =>
+            [.. reports.Select(report => report.Identity).Where(fs => hasTrouble && fs.Node == $"{node}:8001")];
     }
 
     /// <summary>Every second group, and one site, are fuller than the others.</summary>

@@ -1,0 +1,102 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Services;
+using Eos.Tests.Support;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Services;
+
+/// <summary>What services make of a view of three groups, each with one filesystem.</summary>
+public sealed class ViewPlanTests
+{
+    private static readonly FsId First = new(1);
+
+    /// <summary>Filled to 80, 50 and 20 per cent. The fullest has most bytes free.</summary>
+    private static readonly (ulong Capacity, ulong Free)[] Disks = [(10_000, 2000), (2000, 1000), (500, 400)];
+
+    private readonly NamespaceInMemory _eos = new() { View = ViewState.Empty };
+    private readonly FilesystemDrain _drain = new();
+    private ulong _reports;
+
+    public ViewPlanTests() => Report(openForWrite: 0);
+
+    [Theory]
+    [InlineData("engine=std", "default.0", "default.2")]
+    [InlineData("engine=minmax", "", "")]
+    [InlineData("engine=minmax min_threshold=30 max_threshold=40", "default.0 default.1", "default.2")]
+    [InlineData("engine=freespace", "default.1 default.2", "default.0")]
+    [InlineData("engine=freespace blocklist=default.0", "default.2", "default.1")]
+    public void The_engine_of_the_group_balancer_says_who_gives_and_who_takes(string keys, string over, string under)
+    {
+        foreach (var key in keys.Split(' '))
+            Administer("space", "default", $"space.groupbalancer.{key}");
+
+        var plan = FillLevels.PlanGroups(_eos.Facts.Places, "default");
+
+        Assert.Equal(over, string.Join(' ', plan.Over.Select(group => group.Name).Order()));
+        Assert.Equal(under, string.Join(' ', plan.Under.Select(group => group.Name).Order()));
+    }
+
+    [Fact]
+    public void A_drain_that_moves_nothing_stalls_and_expires()
+    {
+        Administer("fs", $"{First}", "configstatus=drain");
+        Assert.Equal(DrainStatus.Draining, Tick(TimeSpan.Zero));
+        Assert.Equal(DrainStatus.Draining, Tick(TimeSpan.FromSeconds(1)));
+        Assert.Equal(DrainStatus.Stalling, Tick(TimeSpan.FromMinutes(11)));
+        Assert.Equal(DrainStatus.Expired, Tick(TimeSpan.FromDays(1)));
+    }
+
+    [Fact]
+    public void A_dead_disk_is_not_drained_while_an_upload_to_it_is_open()
+    {
+        Administer("fs", $"{First}", "configstatus=draindead");
+        for (var i = 0; i < 4; i++)
+            Assert.Equal(DrainStatus.Draining, Tick(TimeSpan.FromSeconds(1), openForWrite: 1, findsNothing: true));
+
+        Assert.Equal(DrainStatus.Drained, Tick(TimeSpan.FromSeconds(1), findsNothing: true));
+    }
+
+    private void Administer(string noun, string name, string setting) =>
+        Assert.IsType<Report>(_eos.Do(h => new Administer(h, noun, "config", [name, setting], NoOptions)));
+
+    /// <returns>The state of the first filesystem's drain.</returns>
+    private string Tick(TimeSpan later, uint openForWrite = 0, bool findsNothing = false)
+    {
+        _eos.Now += later;
+        Report(openForWrite);
+        var settings = ServiceSettings.From(new Settings(Eos.Kernel.Settings.Reference, "eos.services"));
+        var facts = new ServiceFacts(_eos.Facts.Places, _eos.Instance.State, [], settings);
+        facts = facts with { AwaySince = facts.AwaySince.Add(First, _eos.Now) };
+        foreach (var source in _drain.Sources(facts).Where(_ => findsNothing))
+            source.Ended!(default);
+
+        var revision = _drain.Revise(facts);
+        _eos.Instance.Answer(new InstanceProtocol.Change(_eos.HeadOfAnother().Op, _ => revision), _eos.Now);
+        return DrainStatus.Of(_eos.View.Filesystems[First].Configured).State;
+    }
+
+    private void Report(uint openForWrite)
+    {
+        foreach (var (i, (capacity, free)) in Disks.Index())
+        {
+            var report = new FstProtocol.FsReport(
+                new(new FsId((uint)i + 1), $"uuid-{i}", $"node{i}", 8001, "/disk", "default", $"default.{i}", "here"),
+                FstProtocol.ConfigStatus.ReadWrite,
+                new FstProtocol.FsHealth(FstProtocol.BootStatus.Booted, Errno.None, ""),
+                new FstProtocol.FsUsage(capacity, free, 0, 100, 100, 0),
+                FstProtocol.FsLoad.Idle with
+                {
+                    OpenForWrite = openForWrite,
+                },
+                1,
+                ++_reports,
+                _eos.Now
+            );
+            _eos.View = _eos.View.Apply(report, _eos.Now);
+        }
+    }
+}
