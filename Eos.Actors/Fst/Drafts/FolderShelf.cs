@@ -8,6 +8,9 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
     private readonly IVolume _volume = disk.Volume;
     private readonly string _folder = Path.Combine(disk.Root, ".eosdrafts");
 
+    /// <summary>The filesystem has admitted a transfer, so it has found its disk.</summary>
+    public bool IsAttached { get; init; }
+
     public Guid Boot => _volume.Boot;
 
     public ulong Room
@@ -55,7 +58,7 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
     /// <summary>A node that has just started does not know yet whether its disk is mounted.</summary>
     private void CreateFolder()
     {
-        if (!_volume.Exists(Path.Combine(disk.Root, FolderDisk.UuidLabel)))
+        if (!IsAttached && !_volume.Exists(Path.Combine(disk.Root, FolderDisk.UuidLabel)))
             throw new DiskFault(Errno.NoDevice, $"{disk.Root} has no label: its disk is not mounted");
 
         _volume.CreateFolder(_folder);

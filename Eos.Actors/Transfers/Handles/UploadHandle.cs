@@ -27,6 +27,8 @@ internal sealed class UploadHandle(
     /// <summary>Bytes below were there when the client came back after its connection had broken.</summary>
     private long _resumedAt = writer.Length;
 
+    private FolderShelf Shelf => new(_to.Gate.Disk) { IsAttached = true };
+
     public override long Length => writer.Length;
 
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
@@ -42,7 +44,7 @@ internal sealed class UploadHandle(
         if (Failure is not null)
             return Failure;
         if (at > Length)
-            return (_early ??= new EarlyBytes(_to.Gate.Drafts, Capability.Open)).Keep(at, bytes);
+            return (_early ??= new EarlyBytes(Shelf, Capability.Open)).Keep(at, bytes);
         var known = (int)Math.Min(Length - at, bytes.Length);
         if (known > 0 && at + known > _resumedAt)
             return new TransferRefusal(
