@@ -25,19 +25,6 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>Ports of a node; 0: not bound, or no such role.</summary>
-public sealed record NodePorts(int Remoting, int Mgm, int Fst, int Redis)
-{
-    /// <summary>Names by `root://`.</summary>
-    public int Root { get; init; }
-
-    /// <summary>Contents of files by `root://`.</summary>
-    public int RootFst { get; init; }
-
-    /// <summary>Both also take `roots://`.</summary>
-    public bool HasRootTls { get; init; }
-}
-
 /// <summary>
 /// One life of a node's actor system, in the order in which it comes up: doors, which refuse; the member of the group;
 /// the session and the cluster; keys, directories and gateway; the filesystems. It ends with the actor system.
@@ -219,7 +206,10 @@ internal sealed class Incarnation(
             Host = HostSettings.IsLoopback(settings.Host) ? null : settings.Host,
         };
         _doors = await HttpDoors.StartAsync(
-            Http,
+            Http with
+            {
+                Dav = DavSettings.From(new Settings(system.Settings.Config, "eos.dav")),
+            },
             _roles.Contains(EosNode.Mgm) ? () => Client : null,
             data,
             Health,
@@ -236,6 +226,8 @@ internal sealed class Incarnation(
         {
             Root = _doors.RootPort,
             RootFst = _doors.RootFstPort,
+            Dav = _doors.DavPorts.Plain,
+            SecureDav = _doors.DavPorts.Secure,
             HasRootTls = Http.Tls is not null,
         };
         SayIfMoved(root.Port, Ports.Root);

@@ -66,6 +66,7 @@ internal static class SettingsCheck
             ("eos.namespace", DirectorySettings.From),
             ("eos.namespace", WakeSettings.From),
             ("eos.namespace.memory", MemorySettings.From),
+            ("eos.dav", DavSettings.From),
             ("eos.views", ViewSettings.From),
             ("eos.services", ServiceSettings.From),
             ("eos.upkeep", UpkeepSettings.From),

@@ -194,7 +194,11 @@ public static partial class GatewayProtocol
     /// </summary>
     public sealed record Listing(OpId Op, ImmutableArray<Entry> Entries, bool More) : IFinal;
 
-    public sealed record Status(OpId Op, string Path, Entry Entry) : IFinal;
+    public sealed record Status(OpId Op, string Path, Entry Entry) : IFinal
+    {
+        /// <summary>The path without links, if the stored state was asked for; else empty.</summary>
+        internal string RealPath { get; init; } = "";
+    }
 
     /// <param name="Path">Of a detached file: the name that it had.</param>
     /// <param name="Parent">0: the file is detached, it was removed and waits for its replicas to be deleted.</param>

@@ -61,6 +61,9 @@ public static partial class GatewayProtocol
 
         /// <summary>Why it asks, for the logbook; empty: it does not say, and nothing is written there.</summary>
         public string Comment { get; init; } = "";
+
+        /// <summary>The locks of WebDAV that it holds, with blanks between.</summary>
+        internal string LockIds { get; init; } = "";
     }
 
     /// <summary>

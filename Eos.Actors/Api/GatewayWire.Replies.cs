@@ -71,8 +71,9 @@ public static partial class GatewayWire
                 {
                     w.Text(2, m.Path);
                     w.Part(3, EntryShape, m.Entry);
+                    w.Text(4, m.RealPath);
                 },
-                r => new Status(OpOf(r), r.Text(2), r.Part(3, EntryShape))
+                r => new Status(OpOf(r), r.Text(2), r.Part(3, EntryShape)) { RealPath = r.Text(4) }
             ),
             Reply<FileInformation>(
                 "gw.r.file",

@@ -23,6 +23,7 @@ public static partial class GatewayWire
             w.Text(10, v.Ticket);
             w.Text(11, v.Door);
             w.Text(20, v.Comment);
+            w.Text(21, v.LockIds);
         },
         r => new Claim(r.UInt32(1), r.UInt32(2), r.Text(3), r.Text(4), r.Text(5))
         {
@@ -33,6 +34,7 @@ public static partial class GatewayWire
             Ticket = r.Text(10),
             Door = r.Text(11),
             Comment = r.Text(20),
+            LockIds = r.Text(21),
         }
     );
 

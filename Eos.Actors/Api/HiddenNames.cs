@@ -27,6 +27,11 @@ public static class HiddenNames
     public static bool IsAtomic(string name) =>
         name.Length > Atomic.Length && name.StartsWith(Atomic, StringComparison.Ordinal);
 
+    internal static bool IsHidden(string name) => IsVersions(name) || IsAtomic(name);
+
+    /// <summary>The directory that has the parts of an upload of a file of this name, until all are there.</summary>
+    internal static string PartsOf(string file) => $"{Atomic}{file}.parts";
+
     /// <summary>What a version of these bytes is called: when they were last changed, and their file.</summary>
     public static string VersionOf(FileRecord file) =>
         string.Create(CultureInfo.InvariantCulture, $"{file.Times.Changed.Seconds}.{file.Id}");

@@ -48,6 +48,12 @@ public sealed record Caller(uint Uid, uint Gid)
     /// <summary>Rights that come from a token and take the place of all others; null: none.</summary>
     public TokenGrant? Token { get; init; }
 
+    /// <summary>Seconds since 1970, by which locks of WebDAV are judged. 0: a step that no lock holds up.</summary>
+    internal long AsksAt { get; init; }
+
+    /// <summary>The locks of WebDAV that the request names, with blanks between.</summary>
+    internal string LockIds { get; init; } = "";
+
     /// <summary>As all roles: not with a token, which says all that its bearer may do.</summary>
     public bool IsRoot => Uid == 0 && Token is null;
 

@@ -71,6 +71,8 @@ public static class CallerWire
             w.Text(10, v.Auth);
             w.Parts(13, RuleShape, v.SpaceRules);
             w.Parts(14, LinkedShape, v.Links);
+            w.UInt(15, (ulong)v.AsksAt);
+            w.Text(16, v.LockIds);
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
@@ -83,6 +85,8 @@ public static class CallerWire
             Auth = r.Text(10),
             SpaceRules = r.Parts(13, RuleShape),
             Links = r.Parts(14, LinkedShape),
+            AsksAt = (long)r.UInt(15),
+            LockIds = r.Text(16),
         }
     );
 

@@ -6,7 +6,7 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// The one place that decides who may do what: in a directory, and with one of its entries where one is given. Denied
-/// reads are EACCES, all others EPERM; null: allowed.
+/// reads are EACCES, all others EPERM, or EBUSY for a lock of WebDAV; null: allowed.
 /// <para>
 /// Root may all. A right comes from the mode bits of the directory or from its rules; `!` takes it away from both. The
 /// rules are those of the directory's `sys.acl` and of the file's, and of one `user.acl`: the file's where the file has
@@ -78,13 +78,27 @@ public static class AccessRules
         return ReferenceEquals(all, directory.Attributes) ? directory.Acl : EntryAcl.Parse(all);
     }
 
-    private static Refusal? Judge(Caller caller, DirectoryRecord directory, Intent intent, Owner? of, FileRecord? file)
+    private static Refusal? Judge(
+        Caller caller,
+        DirectoryRecord directory,
+        Intent intent,
+        Owner? of,
+        FileRecord? file
+    ) => JudgeRights(caller, directory, intent, of, file) ?? DavRules.Against(caller, directory, intent, file);
+
+    private static Refusal? JudgeRights(
+        Caller caller,
+        DirectoryRecord directory,
+        Intent intent,
+        Owner? of,
+        FileRecord? file
+    )
     {
         if (caller.IsRoot)
             return null;
         if (caller.Token is { Issuer: { } issuer })
         {
-            var refusalOfIssuer = Judge(WithoutToken(issuer, caller), directory, intent, of, file);
+            var refusalOfIssuer = JudgeRights(WithoutToken(issuer, caller), directory, intent, of, file);
             if (refusalOfIssuer is not null)
                 return refusalOfIssuer;
         }

@@ -45,20 +45,24 @@ public static class AttributeRules
     public static Decision SetAttributes(DirectoryState s, SetAttributes c, Facts facts)
     {
         var (attributes, file, refusal) = Find(s, c);
-        refusal ??= AgainstKeys(s, c, file) ?? AgainstValues(c, attributes);
+        var isOfDav = c.Removed.IsEmpty && !c.Set.IsEmpty && c.Set.Keys.All(DavRules.IsKey);
+        refusal ??= AgainstKeys(s, c, file, isOfDav);
+        if (refusal is null && isOfDav)
+            (c, refusal) = DavRules.Resolve(s.Self!, file, c, facts.Now);
+        refusal ??= AgainstValues(c, attributes);
         refusal ??= AgainstSize(attributes, attributes.RemoveRange(c.Removed).SetItems(c.Set));
         if (refusal is not null)
             return c.Refuse(refusal);
         return Decision.Accept(new AttributesChanged(c.StampAt(facts), c.Name, c.Set, c.Removed), c.Done());
     }
 
-    private static Refusal? AgainstKeys(DirectoryState s, SetAttributes c, FileRecord? file)
+    private static Refusal? AgainstKeys(DirectoryState s, SetAttributes c, FileRecord? file, bool isOfDav)
     {
         foreach (var key in c.Set.Keys.Concat(c.Removed))
         {
             if (!IsKey(key))
                 return new Refusal(Errno.Invalid, $"'{key}' is no attribute: sys.… and user.… are");
-            if (OwnershipRules.ChangeAttribute(c.Call.Caller, s.Self!, file, key) is { } denied)
+            if (!isOfDav && OwnershipRules.ChangeAttribute(c.Call.Caller, s.Self!, file, key) is { } denied)
                 return denied;
         }
         return null;
@@ -169,9 +173,8 @@ public static class AttributeRules
     {
         if ((parent.Mode & Permission.Inherit) == 0)
             return ImmutableSortedDictionary<string, string>.Empty;
-        return HiddenNames.IsVersions(name) || HiddenNames.IsAtomic(name)
-            ? parent.Attributes.RemoveRange(NotOfHidden)
-            : parent.Attributes;
+        var attributes = parent.Attributes.RemoveRange(parent.Attributes.Keys.Where(DavRules.IsKey));
+        return HiddenNames.IsHidden(name) ? attributes.RemoveRange(NotOfHidden) : attributes;
     }
 
     private static readonly string[] NotOfHidden =

@@ -36,7 +36,7 @@ public static class ChildRules
             OwnershipRules.OwnerOfNew(c.Call.Caller, parent),
             c.Mode is { } wanted ? (wanted & 0x3ff) | Permission.Inherit : parent.Mode,
             Times.At(facts.Now),
-            AttributeRules.Inherited(parent, c.Name)
+            DavRules.PassOn(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
         return Decision.Accept(
             new ChildAdded(c.StampAt(facts), c.Name, seed),

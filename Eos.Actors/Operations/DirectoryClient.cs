@@ -48,12 +48,12 @@ public partial class DirectoryClient(
 
     /// <summary>Who asks, with what spaces say of the rules in directories.</summary>
     protected Caller Caller =>
-        _caller ??= facts.View().Configuration.SpaceRules(facts.Settings.Usual.Space) is { IsEmpty: false } rules
-            ? who.Caller with
-            {
-                SpaceRules = rules,
-            }
-            : who.Caller;
+        _caller ??= who.Caller with
+        {
+            SpaceRules = facts.View().Configuration.SpaceRules(facts.Settings.Usual.Space),
+            AsksAt = facts.Now.Seconds,
+            LockIds = head.Claim.LockIds,
+        };
 
     /// <summary>This request's operation, for changes that must happen once.</summary>
     protected DirectoryProtocol.Call Call => new(head.Op, head.AnsweredBelow, Caller);

@@ -93,7 +93,7 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
         var entry = found is FoundFile file
             ? EntryListing.ToEntry(file.Entry.Name, file.Record)
             : EntryListing.ToEntry(path.Name, ((FoundDirectory)found).Record, ((FoundDirectory)found).Tree.Bytes);
-        return new Status(Op, path.ToString(), entry);
+        return new Status(Op, path.ToString(), entry) { RealPath = request.IsOfStored ? $"{found.Path}" : "" };
     }
 }
 

@@ -116,7 +116,9 @@ public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdent
             CultureInfo.InvariantCulture,
             $"{times.Born.Seconds}.{times.Born.NanosecondOfSecond:000000000}"
         );
-        var hidden = attributes.Keys.Where(key => key.StartsWith("sys.", StringComparison.Ordinal));
+        var hidden = attributes.Keys.Where(key =>
+            key.StartsWith("sys.", StringComparison.Ordinal) && !WriteLock.IsKey(key)
+        );
         return new AttributeList(
             Op,
             path.ToString(),

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Writes a replica or stripe that is made from others. A large one in the background pauses for users.</summary>
+/// <summary>Writes a replica or stripe that is made from others. Large background work pauses for users.</summary>
 internal static class Copier
 {
     /// <summary>The copy is on stable storage when it returns; after a failure nothing is left of it.</summary>

@@ -12,6 +12,12 @@ internal sealed record CallerProof(string Protocol, string Host, ClientIdentity 
     /// <summary>The token of this request, which counts instead of the login's. Empty: none.</summary>
     public string Token { get; init; } = "";
 
+    /// <summary>The key of a gateway, which a rule maps to a user. Empty: none.</summary>
+    public string Key { get; init; } = "";
+
+    /// <summary>The locks of WebDAV that the request names, with blanks between.</summary>
+    public string LockIds { get; init; } = "";
+
     /// <summary>The application, for statistics and limits. Empty: the node's default.</summary>
     public string App { get; init; } = "";
 

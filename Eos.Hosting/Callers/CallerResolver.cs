@@ -23,6 +23,8 @@ internal sealed class CallerResolver(TicketSigner? tickets)
             Door = own.Door.Length == 0 ? "" : proof.Protocol,
             Token = proof.Token.Length > 0 ? proof.Token : identity.Token,
             Ticket = "",
+            Key = proof.Key.Length > 0 ? proof.Key : own.Key,
+            LockIds = proof.LockIds,
             RoleUid = proof.RoleUid ?? own.RoleUid,
             RoleGid = proof.RoleGid ?? own.RoleGid,
         };

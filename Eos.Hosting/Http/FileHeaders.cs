@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Admin;
+using Eos.Gateway;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 
@@ -16,6 +17,20 @@ internal static class FileHeaders
     {
         var content = checksum.Hex.Length > 0 ? checksum.Hex : modified.ToString();
         return string.Create(CultureInfo.InvariantCulture, $"\"{file.Inode}:{content}\"");
+    }
+
+    /// <summary>Null: a directory, which has none.</summary>
+    public static string? Tag(GatewayProtocol.Entry entry) =>
+        entry.Kind == GatewayProtocol.EntryKind.Directory
+            ? null
+            : Tag(new FileId(entry.Id), entry.Checksum, entry.Attributes.Times.Modified);
+
+    /// <summary>The stored checksum as ownCloud's clients read it.</summary>
+    public static void WriteOwnCloudSum(HttpResponse response)
+    {
+        if (DigestHeader.Read(response.Headers["Digest"].ToString()) is [var sum, ..])
+            response.Headers["OC-Checksum"] =
+                $"{DigestHeader.Name(sum.Type).Replace("-", "").ToUpperInvariant()}:{sum.Hex}";
     }
 
     public static void Write(HttpResponse response, FileId file, Checksum checksum, Instant modified)

@@ -1,7 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
+using Eos.Host.XRootD;
 using Eos.Identity;
+using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
@@ -13,6 +15,25 @@ namespace Eos.Host.Http;
 internal static class HttpCaller
 {
     private const string Bearer = "Bearer ";
+
+    private static readonly OwnerNames Users = new();
+
+    /// <summary>
+    /// The same with what a web front end says: its key, and the user for whom it asks. The gateway lets only sudoers
+    /// act for others.
+    /// </summary>
+    /// <exception cref="EosException">EACCES: there is no such user.</exception>
+    public static async ValueTask<CallerProof> ReadWithFrontEndAsync(HttpContext http)
+    {
+        var headers = http.Request.Headers;
+        var proof = Read(http) with { Key = headers["X-Gateway-Authorization"].ToString() };
+        if (proof.Key.Length == 0 || headers["Remote-User"].ToString().Split('@')[0] is not { Length: > 0 } name)
+            return proof;
+
+        var users = await Users.ReadAsync();
+        var uid = users.Uid(name) ?? throw new EosException(Errno.AccessDenied, $"Remote-User: no user '{name}'");
+        return proof with { RoleUid = uid, RoleGid = users.Find(users.User(uid))?.Gid ?? VirtualIdentity.NobodyId };
+    }
 
     public static CallerProof Read(HttpContext http)
     {

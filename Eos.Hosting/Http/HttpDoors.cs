@@ -10,9 +10,7 @@ using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -25,7 +23,6 @@ namespace Eos.Host.Http;
 public sealed class HttpDoors : IAsyncDisposable
 {
     private const int BlocksKept = 256;
-    private const long PipeBlocks = 4;
     private const int LeastThreads = 32;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private readonly HttpMeter _meter = new();
@@ -34,6 +31,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private readonly List<RootListener> _listeners = [];
     private readonly StalledReaders _stalled;
     private PeerPort? _peers;
+    private ContentsRelay? _relay;
     private WaitingFiles? _waiting;
     private HandleKeeper? _handles;
 
@@ -53,6 +51,9 @@ public sealed class HttpDoors : IAsyncDisposable
 
     /// <summary>The port of `root://` for contents of files that was bound; 0: none.</summary>
     public int RootFstPort { get; private set; }
+
+    /// <summary>The ports of WebDAV that were bound, without TLS and with it; 0: none.</summary>
+    internal (int Plain, int Secure) DavPorts { get; private set; }
 
     /// <summary>Serves the command line of users at the namespace ports; null until the node has a gateway.</summary>
     internal ClientConversations? Clients { get; set; }
@@ -134,6 +135,7 @@ public sealed class HttpDoors : IAsyncDisposable
         if (_handles is not null)
             await _handles.DisposeAsync();
         _peers?.Dispose();
+        _relay?.Dispose();
         _exporter.Dispose();
         _meter.Dispose();
     }
@@ -149,9 +151,12 @@ public sealed class HttpDoors : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var server = Build(settings, settings.MgmPort, log, _ => { }, settings.Tls);
+        var ports = new NamespacePorts(settings);
+        var server = new KestrelServers(settings, _stalled, log).Build(ports.All);
         var tape = new TapeDoor(client, callers, _meter);
-        var door = new NamespaceDoor(client, callers, _meter, server.Logger);
+        _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout);
+        var contents = new ContentsRequests(_relay, settings.EncryptsContents);
+        var door = new NamespaceDoor(client, callers, contents, _meter, server.Logger);
         var logins = root is null ? null : LoginsOf(settings, root, RootLogOf(server));
         var users = new ClientDoor(() => Clients, logins, server.Logger, server.Lifetime.ApplicationStopping);
         server.UseWebSockets();
@@ -164,8 +169,12 @@ public sealed class HttpDoors : IAsyncDisposable
                 SocketFrames.HttpPath => users.RunAsync(http),
                 "/join" when Join is { } join => join(http),
                 var path when TapeDoor.Serves(path) => tape.RunAsync(http, path),
-                "/eos" => door.RunAsync(http, "/eos"),
-                var path when path.StartsWith("/eos/", StringComparison.Ordinal) => door.RunAsync(http, path),
+                var path when NamespaceCall.IsWithin(path, "/eos") => door.RunAsync(http, path, ports.IsDav(http)),
+                "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => door.RunAsync(
+                    http,
+                    "/",
+                    ports.IsDav(http)
+                ),
                 _ => HttpFailure.AnswerForPeopleAsync(
                     http,
                     Errno.NoEntry,
@@ -173,15 +182,16 @@ public sealed class HttpDoors : IAsyncDisposable
                 ),
             }
         );
-        var ports = await StartAsync(server, cancel);
-        TlsPort = ports[Uri.UriSchemeHttps].FirstOrDefault();
+        await StartAsync(server, cancel);
+        TlsPort = ports.Secure?.Number ?? 0;
+        DavPorts = (ports.Dav?.Number ?? 0, ports.SecureDav?.Number ?? 0);
         if (root is not null)
             RootPort = Listen(
                 root.PlaceOfNames(settings.Bind),
                 settings.Connections,
                 ForNames(RootLogOf(server), settings, root, logins!, client, callers, commands)
             );
-        return ports[Uri.UriSchemeHttp].First();
+        return ports.Plain.Number;
     }
 
     private static Authentications LoginsOf(HttpSettings settings, RootSettings root, ILogger log) =>
@@ -217,7 +227,7 @@ public sealed class HttpDoors : IAsyncDisposable
         };
     }
 
-    private int Listen(RootEndPoint place, ConnectionBudget budget, RootPort port)
+    private int Listen(UsualEndPoint place, ConnectionBudget budget, RootPort port)
     {
         var listener = new RootListener(place, port, budget, _stalled.WatchAsync);
         _listeners.Add(listener);
@@ -237,18 +247,18 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var pool = new BlockPool(settings.BlockSize, BlocksKept);
-        var server = Build(
-            settings,
-            settings.FstPort,
-            log,
-            services => services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool)),
-            contents: settings.EncryptsContents ? new ContentsTls(settings, data.Ring) : null
+        var tls = settings.EncryptsContents ? new ContentsTls(settings, data.Ring) : null;
+        var port = new HttpPort(new IPEndPoint(IPAddress.Parse(settings.Bind), settings.FstPort), listen =>
+            tls?.AddTo(listen)
+        );
+        var server = new KestrelServers(settings, _stalled, log).Build([port], services =>
+            services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool))
         );
         var parts = data.With(_peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring }, server.Logger);
         var files = new DataServer(parts, settings.Transfers);
         var handleParts = data.ForHandles(parts, settings.Transfers);
         var handles = _handles = new HandleKeeper(handleParts, data.Filesystems, root?.ResumeTimeout ?? TimeSpan.Zero);
-        var door = new DataDoor(files, handles.Server, BufferSizeOf(settings), data.Clock, _meter, server.Logger);
+        var door = new DataDoor(files, handles.Server, settings.BufferSize, data.Clock, _meter, server.Logger);
         server.Run(http =>
             http.Request.Path.Value switch
             {
@@ -262,14 +272,14 @@ public sealed class HttpDoors : IAsyncDisposable
                 _ => door.RunAsync(http),
             }
         );
-        var port = (await StartAsync(server, cancel)).Single().First();
+        await StartAsync(server, cancel);
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),
                 settings.Connections,
                 ForFiles(RootLogOf(server), settings, root, data, files, handles)
             );
-        return port;
+        return port.Number;
     }
 
     private RootPort ForFiles(
@@ -307,76 +317,15 @@ public sealed class HttpDoors : IAsyncDisposable
         };
     }
 
-    private static long BufferSizeOf(HttpSettings settings) => Math.Max(1 << 20, PipeBlocks * settings.BlockSize);
-
     private Task MetricsAsync(HttpContext http)
     {
         http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
         return http.Response.WriteAsync(_exporter.Write(), http.RequestAborted);
     }
 
-    private WebApplication Build(
-        HttpSettings settings,
-        int port,
-        ILoggerProvider? log,
-        Action<IServiceCollection> more,
-        HttpTlsSettings? tls = null,
-        ContentsTls? contents = null
-    )
-    {
-        var secure = tls is null ? null : HttpTls.CreateOptions(tls);
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        if (log is not null)
-            builder.Logging.AddProvider(log);
-        builder
-            .WebHost.UseKestrelCore()
-            .ConfigureKestrel(kestrel =>
-            {
-                kestrel.AddServerHeader = false;
-                kestrel.AllowSynchronousIO = false;
-                kestrel.AllowHostHeaderOverride = true; // a whole URL in the request line counts (RFC 9112, 3.2.2)
-                kestrel.Limits.MaxRequestBodySize = null;
-                kestrel.Limits.MaxRequestLineSize = 32 * 1024;
-                kestrel.Limits.MaxRequestBufferSize = BufferSizeOf(settings);
-                kestrel.Limits.MaxResponseBufferSize = BufferSizeOf(settings);
-                var rate = settings.MinRate > 0 ? new MinDataRate(settings.MinRate, TimeSpan.FromSeconds(5)) : null;
-                kestrel.Limits.MinRequestBodyDataRate = rate;
-                kestrel.Limits.MinResponseDataRate = rate;
-                kestrel.Limits.RequestHeadersTimeout = settings.ClientTimeout;
-                kestrel.Listen(IPAddress.Parse(settings.Bind), port, listen =>
-                {
-                    Watched(listen);
-                    contents?.AddTo(listen);
-                });
-                if (secure is not null)
-                {
-                    kestrel.Listen(IPAddress.Parse(settings.Bind), tls!.Port, listen =>
-                    {
-                        Watched(listen);
-                        listen.UseHttps(secure);
-                        listen.Use(next => connection => HttpConnections.IdentifyAsync(connection, next));
-                    });
-                }
-            });
-        more(builder.Services);
-        var server = builder.Build();
-        server.Use(HttpConnections.RefuseOrServeAsync);
-        return server;
-
-        void Watched(ListenOptions listen)
-        {
-            listen.Protocols = HttpProtocols.Http1;
-            listen.Use(next => connection => HttpConnections.AdmitAsync(settings.Connections, connection, next));
-            listen.Use(next => connection => _stalled.RunAsync(connection, next));
-        }
-    }
-
-    /// <returns>The ports that were bound, by their schemes.</returns>
-    private async Task<ILookup<string, int>> StartAsync(WebApplication server, CancellationToken cancel)
+    private Task StartAsync(WebApplication server, CancellationToken cancel)
     {
         _servers.Add(server);
-        await server.StartAsync(cancel);
-        return server.Urls.Select(url => new Uri(url)).ToLookup(url => url.Scheme, url => url.Port);
+        return server.StartAsync(cancel);
     }
 }

@@ -41,6 +41,12 @@ public sealed record HttpSettings(
     /// <summary>The data ports move contents by TLS only.</summary>
     internal bool EncryptsContents { get; init; }
 
+    /// <summary>Null: there are no ports of WebDAV.</summary>
+    internal DavSettings? Dav { get; init; }
+
+    /// <summary>Bytes that a transfer keeps in memory at most.</summary>
+    internal long BufferSize => Math.Max(1 << 20, 4L * BlockSize);
+
     /// <summary>What its connections count against.</summary>
     internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 

@@ -1,3 +1,4 @@
+using Eos.Gateway;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
@@ -7,7 +8,11 @@ namespace Eos.Host.Http;
 
 /// <summary>What is at a path when a condition is judged.</summary>
 /// <param name="Tag">Null: a directory, which has none.</param>
-internal sealed record Representation(string? Tag, Instant Modified);
+internal sealed record Representation(string? Tag, Instant Modified)
+{
+    public static Representation Of(GatewayProtocol.Entry entry) =>
+        new(FileHeaders.Tag(entry), entry.Attributes.Times.Modified);
+}
 
 /// <summary>What becomes of a request with conditions.</summary>
 internal enum ConditionOutcome
@@ -31,6 +36,23 @@ internal static class Preconditions
         var headers = request.Headers;
         var dates = headers.IfUnmodifiedSince.Count + (IsRead(request) ? headers.IfModifiedSince.Count : 0);
         return headers.IfMatch.Count + headers.IfNoneMatch.Count + dates > 0;
+    }
+
+    /// <summary>
+    /// Judges the conditions of a request for a change, if it has any, by what is at the path: ESTALE if they do not
+    /// hold. What is returned is the file that they were judged by, which alone may then be changed.
+    /// </summary>
+    public static async Task<FileId?> CheckAsync(NamespaceCall call)
+    {
+        if (!AreAsked(call.Request))
+            return null;
+
+        // without anything there If-Match fails and all others hold
+        var entry = HttpMethods.IsDelete(call.Request.Method)
+            ? await call.Client.StatStoredAsync(call.Path, call.Cancel)
+            : await call.FindAsync(call.Path);
+        IsNotModified(call.Http, entry is null ? null : Representation.Of(entry));
+        return entry is { Kind: GatewayProtocol.EntryKind.File } ? new FileId(entry.Id) : null;
     }
 
     /// <summary>True: the client has it already, and 304 is the answer.</summary>

@@ -25,6 +25,9 @@ internal static class RequestPath
         );
     }
 
+    /// <summary>The same for a URL or an absolute path in a header.</summary>
+    public static string? Of(string target) => Decode(PathOf(target));
+
     /// <summary>The target without its query and, if it has one, the server's name (RFC 9112, section 3.2.2).</summary>
     private static string PathOf(string target)
     {

@@ -64,7 +64,7 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
         var instance = (await root.VersionAsync(cancel)).Instance;
         var call = new Call(
             http,
-            callers.ClientFor(client(), HttpCaller.Read(http)),
+            callers.ClientFor(client(), await HttpCaller.ReadWithFrontEndAsync(http)),
             new StageRequests(root, instance)
         );
         var words = path == Discovery ? [] : path[Api.Length..].TrimEnd('/').Split('/');

@@ -81,6 +81,8 @@ internal sealed class UploadDoor(HandleServer handles)
         response.Headers["X-Eos-File-Id"] = file.File.Value.ToString(CultureInfo.InvariantCulture);
         response.Headers[FstProtocol.SizeHeader] = size.ToString(CultureInfo.InvariantCulture);
         response.StatusCode = status;
+        if (status == StatusCodes.Status201Created)
+            UploadHeaders.Acknowledge(response);
         if (status != StatusCodes.Status204NoContent)
             response.ContentLength = 0;
     }

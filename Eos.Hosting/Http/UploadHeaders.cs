@@ -10,14 +10,14 @@ internal static class UploadHeaders
 {
     /// <summary>
     /// Refused with EINVAL: a request that brings a part of a file which is not there, or names it in the way of
-    /// ownCloud, EOS or the drafts of resumable uploads. The file would be replaced by that part.
+    /// EOS or the drafts of resumable uploads. The file would be replaced by that part.
     /// </summary>
     public static void CheckIsWhole(HttpRequest request)
     {
         var headers = request.Headers;
         var isPart =
             UpdateRange.Find(request) is { First: not 0 }
-            || headers.ContainsKey("OC-Chunked")
+            || headers.ContainsKey(ChunkedUploads.Header)
             || headers.ContainsKey("X-Upload-Range")
             || headers["Upload-Complete"] == "?0"
             || headers["Upload-Incomplete"] == "?1";
@@ -56,7 +56,25 @@ internal static class UploadHeaders
 
     /// <summary>The digests that may be of more than the body.</summary>
     public static List<Checksum> FileSums(HttpRequest request) =>
-        [.. Digests(request, "Digest"), .. Digests(request, "Repr-Digest")];
+        [.. Digests(request, "Digest"), .. Digests(request, "Repr-Digest"), .. OwnCloudSums(request)];
+
+    /// <summary>The time of modification that the client wants, as `eos.mtime` takes it. Empty: none.</summary>
+    public static string Modified(HttpRequest request) =>
+        request.Headers["X-OC-Mtime"].FirstOrDefault() ?? request.Headers["X-Upload-Mtime"].ToString();
+
+    /// <summary>Tells ownCloud's clients that the time was set.</summary>
+    public static void Acknowledge(HttpResponse response)
+    {
+        if (response.HttpContext.Request.Headers.ContainsKey("X-OC-Mtime"))
+            response.Headers["X-OC-MTime"] = "accepted";
+    }
+
+    /// <summary>`OC-Checksum: SHA1:HEX MD5:HEX`.</summary>
+    private static IReadOnlyList<Checksum> OwnCloudSums(HttpRequest request) =>
+        request.Headers["OC-Checksum"].ToString() is var value
+        && DigestHeader.Read(value.Replace(':', '=').Replace(' ', ',')) is { } sums
+            ? sums
+            : throw Invalid($"malformed OC-Checksum header '{value}'");
 
     private static IEnumerable<Checksum> Digests(HttpRequest request, string header) =>
         request

@@ -23,7 +23,7 @@ internal sealed class RootListener
     private readonly WatchConnection _watch;
     private readonly Task _accepting;
 
-    public RootListener(RootEndPoint place, RootPort port, ConnectionBudget budget, WatchConnection watch)
+    public RootListener(UsualEndPoint place, RootPort port, ConnectionBudget budget, WatchConnection watch)
     {
         _budget = new ConnectionBudget(port.Settings.MaxConnections, within: budget);
         _port = port;

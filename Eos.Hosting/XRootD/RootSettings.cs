@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Configuration;
 using Eos.Host.Authentication;
+using Eos.Host.Callers;
 using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
@@ -39,10 +40,10 @@ public sealed record RootSettings(
     /// <summary>Clients give a request up after 60 s without a word.</summary>
     private static readonly TimeSpan MostAnnounceAfter = TimeSpan.FromSeconds(50);
 
-    internal RootEndPoint PlaceOfNames(string bind) =>
+    internal UsualEndPoint PlaceOfNames(string bind) =>
         new(IPAddress.Parse(bind), Port, "eos.root.port", Usual.Value.Port);
 
-    internal RootEndPoint PlaceOfFiles(string bind) =>
+    internal UsualEndPoint PlaceOfFiles(string bind) =>
         new(IPAddress.Parse(bind), FstPort, "eos.root.fst-port", Usual.Value.FstPort);
 
     /// <summary>Reads `eos.root`; <see cref="ConfigurationException"/> for a value out of range.</summary>

@@ -32,6 +32,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         ("fst", "eos.http.fst-port", 8001),
         ("root", "eos.root.port", 1094),
         ("rootfst", "eos.root.fst-port", 1095),
+        ("dav", "eos.dav.port", 8002),
         ("redis", "eos.resp.port", 7777),
     ];
 

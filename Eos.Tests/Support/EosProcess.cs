@@ -71,6 +71,8 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
             "eos.root.port=0",
             "--set",
             "eos.root.fst-port=0",
+            "--set",
+            "eos.dav.port=0",
         ];
         _process = Child.Start(Program, ["--data", Data, "--name", name, .. more, .. ports], Environment);
         _process.EnableRaisingEvents = true;

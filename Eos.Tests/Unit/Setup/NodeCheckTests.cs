@@ -18,6 +18,7 @@ public sealed class NodeCheckTests : IDisposable
                 "eos.http.fst-port",
                 "eos.root.port",
                 "eos.root.fst-port",
+                "eos.dav.port",
                 "eos.resp.port",
                 NodeSetup.PortKey,
             ]

@@ -3,14 +3,14 @@ using System.Net.Sockets;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
-namespace Eos.Host.XRootD;
+namespace Eos.Host.Callers;
 
-/// <summary>Where a port of `root://` listens.</summary>
+/// <summary>Where a port of `root://` or WebDAV listens.</summary>
 /// <param name="setting">The key that chooses the port.</param>
 /// <param name="usual">
 /// The port of nodes that do not choose. Several may run on one machine: it is given up for any free one.
 /// </param>
-internal sealed class RootEndPoint(IPAddress address, int port, string setting, int usual) : IPEndPoint(address, port)
+internal sealed class UsualEndPoint(IPAddress address, int port, string setting, int usual) : IPEndPoint(address, port)
 {
     /// <exception cref="EosException">EBUSY: another process has the port that was chosen.</exception>
     public Socket Listen()

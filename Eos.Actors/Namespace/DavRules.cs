@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// What WebDAV keeps in attributes: locks, which hold against every protocol, and dead properties. Whoever may change
+/// an entry may set them, and an empty value removes one.
+/// </summary>
+internal static class DavRules
+{
+    public const string PropertyPrefix = "user.dav.";
+
+    /// <summary>Shared locks on one entry.</summary>
+    public const int MostLocks = 64;
+
+    private const string LockedText = "locked by a WebDAV client";
+
+    public static bool IsKey(string key) =>
+        WriteLock.IsKey(key) || key.StartsWith(PropertyPrefix, StringComparison.Ordinal);
+
+    public static Refusal Locked(WriteLock by) => new(Errno.Busy, $"{LockedText} of uid {by.Uid}");
+
+    /// <summary>Whether a refusal is that of a lock.</summary>
+    public static bool IsLocked(EosException refusal) =>
+        refusal.Why == Errno.Busy && refusal.Message.Contains(LockedText, StringComparison.Ordinal);
+
+    /// <summary>A directory's lock guards its names, and a deep one also the contents of its files.</summary>
+    public static Refusal? Against(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
+    {
+        if (caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read)
+            return null;
+
+        var ofNames = intent == Intent.Update ? [] : WriteLock.In(directory.Attributes, caller.AsksAt);
+        return Against(caller, ofNames) ?? (file is null ? null : Against(caller, Of(directory, file, caller.AsksAt)));
+    }
+
+    /// <summary>What a new directory takes over: deep locks, and nothing else of WebDAV.</summary>
+    public static ImmutableSortedDictionary<string, string> PassOn(
+        ImmutableSortedDictionary<string, string> inherited,
+        DirectoryRecord parent,
+        Instant now
+    ) =>
+        inherited.SetItems(
+            from held in WriteLock.In(parent.Attributes, now.Seconds)
+            where held.IsDeep
+            select KeyValuePair.Create(held.Key, held.Text)
+        );
+
+    /// <summary>The values that are stored for a command with keys of WebDAV alone, and the keys that go.</summary>
+    public static (SetAttributes Command, Refusal? Refusal) Resolve(
+        DirectoryRecord directory,
+        FileRecord? file,
+        SetAttributes c,
+        Instant now
+    )
+    {
+        var caller = c.Call.Caller;
+        var attributes = file?.Attributes ?? directory.Attributes;
+        if (
+            AgainstCaller(c.Set.Keys.All(WriteLock.IsKey) ? caller with { AsksAt = 0 } : caller, directory, file) is
+            { } no
+        )
+            return (c, no);
+
+        var held = (file is null ? WriteLock.In(attributes, now.Seconds) : Of(directory, file, now.Seconds)).ToList();
+        var ended = attributes.Keys.Where(WriteLock.IsKey).Except(held.Select(one => one.Key));
+        var set = c.Set;
+        foreach (var (key, text) in c.Set.Where(one => WriteLock.IsKey(one.Key)))
+        {
+            if (held.Find(one => one.Key == key) is { } own && own.Uid != caller.Uid && !caller.IsRoot)
+                return (c, new Refusal(Errno.NotPermitted, "the lock belongs to another user"));
+            if (text.Length == 0)
+                continue;
+            if (WriteLock.Parse(key, text) is not { } wanted)
+                return (c, new Refusal(Errno.Invalid, $"'{text}' is no lock"));
+            if (AgainstAnother(wanted, held.FindAll(one => one.Key != key)) is { } taken)
+                return (c, taken);
+
+            var expires = Math.Min(wanted.Expires, now.Seconds + WriteLock.MostSeconds);
+            var granted = wanted with { Expires = expires, Uid = caller.Uid, Directory = directory.Id.Value };
+            held.Add(granted);
+            set = set.SetItem(key, granted.Text);
+        }
+
+        var emptied = set.Where(one => one.Value.Length == 0).Select(one => one.Key).ToList();
+        set = set.RemoveRange(emptied);
+        return (
+            c with
+            {
+                Set = set,
+                Removed = [.. ended.Union(emptied).Except(set.Keys).Where(attributes.ContainsKey)],
+            },
+            null
+        );
+    }
+
+    /// <summary>In a sticky directory, many may create names; the directory itself is its owner's.</summary>
+    private static Refusal? AgainstCaller(Caller caller, DirectoryRecord directory, FileRecord? file)
+    {
+        if (file is not null)
+            return AccessRules.Check(caller, directory, Intent.Update, file);
+        var isOthers = (directory.Mode & Permission.Sticky) != 0 && caller.Uid != directory.Owner.Uid && !caller.IsRoot;
+        return isOthers
+            ? new Refusal(Errno.NotPermitted, "the directory is sticky, and belongs to somebody else")
+            : AccessRules.Check(caller, directory, Intent.Create);
+    }
+
+    private static Refusal? AgainstAnother(WriteLock wanted, List<WriteLock> others)
+    {
+        if (others.Find(other => !other.IsShared || !wanted.IsShared) is { } conflict)
+            return Locked(conflict);
+        return others.Count < MostLocks ? null : new Refusal(Errno.NoSpace, $"an entry takes {MostLocks} locks");
+    }
+
+    private static IEnumerable<WriteLock> Of(DirectoryRecord directory, FileRecord file, long now) =>
+        WriteLock
+            .In(file.Attributes, now)
+            .Where(held => held.Directory == directory.Id.Value)
+            .Concat(WriteLock.In(directory.Attributes, now).Where(held => held.IsDeep));
+
+    /// <summary>Any of the locks on an entry opens it, for the user who has taken that lock.</summary>
+    private static Refusal? Against(Caller caller, IEnumerable<WriteLock> locks)
+    {
+        Refusal? refusal = null;
+        foreach (var held in locks)
+        {
+            if ((held.Uid == caller.Uid || caller.IsRoot) && caller.LockIds.Split(' ').Contains(held.Id))
+                return null;
+            refusal ??= Locked(held);
+        }
+
+        return refusal;
+    }
+}

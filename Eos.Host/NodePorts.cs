@@ -1,0 +1,20 @@
+namespace Eos.Host;
+
+/// <summary>Ports of a node; 0: not bound, or no such role.</summary>
+public sealed record NodePorts(int Remoting, int Mgm, int Fst, int Redis)
+{
+    /// <summary>Names by `root://`.</summary>
+    public int Root { get; init; }
+
+    /// <summary>Contents of files by `root://`.</summary>
+    public int RootFst { get; init; }
+
+    /// <summary>WebDAV.</summary>
+    public int Dav { get; init; }
+
+    /// <summary>WebDAV with TLS.</summary>
+    public int SecureDav { get; init; }
+
+    /// <summary>Both also take `roots://`.</summary>
+    public bool HasRootTls { get; init; }
+}

@@ -1,0 +1,165 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Net;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// Follows the redirection for a client that does not: passes its request on to the data port, and the answer back.
+/// </summary>
+internal sealed class ContentsRelay(TimeSpan patience) : IDisposable
+{
+    /// <summary>Data ports that may fail before a byte has moved.</summary>
+    private const int MostTries = 3;
+
+    private const int BufferSize = 256 << 10;
+
+    /// <summary>Headers of one connection, and the client's credentials: the capability stands for those.</summary>
+    private static readonly FrozenSet<string> NotPassedOn = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase,
+        "Authorization",
+        "Connection",
+        "Cookie",
+        "Date",
+        "Expect",
+        "Host",
+        "Keep-Alive",
+        "TE",
+        "Transfer-Encoding",
+        "Upgrade",
+        "X-Gateway-Authorization"
+    );
+
+    private readonly HttpClient _http = DirectHttp.ForContents(patience);
+
+    /// <param name="open">Asks the gateway for a place, but for these filesystems.</param>
+    /// <param name="query">Further keys for the data port, each with its `&amp;`.</param>
+    public async Task RunAsync(HttpContext http, Func<ImmutableArray<FsId>, Task<Redirect>> open, string query)
+    {
+        var body = HttpMethods.IsGet(http.Request.Method) ? null : new Body(http);
+        for (ImmutableArray<FsId> failed = []; ; )
+        {
+            var to = await open(failed);
+            try
+            {
+                using var answer = await SendAsync(http, to, query, body);
+                await AnswerAsync(http, answer);
+                return;
+            }
+            catch (Exception broken) when (broken is HttpRequestException or IOException or TimeoutException)
+            {
+                failed = failed.AddRange(to.Locations.Take(1));
+                if (body is { HasBegun: true } || http.Response.HasStarted || failed.Length is 0 or MostTries)
+                    throw new EosException(Errno.TryAgain, $"the transfer by {to.Host}:{to.Port}: {broken.Message}");
+            }
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<HttpResponseMessage> SendAsync(HttpContext http, Redirect to, string query, Body? body)
+    {
+        var url = query.Length == 0 ? to.Url : HttpUrl.With(to.Url, query[1..]);
+        var request = PinnedTls.Request(new HttpMethod(http.Request.Method), url, to.ServerKeys);
+        request.Content = body;
+        request.Headers.ExpectContinue = body is not null; // a refusal comes before the client sends its bytes
+        body?.Headers.Clear();
+        foreach (var (name, values) in http.Request.Headers)
+        {
+            var isText = values.All(value => System.Text.Ascii.IsValid(value));
+            if (isText && !NotPassedOn.Contains(name) && !request.Headers.TryAddWithoutValidation(name, [.. values]))
+                body?.Headers.TryAddWithoutValidation(name, [.. values]);
+        }
+
+        // a server that stands still answers nothing, and takes nothing
+        using var silence = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        silence.CancelAfter(patience);
+        body?.Waits = isForServer => silence.CancelAfter(isForServer ? patience : Timeout.InfiniteTimeSpan);
+        try
+        {
+            return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, silence.Token);
+        }
+        catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            throw new TimeoutException($"no answer for {patience.TotalSeconds:0} s");
+        }
+    }
+
+    private async Task AnswerAsync(HttpContext http, HttpResponseMessage answer)
+    {
+        var response = http.Response;
+        response.Clear();
+        response.StatusCode = (int)answer.StatusCode;
+        foreach (var (name, values) in answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated))
+        {
+            if (!NotPassedOn.Contains(name))
+                response.Headers[name] = values.ToArray();
+        }
+
+        FileHeaders.WriteOwnCloudSum(response);
+        await using var bytes = await answer.Content.ReadAsStreamAsync(http.RequestAborted);
+        using var silence = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        using var buffer = System.Buffers.MemoryPool<byte>.Shared.Rent(BufferSize);
+        try
+        {
+            while (true)
+            {
+                silence.CancelAfter(patience);
+                var read = await bytes.ReadAsync(buffer.Memory, silence.Token);
+                silence.CancelAfter(Timeout.InfiniteTimeSpan);
+                if (read == 0)
+                    return;
+                await response.Body.WriteAsync(buffer.Memory[..read], http.RequestAborted);
+            }
+        }
+        catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            throw new TimeoutException($"no bytes for {patience.TotalSeconds:0} s");
+        }
+    }
+
+    /// <summary>The client's bytes, which can be read once.</summary>
+    private sealed class Body(HttpContext http) : HttpContent
+    {
+        public bool HasBegun { get; private set; }
+
+        /// <summary>Is told who is waited for: the data port (true), or the client.</summary>
+        public Action<bool>? Waits { get; set; }
+
+        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+            SerializeToStreamAsync(stream, context, CancellationToken.None);
+
+        protected override async Task SerializeToStreamAsync(
+            Stream stream,
+            TransportContext? context,
+            CancellationToken cancellationToken
+        )
+        {
+            if (HasBegun)
+                throw new IOException("the connection broke after the first bytes");
+            HasBegun = true;
+            using var buffer = System.Buffers.MemoryPool<byte>.Shared.Rent(BufferSize);
+            while (true)
+            {
+                Waits!(false);
+                var read = await http.Request.Body.ReadAsync(buffer.Memory, cancellationToken);
+                Waits(true);
+                if (read == 0)
+                    return;
+                await stream.WriteAsync(buffer.Memory[..read], cancellationToken);
+                await stream.FlushAsync(cancellationToken);
+            }
+        }
+
+        protected override bool TryComputeLength(out long length)
+        {
+            length = http.Request.ContentLength ?? 0;
+            return http.Request.ContentLength is not null
+                || !http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using Eos.Kernel;
+using Eos.Namespace;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>The headers of RFC 4918, section 10. A malformed one is EINVAL.</summary>
+internal static class DavHeaders
+{
+    public const int Infinity = int.MaxValue;
+
+    private const string TokenScheme = "opaquelocktoken:";
+
+    /// <summary>0, 1 or <see cref="Infinity"/>; null: the request does not say.</summary>
+    public static int? Depth(HttpRequest request) =>
+        request.Headers["Depth"].ToString().ToLowerInvariant() switch
+        {
+            "" => null,
+            "0" => 0,
+            "1" => 1,
+            "infinity" => Infinity,
+            _ => throw Invalid("Depth is 0, 1 or infinity"),
+        };
+
+    public static bool Overwrites(HttpRequest request) =>
+        request.Headers["Overwrite"].ToString().ToUpperInvariant() switch
+        {
+            "" or "T" => true,
+            "F" => false,
+            _ => throw Invalid("Overwrite is T or F"),
+        };
+
+    /// <summary>The path of `Destination`, without a slash at its end.</summary>
+    public static string Destination(HttpRequest request)
+    {
+        var text = request.Headers["Destination"].ToString();
+        if (request.Headers.ContainsKey("Source") || (!text.StartsWith('/') && !IsHere(text, request)))
+            throw new EosException(Errno.NotSupported, "copies from or to another server are made by root:// only");
+        return NamespaceCall.Bare(RequestPath.Of(text) ?? throw Invalid($"Destination: {RequestPath.Rule}"));
+    }
+
+    /// <summary>For how long a lock is granted.</summary>
+    public static int Seconds(HttpRequest request)
+    {
+        const string unit = "Second-";
+        var first = request.Headers["Timeout"].ToString().Split(',')[0].Trim();
+        return
+            first.StartsWith(unit, StringComparison.OrdinalIgnoreCase)
+            && int.TryParse(first.AsSpan(unit.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            ? Math.Clamp(seconds, 1, WriteLock.MostSeconds)
+            : WriteLock.MostSeconds;
+    }
+
+    public static string TokenOf(WriteLock held) => TokenScheme + held.Id;
+
+    /// <summary>The id in a lock token, with or without its angle brackets. Null: it is none of ours.</summary>
+    public static string? LockIdOf(string token) =>
+        token.Trim('<', '>') is var bare
+        && bare.StartsWith(TokenScheme, StringComparison.Ordinal)
+        && Guid.TryParseExact(bare.AsSpan(TokenScheme.Length), "D", out var id)
+            ? $"{id}"
+            : null;
+
+    /// <summary>Behind a proxy that ends TLS, scheme and default port differ from those of the request.</summary>
+    private static bool IsHere(string text, HttpRequest request) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+            ? url.Host.Equals(request.Host.Host, StringComparison.OrdinalIgnoreCase)
+                && (url.Port == request.Host.Port || (url.IsDefaultPort && request.Host.Port is null))
+            : throw Invalid("Destination must be a URL or an absolute path");
+
+    private static EosException Invalid(string text) => new(Errno.Invalid, text);
+}

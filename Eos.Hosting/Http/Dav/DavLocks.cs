@@ -1,0 +1,236 @@
+using System.Collections.Immutable;
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Host.Http.DavXml;
+
+namespace Eos.Host.Http;
+
+/// <summary>LOCK, UNLOCK and the `If` header. Directories enforce the locks: <see cref="DavRules"/>.</summary>
+internal static class DavLocks
+{
+    /// <summary>A deep lock is put on each directory of its tree.</summary>
+    public const int MostDirectories = 1000;
+
+    private const int MostOwnerLength = 2048;
+
+    private static long Now => SystemClock.Instance.Now.Seconds;
+
+    public static IEnumerable<WriteLock> In(IReadOnlyDictionary<string, string> attributes) =>
+        WriteLock.In(attributes, Now);
+
+    /// <summary>None if the entry is gone, or closed to the caller.</summary>
+    public static async Task<ImmutableSortedDictionary<string, string>> AttributesAsync(NamespaceCall call, string path)
+    {
+        try
+        {
+            return await call.Client.AttributesAsync(path, call.Cancel);
+        }
+        catch (EosException none)
+            when (none.Why is Errno.NoEntry or Errno.NotADirectory or Errno.AccessDenied or Errno.NotPermitted)
+        {
+            return NoOptions;
+        }
+    }
+
+    /// <summary>The locks that cover all entries of a directory.</summary>
+    public static async Task<IReadOnlyList<WriteLock>> DeepOfAsync(NamespaceCall call, string directory) =>
+        [.. In(await AttributesAsync(call, directory)).Where(held => held.IsDeep)];
+
+    /// <exception cref="EosException">ESTALE: the header has lists, and none holds.</exception>
+    public static async Task CheckAsync(NamespaceCall call, IfHeader header)
+    {
+        foreach (var list in header.Lists)
+        {
+            var path = list.Path is null
+                ? call.Name
+                : NamespaceCall.Bare(await UnicodeNames.ResolveAsync(call, list.Path));
+            var entry = await call.FindAsync(path);
+            var locks = await AroundAsync(call, path);
+            if (list.Holds(entry is null ? null : FileHeaders.Tag(entry), [.. locks.Select(held => held.Id)]))
+                return;
+        }
+
+        if (!header.Lists.IsEmpty)
+            throw new EosException(Errno.Stale, "no condition of the If header holds");
+    }
+
+    /// <summary>A directory is moved and removed by its parent, which does not know its locks.</summary>
+    /// <returns>Its locks, of which the request names one.</returns>
+    public static async Task<IReadOnlyList<WriteLock>> RequireAsync(NamespaceCall call, string path)
+    {
+        var locks = In(await AttributesAsync(call, path)).ToList();
+        if (locks.Count == 0 || locks.Exists(held => IsSubmitted(call, held)))
+            return locks;
+        var refusal = DavRules.Locked(locks[0]);
+        throw new EosException(refusal.Why, $"{path}: {refusal.Text}");
+    }
+
+    public static async Task LockAsync(NamespaceCall call)
+    {
+        var wanted = await ReadAsync(call, "lockinfo");
+        var expires = Now + DavHeaders.Seconds(call.Request);
+        if (wanted is null)
+        {
+            await AnswerAsync(call, StatusCodes.Status200OK, await RefreshAsync(call, expires));
+            return;
+        }
+
+        var fresh = Read(call, wanted, expires);
+        var entry = await call.FindAsync(call.Name);
+        if (entry is null)
+            await CreateAsync(call);
+        var tree =
+            entry?.Kind == EntryKind.Directory && fresh.IsDeep ? await WalkAsync(call, call.Name, fresh) : [call.Name];
+        await TakeAsync(call, tree, fresh);
+        call.Response.Headers["Lock-Token"] = $"<{DavHeaders.TokenOf(fresh)}>";
+        await AnswerAsync(call, entry is null ? StatusCodes.Status201Created : StatusCodes.Status200OK, fresh);
+    }
+
+    public static async Task UnlockAsync(NamespaceCall call)
+    {
+        var token = call.Request.Headers["Lock-Token"].ToString();
+        if (token.Length == 0)
+            throw new EosException(Errno.Invalid, "UNLOCK needs a Lock-Token");
+        var held = (await CoveringAsync(call, call.Name)).FirstOrDefault(one => one.Id == DavHeaders.LockIdOf(token))
+            ?? throw new HttpRefusal(StatusCodes.Status409Conflict, Errno.NoData, $"{call.Name} has no such lock");
+        await ReleaseAsync(call, RootOf(call, held), held);
+        call.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    /// <summary>Takes a lock off an entry and all below. The top is last, so that a failure can be repeated.</summary>
+    public static async Task ReleaseAsync(NamespaceCall call, string top, WriteLock held)
+    {
+        foreach (var path in Enumerable.Reverse(await TreeOfAsync(call, top, held)))
+            await SetAsync(call, path, held.Key, "", call.Cancel);
+    }
+
+    public static XElement Discovery(IEnumerable<WriteLock> locks) =>
+        new(
+            Dav + "lockdiscovery",
+            locks.Select(held => new XElement(
+                Dav + "activelock",
+                Kind(held.IsShared ? "shared" : "exclusive"),
+                new XElement(Dav + "depth", held.IsDeep ? "infinity" : "0"),
+                held.Owner.Length > 0 ? ParseStored(held.Owner) : null,
+                new XElement(Dav + "timeout", $"Second-{Math.Max(0, held.Expires - Now)}"),
+                new XElement(Dav + "locktoken", new XElement(Dav + "href", Printable(DavHeaders.TokenOf(held)))),
+                new XElement(Dav + "lockroot", Href(held.Root))
+            ))
+        );
+
+    public static XElement[] Kind(string scope) =>
+        [new(Dav + "lockscope", new XElement(Dav + scope)), new(Dav + "locktype", new XElement(Dav + "write"))];
+
+    private static Task AnswerAsync(NamespaceCall call, int status, WriteLock held) =>
+        DavXml.AnswerAsync(call, status, "prop", new[] { Discovery([held]) }.ToAsyncEnumerable());
+
+    private static WriteLock Read(NamespaceCall call, XElement wanted, long expires)
+    {
+        var scope = wanted.Elements(Dav + "lockscope").Elements().FirstOrDefault()?.Name;
+        var owner = wanted.Element(Dav + "owner") is { } element ? TextOf(element) : "";
+        var depth = DavHeaders.Depth(call.Request);
+        if (scope != Dav + "shared" && scope != Dav + "exclusive")
+            throw new EosException(Errno.Invalid, "a lock is exclusive or shared");
+        if (depth == 1 || owner.Length > MostOwnerLength)
+            throw new EosException(
+                Errno.Invalid,
+                $"a lock has depth 0 or infinity, and an owner of {MostOwnerLength} characters at most"
+            );
+        return new WriteLock($"{Guid.NewGuid()}", expires, scope == Dav + "shared", depth != 0, call.Name, owner);
+    }
+
+    /// <summary>A name that is locked before it exists becomes an empty file.</summary>
+    private static async Task CreateAsync(NamespaceCall call)
+    {
+        try
+        {
+            await call.Client.TouchAsync(call.Name, cancel: call.Cancel);
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry)
+        {
+            throw HttpRefusal.OfParent(missing);
+        }
+    }
+
+    /// <summary>All or none. What can't be taken back after a failure ends with its time.</summary>
+    private static async Task TakeAsync(NamespaceCall call, List<string> paths, WriteLock fresh)
+    {
+        var taken = 0;
+        try
+        {
+            for (; taken < paths.Count; taken++)
+                await SetAsync(call, paths[taken], fresh.Key, fresh.Text, call.Cancel);
+        }
+        catch (Exception failure) when (failure is EosException or OperationCanceledException)
+        {
+            foreach (var path in paths.Take(taken))
+                await SetAsync(call, path, fresh.Key, "", CancellationToken.None);
+            throw;
+        }
+    }
+
+    private static async Task<WriteLock> RefreshAsync(NamespaceCall call, long expires)
+    {
+        var held = (await CoveringAsync(call, call.Name)).FirstOrDefault(one => IsSubmitted(call, one))
+            ?? throw new EosException(Errno.Stale, $"the If header names no lock of {call.Name}");
+        var longer = held with { Expires = expires };
+        foreach (var path in await TreeOfAsync(call, RootOf(call, held), held))
+            await SetAsync(call, path, longer.Key, longer.Text, call.Cancel);
+        return longer;
+    }
+
+    private static Task SetAsync(NamespaceCall call, string path, string key, string value, CancellationToken cancel) =>
+        call.Client.SetAttributesAsync(path, [new(key, value)], cancel: cancel);
+
+    private static bool IsSubmitted(NamespaceCall call, WriteLock held) =>
+        call.Client.Claim.LockIds.Split(' ').Contains(held.Id);
+
+    /// <summary>A directory above may have another name by now.</summary>
+    private static string RootOf(NamespaceCall call, WriteLock held) =>
+        NamespaceCall.IsWithin(call.Name, held.Root) ? held.Root : call.Name;
+
+    private static async Task<IEnumerable<WriteLock>> CoveringAsync(NamespaceCall call, string path) =>
+        In(await AttributesAsync(call, path)).Concat(await DeepOfAsync(call, NamespaceCall.ParentOf(path)));
+
+    /// <summary>Clients also name the lock of the directory when they make or remove a name in it.</summary>
+    private static async Task<IEnumerable<WriteLock>> AroundAsync(NamespaceCall call, string path) =>
+        In(await AttributesAsync(call, path)).Concat(In(await AttributesAsync(call, NamespaceCall.ParentOf(path))));
+
+    private static async Task<List<string>> TreeOfAsync(NamespaceCall call, string top, WriteLock held) =>
+        held.IsDeep && await call.FindAsync(top) is { Kind: EntryKind.Directory }
+            ? await WalkAsync(call, top, null)
+            : [top];
+
+    /// <summary>The directories of a tree, each before those below it.</summary>
+    /// <param name="fresh">A new lock, with which no lock of a file may conflict.</param>
+    private static async Task<List<string>> WalkAsync(NamespaceCall call, string top, WriteLock? fresh)
+    {
+        List<string> directories = [top];
+        for (var next = 0; next < directories.Count; next++)
+        {
+            await foreach (var entry in call.Client.ListAsync(directories[next], fresh is not null, call.Cancel))
+            {
+                var path = NamespaceCall.Join(directories[next], entry.Name);
+                if (entry.Kind == EntryKind.Directory && !HiddenNames.IsVersions(entry.Name))
+                    directories.Add(path);
+                else if (fresh is not null && entry is { Kind: EntryKind.File, Attributes.Extended: true })
+                    await RequireNoConflictAsync(call, path, fresh);
+                if (fresh is not null && directories.Count > MostDirectories)
+                    throw new EosException(Errno.NoSpace, $"a lock covers {MostDirectories} directories at most");
+            }
+        }
+
+        return directories;
+    }
+
+    private static async Task RequireNoConflictAsync(NamespaceCall call, string file, WriteLock fresh)
+    {
+        var locks = In(await AttributesAsync(call, file));
+        if (locks.FirstOrDefault(held => !held.IsShared || !fresh.IsShared) is { } conflict)
+            throw new EosException(Errno.Busy, $"{file}: {DavRules.Locked(conflict).Text}");
+    }
+}

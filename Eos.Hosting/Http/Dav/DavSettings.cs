@@ -1,0 +1,28 @@
+using System.Net;
+using Akka.Configuration;
+using Eos.Host.Callers;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>`eos.dav`: the ports that take and give the bytes themselves.</summary>
+/// <param name="IsAtHttpPorts">The other ports for names do so too.</param>
+internal sealed record DavSettings(int Port, int TlsPort, bool IsAtHttpPorts)
+{
+    private static readonly Lazy<DavSettings> Usual = new(() => From(new Settings(Settings.Reference, "eos.dav")));
+
+    public UsualEndPoint Place(IPAddress address) => new(address, Port, "eos.dav.port", Usual.Value.Port);
+
+    public UsualEndPoint SecurePlace(IPAddress address) =>
+        new(address, TlsPort, "eos.dav.ssl-port", Usual.Value.TlsPort);
+
+    public static DavSettings From(Settings s)
+    {
+        return new(PortOf("port"), PortOf("ssl-port"), s.Flag("at-http-ports"));
+
+        int PortOf(string key) =>
+            s.Int(key) is >= 0 and <= IPEndPoint.MaxPort and var port
+                ? port
+                : throw new ConfigurationException($"eos.dav.{key}: {s.Int(key)} is no port");
+    }
+}

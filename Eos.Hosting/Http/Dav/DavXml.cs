@@ -1,0 +1,142 @@
+using System.Text;
+using System.Xml;
+using System.Xml.Linq;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Eos.Host.Http;
+
+/// <summary>Reads and writes the bodies of WebDAV. No DTD is read, so there are no entities.</summary>
+internal static class DavXml
+{
+    public const int MostBytes = 256 << 10;
+    public const int MostDepth = 64;
+
+    public static readonly XNamespace Dav = "DAV:";
+
+    private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit };
+
+    private static readonly XmlWriterSettings Writing = new()
+    {
+        OmitXmlDeclaration = true,
+        NewLineHandling = NewLineHandling.Entitize,
+    };
+
+    /// <summary>The root of a request's body, which must have that name. Null: there is no body.</summary>
+    /// <exception cref="EosException">EINVAL, EFBIG.</exception>
+    public static async Task<XElement?> ReadAsync(NamespaceCall call, string root)
+    {
+        var reader = call.Request.BodyReader;
+        var read = await reader.ReadAtLeastAsync(MostBytes + 1, call.Cancel);
+        var bytes = System.Buffers.BuffersExtensions.ToArray(
+            read.Buffer.Slice(0, Math.Min(read.Buffer.Length, MostBytes + 1))
+        );
+        reader.AdvanceTo(read.Buffer.End);
+        if (bytes.Length > MostBytes)
+            throw new EosException(Errno.FileTooLarge, $"the body has more than {MostBytes} bytes");
+        if (bytes.Length == 0)
+            return null;
+
+        var element = Parse(bytes);
+        return element.Name == Dav + root ? element : throw new EosException(Errno.Invalid, $"the body is no {root}");
+    }
+
+    /// <exception cref="EosException">EINVAL.</exception>
+    public static XElement Parse(byte[] bytes)
+    {
+        try
+        {
+            using (var reader = XmlReader.Create(new MemoryStream(bytes), Reading))
+            {
+                while (reader.Read())
+                {
+                    if (reader.Depth > MostDepth)
+                        throw new XmlException($"it is nested deeper than {MostDepth}");
+                }
+            }
+
+            using var again = XmlReader.Create(new MemoryStream(bytes), Reading);
+            return XElement.Load(again, LoadOptions.PreserveWhitespace);
+        }
+        catch (Exception bad) when (bad is XmlException or ArgumentException)
+        {
+            throw new EosException(Errno.Invalid, $"the XML is not valid: {bad.Message}");
+        }
+    }
+
+    /// <summary>An element from an attribute, which users can set to anything. Null: it is none.</summary>
+    public static XElement? ParseStored(string text)
+    {
+        try
+        {
+            return Parse(Encoding.UTF8.GetBytes(text));
+        }
+        catch (EosException)
+        {
+            return null;
+        }
+    }
+
+    public static string TextOf(XElement element)
+    {
+        var text = new StringBuilder();
+        using (var writer = XmlWriter.Create(text, Writing))
+            element.WriteTo(writer);
+        return text.ToString();
+    }
+
+    /// <summary>A name may have characters that XML has not.</summary>
+    public static string Printable(string text) =>
+        string.Concat(text.Select(c => XmlConvert.IsXmlChar(c) || char.IsSurrogate(c) ? c : '\uFFFD'));
+
+    public static XElement Href(string path) => new(Dav + "href", HttpUrl.Escape(path));
+
+    /// <summary>What is said of one resource: its properties, grouped by status.</summary>
+    public static XElement Response(string path, IEnumerable<(int Status, XElement Property)> properties) =>
+        new(
+            Dav + "response",
+            Href(path),
+            properties
+                .GroupBy(one => one.Status, one => one.Property)
+                .OrderBy(some => some.Key)
+                .Select(some => PropertiesWith(some.Key, some))
+                .DefaultIfEmpty(PropertiesWith(StatusCodes.Status200OK, []))
+        );
+
+    /// <summary>Answers with a root and its children, as they come.</summary>
+    public static async Task AnswerAsync(
+        NamespaceCall call,
+        int status,
+        string root,
+        IAsyncEnumerable<XElement> children
+    )
+    {
+        await using var next = children.GetAsyncEnumerator(call.Cancel);
+        var more = await next.MoveNextAsync(); // a refusal comes before anything is sent
+        call.Response.StatusCode = status;
+        call.Response.ContentType = "application/xml; charset=utf-8";
+        var text = new StringBuilder($"<?xml version=\"1.0\" encoding=\"utf-8\"?>\n<D:{root} xmlns:D=\"DAV:\">\n");
+        for (; more; more = await next.MoveNextAsync())
+        {
+            next.Current.SetAttributeValue(XNamespace.Xmlns + "D", Dav.NamespaceName); // Windows needs a prefix
+            text.Append(TextOf(next.Current)).Append('\n');
+            if (text.Length < MostBytes)
+                continue;
+            await call.Response.WriteAsync(text.ToString(), call.Cancel);
+            text.Clear();
+        }
+
+        var last = Encoding.UTF8.GetBytes($"{text}</D:{root}>\n");
+        if (!call.Response.HasStarted)
+            call.Response.ContentLength = last.Length;
+        await call.Response.Body.WriteAsync(last, call.Cancel);
+    }
+
+    private static XElement PropertiesWith(int status, IEnumerable<XElement> properties) =>
+        new(
+            Dav + "propstat",
+            new XElement(Dav + "prop", properties),
+            new XElement(Dav + "status", $"HTTP/1.1 {status} {ReasonPhrases.GetReasonPhrase(status)}")
+        );
+}

@@ -1,0 +1,169 @@
+using System.Globalization;
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Host.Http.DavXml;
+
+namespace Eos.Host.Http;
+
+/// <summary>PROPFIND: the properties of an entry, and with depth 1 of a directory's entries.</summary>
+/// <param name="named">The properties that are asked for; null: all.</param>
+/// <param name="onlyNames">Without their values.</param>
+internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? named, bool onlyNames)
+{
+    /// <summary>Each is answered for each entry.</summary>
+    public const int MostNamed = 256;
+
+    private static readonly XNamespace OwnCloud = "http://owncloud.org/ns";
+
+    private static readonly XName Locks = Dav + "lockdiscovery",
+        Free = Dav + "quota-available-bytes";
+
+    private ulong? _free;
+    private IReadOnlyList<WriteLock> _deepLocks = [];
+
+    /// <summary>Attributes cost a request for each entry that has any.</summary>
+    private bool NeedsAttributes =>
+        named is null || named.Any(name => name == Locks || name == Dav + "displayname" || name.Namespace != Dav);
+
+    public static async Task FindAsync(NamespaceCall call)
+    {
+        var question = await ReadAsync(call, "propfind");
+        var named = question?.Element(Dav + "prop")?.Elements().Select(one => one.Name).Distinct().ToList();
+        var onlyNames = question?.Element(Dav + "propname") is not null;
+        if (question is not null && named is null && !onlyNames && question.Element(Dav + "allprop") is null)
+            throw new EosException(Errno.Invalid, "propfind needs prop, propname or allprop");
+        if (named?.Count > MostNamed)
+            throw new EosException(Errno.Invalid, $"more than {MostNamed} properties are asked for");
+
+        var depth = DavHeaders.Depth(call.Request) ?? DavHeaders.Infinity;
+        var entry = await call.Client.StatStoredAsync(call.Name, call.Cancel);
+        var lists = depth > 0 && entry.Kind == EntryKind.Directory;
+        if (lists && depth > 1)
+            await AnswerAsync(
+                call,
+                StatusCodes.Status403Forbidden,
+                "error",
+                new[] { new XElement(Dav + "propfind-finite-depth") }.ToAsyncEnumerable()
+            );
+        else
+            await AnswerAsync(
+                call,
+                StatusCodes.Status207MultiStatus,
+                "multistatus",
+                new PropertyReport(call, named, onlyNames).ReportAsync(entry, lists)
+            );
+    }
+
+    private async IAsyncEnumerable<XElement> ReportAsync(Entry top, bool lists)
+    {
+        if (named?.Contains(Free) == true && top.Kind == EntryKind.Directory)
+            _free = await FindFreeAsync();
+        if (named?.Contains(Locks) != false)
+            _deepLocks = await DavLocks.DeepOfAsync(
+                call,
+                top.Kind == EntryKind.Directory ? call.Name : NamespaceCall.ParentOf(call.Name)
+            );
+        yield return await DescribeAsync(call.Name, top);
+        if (!lists)
+            yield break;
+
+        await foreach (var listed in call.Client.ListAsync(call.Name, detailed: true, call.Cancel))
+        {
+            var path = NamespaceCall.Join(call.Name, listed.Name);
+            var entry = listed.Kind == EntryKind.Link ? await FollowAsync(path) : listed;
+            if (entry is not null && !HiddenNames.IsHidden(listed.Name))
+                yield return await DescribeAsync(path, entry);
+        }
+    }
+
+    private async Task<XElement> DescribeAsync(string path, Entry entry)
+    {
+        var attributes =
+            NeedsAttributes && entry.Attributes.Extended ? await DavLocks.AttributesAsync(call, path) : NoOptions;
+        var locks = DavLocks.In(attributes).UnionBy(_deepLocks, held => held.Id);
+        var all = DeadProperties.In(attributes).UnionBy(LiveOf(path, entry, locks), property => property.Name);
+        var href = entry.Kind == EntryKind.Directory ? NamespaceCall.Join(path, "") : path;
+        if (named is null)
+            return Response(
+                href,
+                all.Select(one => (StatusCodes.Status200OK, onlyNames ? new XElement(one.Name) : one))
+            );
+
+        var known = all.UnionBy(OnRequest(entry), property => property.Name).ToDictionary(property => property.Name);
+        return Response(
+            href,
+            named.Select(name =>
+                known.TryGetValue(name, out var property)
+                    ? (StatusCodes.Status200OK, property)
+                    : (StatusCodes.Status404NotFound, new XElement(name))
+            )
+        );
+    }
+
+    private static IEnumerable<XElement> LiveOf(string path, Entry entry, IEnumerable<WriteLock> locks)
+    {
+        var isDirectory = entry.Kind == EntryKind.Directory;
+        var times = entry.Attributes.Times;
+        yield return new(Dav + "resourcetype", isDirectory ? new XElement(Dav + "collection") : null);
+        yield return new(Dav + "displayname", Printable(path[(path.LastIndexOf('/') + 1)..]));
+        yield return new(
+            Dav + "creationdate",
+            times.Born.ToDateTimeOffset().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
+        );
+        yield return new(Dav + "getlastmodified", FileHeaders.Date(times.Modified));
+        yield return new(Dav + "getcontenttype", isDirectory ? "httpd/unix-directory" : "application/octet-stream");
+        yield return new(Dav + "supportedlock", Supported("exclusive"), Supported("shared"));
+        yield return DavLocks.Discovery(locks);
+        if (isDirectory)
+            yield break;
+
+        yield return new(Dav + "getcontentlength", entry.Size);
+        yield return new(Dav + "getetag", FileHeaders.Tag(entry));
+
+        static XElement Supported(string scope) => new(Dav + "lockentry", DavLocks.Kind(scope));
+    }
+
+    /// <summary>Properties that `allprop` leaves out.</summary>
+    private IEnumerable<XElement> OnRequest(Entry entry)
+    {
+        var isDirectory = entry.Kind == EntryKind.Directory;
+        yield return new(OwnCloud + "id", isDirectory ? entry.Id : new FileId(entry.Id).Inode);
+        yield return new(OwnCloud + "size", entry.Size);
+        if (isDirectory)
+            yield return new(Dav + "quota-used-bytes", entry.Size);
+        if (isDirectory && _free is { } free)
+            yield return new(Free, free);
+    }
+
+    /// <summary>Null: the caller may not know it.</summary>
+    private async Task<ulong?> FindFreeAsync()
+    {
+        try
+        {
+            return (await call.Client.SpacesAsync(call.Cancel)).Rows.Aggregate(0ul, (sum, one) =>
+                sum + one.Sums.FreeRw
+            );
+        }
+        catch (EosException denied) when (denied.Why is Errno.NotPermitted or Errno.AccessDenied)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>WebDAV has no links: one is shown as what it leads to. Null: that is nothing for this caller.</summary>
+    private async Task<Entry?> FollowAsync(string path)
+    {
+        try
+        {
+            return await call.FindAsync(path);
+        }
+        catch (EosException refusal) when (HttpFailure.StatusOf(refusal.Why) != StatusCodes.Status503ServiceUnavailable)
+        {
+            return null;
+        }
+    }
+}

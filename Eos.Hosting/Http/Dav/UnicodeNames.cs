@@ -1,0 +1,45 @@
+using System.Text;
+using ADRaffy.ENSNormalize;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// macOS sends `ü` as `u` and a mark, other systems as one character. At the ports of WebDAV, a name that does not
+/// exist stands for the one that does in the other form. .NET normalizes only with ICU, which nodes do not load.
+/// </summary>
+internal static class UnicodeNames
+{
+    /// <summary>The path with each name as it is stored. Names that exist in no form stay as they are.</summary>
+    public static async ValueTask<string> ResolveAsync(NamespaceCall call, string path)
+    {
+        if (!call.IsDav || Ascii.IsValid(path) || await call.FindAsync(NamespaceCall.Bare(path)) is not null)
+            return path;
+
+        var resolved = "";
+        var names = path.Split('/');
+        for (var i = 1; i < names.Length; i++)
+        {
+            var forms = Ascii.IsValid(names[i]) ? [] : FormsOf(names[i]);
+            var name = forms.Count < 2 ? names[i] : await FindAsync(call, resolved, forms);
+            if (name is null)
+                return string.Join('/', [resolved, .. names[i..]]);
+            resolved += $"/{name}";
+        }
+
+        return resolved;
+    }
+
+    private static List<string> FormsOf(string name) =>
+        [.. new[] { name, ENSNormalize.NF.NFC(name), ENSNormalize.NF.NFD(name) }.Distinct()];
+
+    private static async Task<string?> FindAsync(NamespaceCall call, string directory, List<string> forms)
+    {
+        foreach (var form in forms)
+        {
+            if (await call.FindAsync($"{directory}/{form}") is not null)
+                return form;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,122 @@
+using System.Globalization;
+using System.IO.Pipelines;
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using Eos.Api;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>GET of a directory: its names as text, as JSON, or as a page for browsers.</summary>
+internal static class DirectoryPages
+{
+    private const int FlushEvery = 64 * 1024;
+
+    private static readonly Form Text = new("text/plain; charset=utf-8", _ => "", (entry, _) => Line(entry), "");
+
+    private static readonly Form Json = new(
+        "application/json",
+        _ => "[",
+        (entry, isFirst) => (isFirst ? "\n" : ",\n") + JsonOf(entry),
+        "\n]\n"
+    );
+
+    private static readonly Form Html = new(
+        "text/html; charset=utf-8",
+        HeadOf,
+        (entry, _) => HiddenNames.IsHidden(entry.Name) ? "" : RowOf(entry),
+        "</table>\n"
+    );
+
+    public static string TypeOf(NamespaceCall call) => FormOf(call).Type;
+
+    /// <summary>The links of a page need a slash at the end of its URL. True: the client is sent there.</summary>
+    public static bool IsRedirected(NamespaceCall call)
+    {
+        var url = call.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        if (url.EndsWith('/') || FormOf(call) != Html)
+            return false;
+        call.Response.Redirect($".{url[url.LastIndexOf('/')..]}/{call.Request.QueryString}");
+        return true;
+    }
+
+    public static async Task ListAsync(NamespaceCall call)
+    {
+        var form = FormOf(call);
+        await using var entries = call
+            .Client.ListAsync(call.Name, detailed: form != Text, call.Cancel)
+            .GetAsyncEnumerator(call.Cancel);
+        var more = await entries.MoveNextAsync(); // a refusal comes with the first page, before anything is sent
+        call.Response.ContentType = form.Type;
+        if (form == Html)
+            call.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
+
+        var body = call.Response.BodyWriter;
+        var pending = Write(body, form.Begin(call.Name));
+        for (var isFirst = true; more; more = await entries.MoveNextAsync(), isFirst = false)
+        {
+            pending += Write(body, form.Row(entries.Current, isFirst));
+            if (pending < FlushEvery)
+                continue;
+            await body.FlushAsync(call.Cancel);
+            pending = 0;
+        }
+
+        Write(body, form.End);
+        await body.FlushAsync(call.Cancel);
+    }
+
+    /// <summary>rclone reads only pages, and does not ask for them.</summary>
+    private static Form FormOf(NamespaceCall call)
+    {
+        var accept = call.Request.Headers.Accept.ToString();
+        if (accept.Contains("json", StringComparison.OrdinalIgnoreCase))
+            return Json;
+        var isRclone = call.Request.Headers.UserAgent.ToString().StartsWith("rclone/", StringComparison.Ordinal);
+        return accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) || isRclone ? Html : Text;
+    }
+
+    private static string Line(Entry entry) => entry.Name + (entry.Kind == EntryKind.Directory ? "/\n" : "\n");
+
+    private static string JsonOf(Entry entry) =>
+        $"{{\"name\":\"{JsonEncodedText.Encode(entry.Name)}\",\"type\":\"{(entry.Kind == EntryKind.Directory ? "directory" : "file")}\",\"id\":{entry.Id},"
+        + string.Create(
+            CultureInfo.InvariantCulture,
+            $"\"size\":{entry.Size},\"mode\":\"{Convert.ToString(entry.Attributes.Mode, 8)}\",\"uid\":{entry.Attributes.Owner.Uid},\"gid\":{entry.Attributes.Owner.Gid},"
+        )
+        + $"\"mtime\":{entry.Attributes.Times.Modified},\"checksumtype\":\"{entry.Checksum.Type.Name()}\",\"checksum\":\"{entry.Checksum.Hex}\"}}";
+
+    private static string HeadOf(string path) =>
+        $$"""
+            <!doctype html>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width">
+            <title>{{WebUtility.HtmlEncode(path)}}</title>
+            <style>
+            :root { color-scheme: light dark; font-family: sans-serif }
+            td, th { padding: .15em 2em .15em 0; text-align: left; white-space: pre-wrap }
+            tr > :nth-child(2) { text-align: right }
+            </style>
+            <h1>{{WebUtility.HtmlEncode(path)}}</h1>
+            <table>
+            <tr><th>Name<th>Bytes<th>Modified
+            <tr><td><a href="../">../</a>
+
+            """;
+
+    private static string RowOf(Entry entry)
+    {
+        var slash = entry.Kind == EntryKind.Directory ? "/" : "";
+        return $"<tr><td><a href=\"./{Uri.EscapeDataString(entry.Name)}{slash}\">{WebUtility.HtmlEncode(entry.Name)}{slash}</a>"
+            + $"<td>{entry.Size}<td>{FileHeaders.Date(entry.Attributes.Times.Modified)}\n";
+    }
+
+    private static int Write(PipeWriter body, string text) => (int)Encoding.UTF8.GetBytes(text, body);
+
+    /// <param name="Row">Of an entry, which may be the first.</param>
+    private sealed record Form(string Type, Func<string, string> Begin, Func<Entry, bool, string> Row, string End);
+}

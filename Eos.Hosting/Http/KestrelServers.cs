@@ -1,0 +1,77 @@
+using System.Net;
+using Eos.Host.Callers;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Eos.Host.Http;
+
+/// <summary>A port of a web server.</summary>
+/// <param name="prepare">Adds what its connections go through, such as TLS.</param>
+internal sealed class HttpPort(IPEndPoint place, Action<ListenOptions>? prepare = null)
+{
+    private ListenOptions? _listening;
+
+    /// <summary>The one that was bound, once the server has started.</summary>
+    public int Number => _listening!.IPEndPoint!.Port;
+
+    public void AddTo(KestrelServerOptions kestrel, Action<ListenOptions> first) => kestrel.Listen(place, listen =>
+        {
+            _listening = listen;
+            first(listen);
+            prepare?.Invoke(listen);
+        });
+}
+
+/// <summary>Makes web servers with the limits of a node.</summary>
+internal sealed class KestrelServers(HttpSettings settings, StalledReaders stalled, ILoggerProvider? log)
+{
+    public WebApplication Build(IReadOnlyList<HttpPort> ports, Action<IServiceCollection>? more = null)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Logging.SetMinimumLevel(LogLevel.Warning);
+        if (log is not null)
+            builder.Logging.AddProvider(log);
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(kestrel =>
+            {
+                Limit(kestrel);
+                foreach (var port in ports)
+                    port.AddTo(kestrel, Watch);
+            });
+        builder.Services.Configure<SocketTransportOptions>(sockets =>
+            sockets.CreateBoundListenSocket = place =>
+                (place as UsualEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place)
+        );
+        more?.Invoke(builder.Services);
+        var server = builder.Build();
+        server.Use(HttpConnections.RefuseOrServeAsync);
+        return server;
+    }
+
+    private void Limit(KestrelServerOptions kestrel)
+    {
+        kestrel.AddServerHeader = false;
+        kestrel.AllowSynchronousIO = false;
+        kestrel.AllowHostHeaderOverride = true; // a whole URL in the request line counts (RFC 9112, 3.2.2)
+        kestrel.Limits.MaxRequestBodySize = null;
+        kestrel.Limits.MaxRequestLineSize = 32 * 1024;
+        kestrel.Limits.MaxRequestBufferSize = settings.BufferSize;
+        kestrel.Limits.MaxResponseBufferSize = settings.BufferSize;
+        var rate = settings.MinRate > 0 ? new MinDataRate(settings.MinRate, TimeSpan.FromSeconds(5)) : null;
+        kestrel.Limits.MinRequestBodyDataRate = rate;
+        kestrel.Limits.MinResponseDataRate = rate;
+        kestrel.Limits.RequestHeadersTimeout = settings.ClientTimeout;
+    }
+
+    private void Watch(ListenOptions listen)
+    {
+        listen.Protocols = HttpProtocols.Http1;
+        listen.Use(next => connection => HttpConnections.AdmitAsync(settings.Connections, connection, next));
+        listen.Use(next => connection => stalled.RunAsync(connection, next));
+    }
+}

@@ -1,0 +1,48 @@
+using System.Net;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace Eos.Host.Http;
+
+/// <summary>The ports at which a node answers for names by HTTP: with and without TLS, redirecting and not.</summary>
+internal sealed class NamespacePorts
+{
+    private readonly DavSettings? _dav;
+
+    public NamespacePorts(HttpSettings settings)
+    {
+        var address = IPAddress.Parse(settings.Bind);
+        _dav = settings.Dav;
+        Plain = new HttpPort(new IPEndPoint(address, settings.MgmPort));
+        Dav = _dav is null ? null : new HttpPort(_dav.Place(address));
+        if (settings.Tls is not { } tls)
+            return;
+
+        var options = HttpTls.CreateOptions(tls);
+        Secure = new HttpPort(new IPEndPoint(address, tls.Port), Encrypt);
+        SecureDav = _dav is null ? null : new HttpPort(_dav.SecurePlace(address), Encrypt);
+
+        void Encrypt(ListenOptions listen)
+        {
+            listen.UseHttps(options);
+            listen.Use(next => connection => HttpConnections.IdentifyAsync(connection, next));
+        }
+    }
+
+    public HttpPort Plain { get; }
+
+    public HttpPort? Secure { get; }
+
+    public HttpPort? Dav { get; }
+
+    public HttpPort? SecureDav { get; }
+
+    /// <summary>Those that give way to other programs last, lest they take the number of one that does not.</summary>
+    public IReadOnlyList<HttpPort> All => [.. new[] { Plain, Secure, Dav, SecureDav }.OfType<HttpPort>()];
+
+    /// <summary>Whether a request has come to a port that takes and gives the bytes itself.</summary>
+    public bool IsDav(HttpContext http) =>
+        _dav is not null
+        && (_dav.IsAtHttpPorts || http.Connection.LocalPort == (http.Request.IsHttps ? SecureDav : Dav)!.Number);
+}

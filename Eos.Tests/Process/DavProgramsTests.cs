@@ -1,0 +1,100 @@
+using System.Text.RegularExpressions;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A test that needs other people's clients of WebDAV.</summary>
+public sealed class DavFactAttribute : FactAttribute
+{
+    public DavFactAttribute() =>
+        Skip = Child.Missing(
+            "needs the Debian packages litmus, rclone, davix, cadaver, davfs2 and gfal2-plugin-http",
+            "litmus",
+            "rclone",
+            "davix-ls",
+            "cadaver",
+            "gfal-copy"
+        );
+}
+
+/// <summary>litmus and real clients with their defaults, against three nodes, also while one is dead.</summary>
+public sealed class DavProgramsTests : IDisposable
+{
+    private const string Grid = """
+        echo grid > f; U=dav://$1/eos/dev/grid
+        gfal-copy -p -K adler32 f $U/in/f; gfal-rename $U/in/f $U/in/g; gfal-mkdir $U/empty
+        gfal-stat $U/in/g | grep -q 'Size: 5'; [ "$(gfal-ls $U | xargs)" = "empty in" ]
+        gfal-copy -r $U tree; cmp f tree/in/g; rm -r tree; gfal-rm -r $U
+        davix-put f dav://$1/eos/dev/f; davix-get dav://$1/eos/dev/f | cmp - f
+        rclone check $2 :http:pages --http-url http://$1/eos/dev/ --download
+        """;
+
+    private const string Mount = """
+        mkdir -p m; printf 'ask_auth 0\ndelay_upload 0\n' > davfs.conf; chmod 755 .
+        mount -t davfs -o conf=$PWD/davfs.conf http://$1/eos/dev/ m
+        trap 'cd /; umount -i -l $OLDPWD/m' EXIT
+        mkdir m/mounted; echo 1 > m/mounted/log; echo 2 >> m/mounted/log; mv m/mounted/log m/mounted/moved
+        for try in $(seq 600); do [ "$(curl -s http://$1/eos/dev/mounted/moved | xargs)" = "1 2" ] && exit; sleep 0.1; done
+        exit 1
+        """;
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [DavFact]
+    public async Task All_of_litmus_passes_and_the_clients_work_before_and_after_a_node_is_killed()
+    {
+        await using var nodes = await EosNodes.StartedAsync(3);
+        var (dav, http) = (nodes[0].Status.Dav, nodes[0].Status.Http);
+        Directory.CreateSymbolicLink(_folder.Of("docs"), RepositoryFile.Path("hocon"));
+        File.Copy(RepositoryFile.Path("README.md"), _folder.Of("README.md"));
+        await RunAsync("rclone copy docs :webdav:pages --webdav-url http://$1/eos/dev", dav);
+        await RunAsync(Grid, http, "docs");
+        await PassesLitmusAsync(dav);
+        if (Environment.IsPrivilegedProcess && File.Exists("/dev/fuse"))
+            await RunAsync(Mount, dav);
+        using var other = new DavClient(nodes[1].Status.Dav);
+        var held = await other.LockAsync(201, "locked");
+
+        await nodes[1].KillAsync();
+
+        await RunAsync("rclone check docs :webdav:pages --webdav-url http://$1/eos/dev --download --retries 1", dav);
+        using var left = new DavClient(dav);
+        await left.MustAsync(423, "PUT", "locked", "x");
+        await left.MustAsync(201, "PUT", "locked", "x", held.If);
+        await RunAsync(ExamplesOfTheManual(), dav);
+        Assert.Equal(
+            await File.ReadAllTextAsync(_folder.Of("README.md")),
+            await File.ReadAllTextAsync(_folder.Of("back"))
+        );
+    }
+
+    private static string ExamplesOfTheManual() =>
+        string.Join(
+            '\n',
+            File.ReadLines(RepositoryFile.Path("docs/webdav.md"))
+                .Where(line => line.StartsWith("    ", StringComparison.Ordinal) && line.Contains("localhost:8002"))
+                .Select(line => line.Replace("localhost:8002", "$1").Replace("curl ", "curl --fail "))
+        );
+
+    private async Task PassesLitmusAsync(string place)
+    {
+        var output = await RunAsync("litmus -k http://$1/eos/dev/", place);
+
+        var passed = Regex.Matches(output, @"(\d+) passed, 0 failed").Sum(suite => int.Parse(suite.Groups[1].Value));
+        Assert.True(passed == 104 && !output.Contains("WARNING"), output);
+    }
+
+    /// <summary>gfal2's programs take the first Python on the path, which need not be Debian's.</summary>
+    private async Task<string> RunAsync(string script, params string[] words)
+    {
+        var outcome = await Child.RunAsync(
+            "/bin/bash",
+            ["-exc", $"cd '{_folder.Path}'\n{script}", "script", .. words],
+            [("GFAL_PYTHONBIN", "/usr/bin/python3"), ("HOME", _folder.Path), ("no_proxy", "*"), ("http_proxy", null)]
+        );
+        return outcome.MustBe(Errno.None, "").Output;
+    }
+}

@@ -1,0 +1,299 @@
+using System.Security.Cryptography;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>WebDAV beyond what litmus tests, against one node.</summary>
+public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
+{
+    private readonly DavClient _dav = new(one.Node.Status.Dav);
+    private readonly DavClient _http = new(one.Node.Status.Http);
+
+    public void Dispose()
+    {
+        _dav.Dispose();
+        _http.Dispose();
+    }
+
+    [Fact]
+    public async Task A_locked_file_is_read_by_all_and_changed_only_with_the_token()
+    {
+        await _dav.MustAsync(201, "PUT", "locked", "first");
+        var held = await _dav.LockAsync(200, "locked", "Timeout: Infinite");
+
+        Assert.InRange(int.Parse(held.Values("timeout").Single()["Second-".Length..]), 3500, 3600);
+        foreach (
+            var line in (string[])["cp - /eos/dev/locked", "rm /eos/dev/locked", "mv /eos/dev/locked /eos/dev/away"]
+        )
+            (await CliAsync(line)).MustBe(Errno.Busy, "locked by a WebDAV client");
+        await _http.MustAsync(423, "PUT", "locked", "second");
+        await _dav.MustAsync(423, "PATCH", "locked", "F", "X-Update-Range: bytes=0-0");
+        (await CliAsync("cat /eos/dev/locked")).MustBe(Errno.None, "first");
+        await _dav.MustAsync(204, "PATCH", "locked", "F", "X-Update-Range: bytes=0-0", held.If);
+        Assert.Equal("First", await _dav.ReadAsync("locked"));
+
+        await _dav.MustAsync(201, "MOVE", "locked", null, To("moved"), held.If);
+        await MustAsync("rm /eos/dev/moved");
+    }
+
+    [Fact]
+    public async Task A_lock_ends_with_its_time_or_when_root_breaks_it()
+    {
+        await _dav.LockAsync(201, "brief", "Timeout: Second-2");
+        await _dav.MustAsync(201, "MKCOL", "broken");
+        await _dav.MustAsync(201, "MKCOL", "broken/below");
+        var token = (await _dav.LockAsync(200, "broken")).Headers["Lock-Token"].Single();
+
+        await MustAsync($"attr rm -r sys.dav.lock.{token.Split(':')[1].TrimEnd('>')} /eos/dev/broken");
+
+        await _dav.MustAsync(201, "PUT", "broken/below/f", "free");
+        await Eventually.Is(() => _dav.SendAsync("PUT", "brief", "x"), put => put.Status == 201, "the lock has ended");
+    }
+
+    [Fact]
+    public async Task A_deep_lock_covers_old_and_new_directories_and_stays_when_one_moves_out()
+    {
+        await _dav.MustAsync(201, "MKCOL", "deep");
+        await _dav.MustAsync(201, "MKCOL", "deep/old");
+        var inner = await _dav.LockAsync(201, "deep/old/f");
+        await _dav.LockAsync(423, "deep");
+        await UnlockAsync("deep/old/f", inner);
+
+        var held = await _dav.LockAsync(200, "deep");
+        await _dav.MustAsync(201, "MKCOL", "deep/new", null, held.If);
+        await _dav.MustAsync(201, "MKCOL", "deep/leaves", null, held.If);
+        foreach (
+            var line in (string[])["cp - /eos/dev/deep/old/f", "mkdir /eos/dev/deep/new/d", "rm -r /eos/dev/deep/old"]
+        )
+            (await CliAsync(line)).MustBe(Errno.Busy, "locked");
+        await _dav.MustAsync(423, "DELETE", "deep");
+        await _dav.MustAsync(423, "MOVE", "deep", null, To("shallow"));
+        await _dav.MustAsync(201, "MOVE", "deep/leaves", null, To("left"), held.If);
+        await MustAsync("mkdir /eos/dev/left/d");
+
+        await UnlockAsync("deep/new", held);
+        await MustAsync("mkdir /eos/dev/deep/new/d", "rm -r /eos/dev/deep");
+    }
+
+    [Fact]
+    public async Task The_holder_of_a_lock_makes_versions_and_uses_the_recycle_bin()
+    {
+        await _dav.MustAsync(201, "MKCOL", "kept");
+        await MustAsync("attr set sys.versioning=1 /eos/dev/kept", "recycle config --add-bin /eos/dev/kept");
+        await _dav.MustAsync(201, "MKCOL", "kept/d");
+        var ofFile = await _dav.LockAsync(201, "kept/f");
+        var ofTree = await _dav.LockAsync(200, "kept/d");
+        foreach (var text in (string[])["1", "2", "3"])
+        {
+            await _dav.MustAsync(201, "PUT", "kept/f", text, ofFile.If);
+            await _dav.MustAsync(201, "PUT", "kept/d/f", text, ofTree.If);
+        }
+
+        Assert.Equal(["d/", "f"], await _dav.ListAsync("kept"));
+        await _dav.MustAsync(423, "PUT", "kept/f", "4");
+        await _dav.MustAsync(204, "DELETE", "kept/f", null, ofFile.If);
+        await _dav.MustAsync(204, "DELETE", "kept/d", null, ofTree.If);
+        Assert.Empty(await _dav.ListAsync("kept"));
+        (await CliAsync("recycle ls --all")).MustBe(Errno.None, "/eos/dev/kept/f");
+    }
+
+    [Fact]
+    public async Task A_front_end_acts_for_users_only_with_its_key_and_as_a_sudoer()
+    {
+        string[] forDaemon = ["X-Gateway-Authorization: front", "Remote-User: daemon@EXAMPLE.ORG"];
+        await MustAsync("vid set map -https key:front vuid:48 vgid:48");
+        await _dav.MustAsync(201, "PUT", "of-nobody", "", forDaemon[1]);
+        await _dav.MustAsync(201, "PUT", "of-front", "", forDaemon[0]);
+        await _dav.MustAsync(403, "PUT", "of-daemon", "", forDaemon);
+        await MustAsync("vid set membership 48 +sudo");
+        var held = await _dav.LockAsync(201, "of-daemon", forDaemon);
+
+        foreach (var (name, uid) in (ValueTuple<string, int>[])[("nobody", 99), ("front", 48), ("daemon", 1)])
+            (await CliAsync($"fileinfo /eos/dev/of-{name} -m")).MustBe(Errno.None, $" uid={uid} ");
+        await _dav.MustAsync(423, "PUT", "of-daemon", "stolen", held.If);
+        await _dav.MustAsync(403, "UNLOCK", "of-daemon", null, $"Lock-Token: {held.Headers["Lock-Token"].Single()}");
+        await _dav.MustAsync(403, "PUT", "x", "", forDaemon[0], "Remote-User: no-such-user");
+    }
+
+    [Fact]
+    public async Task Who_may_not_write_neither_locks_nor_sets_properties_nor_loses_a_destination()
+    {
+        await MustAsync(
+            "mkdir /eos/dev/closed /eos/dev/secret",
+            "chmod 755 /eos/dev/closed",
+            "touch /eos/dev/closed/f"
+        );
+        await MustAsync("touch /eos/dev/secret/f", "chmod 700 /eos/dev/secret");
+        await _dav.MustAsync(201, "MKCOL", "mine");
+        await _dav.MustAsync(201, "PUT", "mine/f", "mine");
+
+        await _dav.LockAsync(403, "closed");
+        await _dav.LockAsync(403, "closed/f");
+        await _dav.MustAsync(403, "PROPPATCH", "closed/f", Patch("<a xmlns='x'>1</a>"));
+        await _dav.MustAsync(403, "MOVE", "closed/f", null, To("mine"));
+        await _dav.MustAsync(403, "COPY", "secret", null, To("mine"));
+        Assert.Equal("mine", await _dav.ReadAsync("mine/f"));
+    }
+
+    [Fact]
+    public async Task Nothing_is_copied_or_moved_over_what_it_lies_in_also_by_a_link()
+    {
+        await _dav.MustAsync(201, "MKCOL", "top");
+        await _dav.MustAsync(201, "MKCOL", "top/in");
+        await _dav.MustAsync(201, "PUT", "top/in/f", "bytes");
+        await MustAsync("ln /eos/dev/alias /eos/dev/top");
+
+        foreach (var method in (string[])["COPY", "MOVE"])
+        {
+            await _dav.MustAsync(403, method, "top/in", null, To("top"));
+            await _dav.MustAsync(403, method, "alias/in", null, To("top"));
+            await _dav.MustAsync(403, method, "top/in/f", null, To("alias/in"));
+            await _dav.MustAsync(403, method, "top", null, To("top/in/again"));
+        }
+
+        await _dav.MustAsync(403, "COPY", "top", null, To("alias/in/again"));
+        Assert.Equal("bytes", await _dav.ReadAsync("top/in/f"));
+        await _dav.MustAsync(501, "COPY", "top/in/f", null, "Destination: http://other.invalid/eos/dev/f");
+    }
+
+    [Fact]
+    public async Task The_port_that_redirects_removes_a_tree_only_when_it_is_asked_to()
+    {
+        await _http.MustAsync(201, "MKCOL", "tree");
+        await _http.MustAsync(405, "MKCOL", "tree");
+        await _dav.MustAsync(201, "PUT", "tree/f", "bytes");
+
+        await _http.MustAsync(307, "GET", "tree/f");
+        await _http.MustAsync(201, "COPY", "tree/f", null, To("tree/g"));
+        await _http.MustAsync(412, "COPY", "tree/f", null, To("tree/g"), "Overwrite: F");
+        await _http.MustAsync(409, "DELETE", "tree");
+        await _http.MustAsync(204, "DELETE", "tree", null, "Depth: infinity");
+    }
+
+    [Fact]
+    public async Task Composed_and_decomposed_names_find_each_other()
+    {
+        await _dav.MustAsync(201, "MKCOL", "M\u00e4rz");
+        await _dav.MustAsync(201, "PUT", "Ma\u0308rz/u\u0308", "first");
+        await _dav.MustAsync(201, "PUT", "M\u00e4rz/\u00fc", "second");
+
+        Assert.Equal(["u\u0308"], await _dav.ListAsync("M\u00e4rz"));
+        Assert.Equal("second", await _dav.ReadAsync("Ma\u0308rz/u\u0308"));
+        await _http.MustAsync(404, "HEAD", "Ma\u0308rz");
+    }
+
+    [Fact]
+    public async Task Names_stay_text_in_pages_and_in_XML()
+    {
+        string[] names = ["\u0001", "\"><script>alert(1)<", "%2F +;?#&amp;", "javascript:alert(1)"];
+        await _dav.MustAsync(201, "MKCOL", "<b>");
+        foreach (var name in names)
+            await _dav.MustAsync(201, "PUT", $"<b>/{name}", name);
+
+        var page = (await _http.MustAsync(200, "GET", "<b>/", null, "Accept: text/html")).Body;
+
+        Assert.DoesNotMatch("<script|<b>|href=\"javascript", page);
+        Assert.Contains(">&quot;&gt;&lt;script&gt;alert(1)&lt;</a>", page, StringComparison.Ordinal);
+        Assert.Equal(names, await _dav.ListAsync("<b>"));
+    }
+
+    [Fact]
+    public async Task A_file_is_saved_as_macOS_and_Windows_do_it()
+    {
+        await _dav.MustAsync(207, "PROPFIND", "../..", null, "Depth: 0");
+        var free = await _dav.MustAsync(
+            207,
+            "PROPFIND",
+            "",
+            "<propfind xmlns='DAV:'><prop><quota-available-bytes/></prop></propfind>",
+            "Depth: 0"
+        );
+        Assert.True(long.Parse(free.Values("quota-available-bytes").Single()) > 0);
+        await _dav.MustAsync(201, "PUT", "saved", "");
+        var held = await _dav.LockAsync(200, "saved", "Depth: 0", "Timeout: Second-600");
+        const string time =
+            "<Z:Win32LastModifiedTime xmlns:Z='urn:schemas-microsoft-com:'>Mon</Z:Win32LastModifiedTime>";
+        await _dav.MustAsync(207, "PROPPATCH", "saved", Patch(time), held.If);
+        await _dav.MustAsync(
+            201,
+            "PUT",
+            "saved",
+            "bytes",
+            "Transfer-Encoding: chunked",
+            "X-Expected-Entity-Length: 5",
+            held.If
+        );
+        await _dav.MustAsync(
+            400,
+            "PUT",
+            "saved",
+            "cut",
+            "Transfer-Encoding: chunked",
+            "X-Expected-Entity-Length: 5",
+            held.If
+        );
+        await UnlockAsync("saved", held);
+
+        Assert.Equal("bytes", await _dav.ReadAsync("saved"));
+        Assert.Contains(
+            ">Mon<",
+            (await _dav.MustAsync(207, "PROPFIND", "saved", null, "Depth: 0")).Body,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public async Task Parts_of_ownCloud_become_one_file_with_its_time_if_the_checksum_is_right()
+    {
+        var sum = $"OC-Checksum: SHA1:{Convert.ToHexStringLower(SHA1.HashData("abcde"u8))}";
+        string[] headers = ["OC-Chunked: 1", "OC-Total-Length: 5", "X-OC-Mtime: 1000000000", sum];
+        await _dav.MustAsync(201, "MKCOL", "cloud");
+        await _dav.MustAsync(400, "PUT", "cloud/f", "abcdX", sum);
+        await _dav.MustAsync(201, "PUT", "cloud/f-chunking-6-2-0", "abc", headers);
+        await _dav.MustAsync(400, "PUT", "cloud/f-chunking-6-2-1", "dX", headers);
+        await _dav.MustAsync(201, "PUT", "cloud/f-chunking-7-2-1", "de", headers);
+        Assert.Empty(await _dav.ListAsync("cloud"));
+
+        var last = await _http.MustAsync(201, "PUT", "cloud/f-chunking-7-2-0", "abc", headers);
+
+        Assert.Equal(["accepted"], last.Headers["X-OC-MTime"]);
+        var read = await _dav.MustAsync(200, "GET", "cloud/f");
+        Assert.Equal(("abcde", "ADLER32:05c801f0"), (read.Body, read.Headers["OC-Checksum"].Single()));
+        (await CliAsync("fileinfo /eos/dev/cloud/f -m")).MustBe(Errno.None, " mtime=1000000000.");
+        Assert.DoesNotContain("parts", (await CliAsync("ls -a /eos/dev/cloud")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task XML_beyond_the_limits_is_refused_and_a_refused_change_is_not_made_in_part()
+    {
+        await _dav.MustAsync(201, "PUT", "props", "");
+        var nested = string.Concat(Enumerable.Repeat("<a>", 70)) + string.Concat(Enumerable.Repeat("</a>", 70));
+
+        await _dav.MustAsync(400, "PROPPATCH", "props", "<!DOCTYPE a [<!ENTITY e 'text'>]>" + Patch("<a>&e;</a>"));
+        await _dav.MustAsync(400, "PROPPATCH", "props", Patch(nested));
+        await _dav.MustAsync(413, "PROPPATCH", "props", Patch($"<a>{new string('x', 256 << 10)}</a>"));
+        await _dav.MustAsync(400, "PROPPATCH", "props", Patch($"<a>1</a><b>{new string('x', 64 << 10)}</b>"));
+        var mixed = await _dav.MustAsync(207, "PROPPATCH", "props", Patch("<a>1</a><D:getetag>1</D:getetag>"));
+
+        Assert.Equal(["HTTP/1.1 403 Forbidden", "HTTP/1.1 424 Failed Dependency"], mixed.Values("status"));
+        Assert.DoesNotContain("user.dav", (await CliAsync("attr ls /eos/dev/props")).Output, StringComparison.Ordinal);
+        await _dav.MustAsync(403, "PROPFIND", "", null, "Depth: infinity");
+    }
+
+    private static string To(string path) => $"Destination: /eos/dev/{path}";
+
+    private static string Patch(string properties) =>
+        $"<D:propertyupdate xmlns:D='DAV:'><D:set><D:prop>{properties}</D:prop></D:set></D:propertyupdate>";
+
+    private Task<DavAnswer> UnlockAsync(string path, DavAnswer held) =>
+        _dav.MustAsync(204, "UNLOCK", path, null, $"Lock-Token: {held.Headers["Lock-Token"].Single()}");
+
+    private Task<Outcome> CliAsync(string line) => one.Node.CliAsync(line.Split(' '));
+
+    private async Task MustAsync(params string[] lines)
+    {
+        foreach (var line in lines)
+            (await CliAsync(line)).MustBe(Errno.None, "");
+    }
+}
