@@ -29,8 +29,8 @@ public static class HiddenNames
 
     internal static bool IsHidden(string name) => IsVersions(name) || IsAtomic(name);
 
-    /// <summary>The directory that has the parts of an upload of a file of this name, until all are there.</summary>
-    internal static string PartsOf(string file) => $"{Atomic}{file}.parts";
+    /// <summary>The directory that has the parts of an upload of a file, until all are there.</summary>
+    internal static string PartsOf(string file, string upload) => $"{Atomic}{file}.{upload}";
 
     /// <summary>What a version of these bytes is called: when they were last changed, and their file.</summary>
     public static string VersionOf(FileRecord file) =>

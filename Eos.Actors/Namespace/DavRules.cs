@@ -106,7 +106,8 @@ internal static class DavRules
         var isOthers = (directory.Mode & Permission.Sticky) != 0 && caller.Uid != directory.Owner.Uid && !caller.IsRoot;
         return isOthers
             ? new Refusal(Errno.NotPermitted, "the directory is sticky, and belongs to somebody else")
-            : AccessRules.Check(caller, directory, Intent.Create);
+            : AccessRules.Check(caller, directory, Intent.Create)
+                ?? AccessRules.Check(caller, directory, Intent.Update);
     }
 
     private static Refusal? AgainstAnother(WriteLock wanted, List<WriteLock> others)
@@ -122,17 +123,20 @@ internal static class DavRules
             .Where(held => held.Directory == directory.Id.Value)
             .Concat(WriteLock.In(directory.Attributes, now).Where(held => held.IsDeep));
 
-    /// <summary>Any of the locks on an entry opens it, for the user who has taken that lock.</summary>
+    /// <summary>A caller needs each exclusive lock, and one of the shared ones. Only who has taken a lock has it.</summary>
     private static Refusal? Against(Caller caller, IEnumerable<WriteLock> locks)
     {
-        Refusal? refusal = null;
+        WriteLock? shared = null;
+        var shares = false;
         foreach (var held in locks)
         {
-            if ((held.Uid == caller.Uid || caller.IsRoot) && caller.LockIds.Split(' ').Contains(held.Id))
-                return null;
-            refusal ??= Locked(held);
+            var isOwn = (held.Uid == caller.Uid || caller.IsRoot) && caller.LockIds.Split(' ').Contains(held.Id);
+            if (!held.IsShared && !isOwn)
+                return Locked(held);
+            shared = held.IsShared ? held : shared;
+            shares |= held.IsShared && isOwn;
         }
 
-        return refusal;
+        return shared is null || shares ? null : Locked(shared);
     }
 }

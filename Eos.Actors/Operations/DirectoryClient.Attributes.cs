@@ -45,7 +45,8 @@ public partial class DirectoryClient
         var nobody = new GatewayProtocol.Head(facts.NewOp(), 0, GatewayProtocol.Claim.Nobody);
         var keeper = new DirectoryClient(nobody, RecycleBin.Keeper, facts, Context) { FollowsAttributeLinks = false };
         var (place, end) = await keeper.KnowAsync(path);
-        return end is null ? place.Record.Attributes.Remove(AttributeRules.LinkKey) : none;
+        var all = end is null ? place.Record.Attributes : none;
+        return all.RemoveRange(all.Keys.Where(key => key == AttributeRules.LinkKey || DavRules.IsKey(key)));
     }
 
     /// <summary>

@@ -99,6 +99,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (request.Only is { } only && !file.File.IsLink && only != file.File.Id)
             return Refuse(Errno.Stale, $"{path}: is another file by now");
+        if (AccessRules.Check(Caller, found.Self, Intent.Delete, file) is { } denied)
+            return Refuse(denied, path); // before its versions go
 
         var (versions, refused) = await RecycleVersionsAsync(real, found, file);
         if (refused is Refused)

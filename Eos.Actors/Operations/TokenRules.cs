@@ -39,7 +39,10 @@ public static class TokenRules
         || (permission.Contains('x') && !AccessRules.May(caller, directory, Intent.Enter))
         || (
             permission.Contains('w')
-            && !(AccessRules.May(caller, directory, Intent.Create) && AccessRules.May(caller, directory, Intent.Update))
+            && !(
+                AccessRules.May(caller with { AsksAt = 0 }, directory, Intent.Create)
+                && AccessRules.May(caller, directory, Intent.Update)
+            )
         )
         || permission.Any(letter => "miqcaAXpt".Contains(letter, StringComparison.Ordinal));
 }

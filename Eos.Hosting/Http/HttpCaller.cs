@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
@@ -22,16 +23,21 @@ internal static class HttpCaller
     /// The same with what a web front end says: its key, and the user for whom it asks. The gateway lets only sudoers
     /// act for others.
     /// </summary>
-    /// <exception cref="EosException">EACCES: there is no such user.</exception>
+    /// <exception cref="EosException">EACCES.</exception>
     public static async ValueTask<CallerProof> ReadWithFrontEndAsync(HttpContext http)
     {
         var headers = http.Request.Headers;
         var proof = Read(http) with { Key = headers["X-Gateway-Authorization"].ToString() };
-        if (proof.Key.Length == 0 || headers["Remote-User"].ToString().Split('@')[0] is not { Length: > 0 } name)
+        if (proof.Key.Length == 0)
+            return proof;
+        if (!http.Request.IsHttps && !IPAddress.IsLoopback(IPAddress.Parse(proof.Host)))
+            throw new EosException(Errno.AccessDenied, "a front end on another machine sends its key by TLS only");
+        if (!headers.TryGetValue("Remote-User", out var named))
             return proof;
 
         var users = await Users.ReadAsync();
-        var uid = users.Uid(name) ?? throw new EosException(Errno.AccessDenied, $"Remote-User: no user '{name}'");
+        if (users.Uid(named.ToString().Split('@')[0]) is not (> 0 and var uid))
+            throw new EosException(Errno.AccessDenied, $"Remote-User: '{named}' is no user of this node, or root");
         return proof with { RoleUid = uid, RoleGid = users.Find(users.User(uid))?.Gid ?? VirtualIdentity.NobodyId };
     }
 

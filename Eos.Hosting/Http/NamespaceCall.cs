@@ -1,3 +1,4 @@
+using System.Globalization;
 using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -28,6 +29,13 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
 
     public static bool IsWithin(string path, string top) =>
         path == top || path.StartsWith(Join(top, ""), StringComparison.Ordinal);
+
+    /// <summary>The user whom the gateway takes the caller for.</summary>
+    public async Task<uint> UidAsync()
+    {
+        var who = (await Client.AdministerAsync("whoami", "", [], cancel: Cancel)).Records[0];
+        return uint.Parse(who.Pairs.First(pair => pair.Key == "uid").Value, CultureInfo.InvariantCulture);
+    }
 
     /// <summary>What a path leads to; null: nothing.</summary>
     public async Task<Entry?> FindAsync(string path)

@@ -71,6 +71,8 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         await _dav.MustAsync(423, "MOVE", "deep", null, To("shallow"));
         await _dav.MustAsync(201, "MOVE", "deep/leaves", null, To("left"), held.If);
         await MustAsync("mkdir /eos/dev/left/d");
+        await _dav.MustAsync(201, "MOVE", "left", null, To("deep/back"), held.If.Replace("(", "</eos/dev/deep> ("));
+        await _dav.MustAsync(423, "PUT", "deep/back/d/f", "x");
 
         await UnlockAsync("deep/new", held);
         await MustAsync("mkdir /eos/dev/deep/new/d", "rm -r /eos/dev/deep");
@@ -91,7 +93,8 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         }
 
         Assert.Equal(["d/", "f"], await _dav.ListAsync("kept"));
-        await _dav.MustAsync(423, "PUT", "kept/f", "4");
+        await _dav.MustAsync(423, "DELETE", "kept/f");
+        await MustAsync("stat /eos/dev/kept/.sys.v#.f");
         await _dav.MustAsync(204, "DELETE", "kept/f", null, ofFile.If);
         await _dav.MustAsync(204, "DELETE", "kept/d", null, ofTree.If);
         Assert.Empty(await _dav.ListAsync("kept"));
@@ -113,7 +116,14 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
             (await CliAsync($"fileinfo /eos/dev/of-{name} -m")).MustBe(Errno.None, $" uid={uid} ");
         await _dav.MustAsync(423, "PUT", "of-daemon", "stolen", held.If);
         await _dav.MustAsync(403, "UNLOCK", "of-daemon", null, $"Lock-Token: {held.Headers["Lock-Token"].Single()}");
-        await _dav.MustAsync(403, "PUT", "x", "", forDaemon[0], "Remote-User: no-such-user");
+        foreach (var user in (string[])["no-such-user", "root", "0", "@EXAMPLE.ORG"])
+            await _dav.MustAsync(403, "PUT", "x", "", forDaemon[0], $"Remote-User: {user}");
+
+        await _dav.MustAsync(201, "MKCOL", "of-daemons", null, forDaemon);
+        var ofFolder = await _dav.LockAsync(200, "of-daemons", forDaemon);
+        await _dav.MustAsync(423, "MOVE", "of-daemons", null, To("stolen"), ofFolder.If);
+        await _dav.MustAsync(201, "MKCOL", ".sys.a#.f.1");
+        await _dav.MustAsync(403, "PUT", "f-chunking-1-2-0", "part", ["OC-Chunked: 1", .. forDaemon]);
     }
 
     [Fact]
@@ -133,6 +143,8 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         await _dav.MustAsync(403, "PROPPATCH", "closed/f", Patch("<a xmlns='x'>1</a>"));
         await _dav.MustAsync(403, "MOVE", "closed/f", null, To("mine"));
         await _dav.MustAsync(403, "COPY", "secret", null, To("mine"));
+        await MustAsync("chmod 711 /eos/dev/secret");
+        await _dav.MustAsync(403, "COPY", "secret/f", null, To("mine/f"));
         Assert.Equal("mine", await _dav.ReadAsync("mine/f"));
     }
 
@@ -254,6 +266,9 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         await _dav.MustAsync(400, "PUT", "cloud/f-chunking-6-2-1", "dX", headers);
         await _dav.MustAsync(201, "PUT", "cloud/f-chunking-7-2-1", "de", headers);
         Assert.Empty(await _dav.ListAsync("cloud"));
+        var held = await _dav.LockAsync(201, "cloud/f");
+        await _dav.MustAsync(423, "PUT", "cloud/f-chunking-7-2-0", "abc", headers);
+        await UnlockAsync("cloud/f", held);
 
         var last = await _http.MustAsync(201, "PUT", "cloud/f-chunking-7-2-0", "abc", headers);
 
@@ -261,7 +276,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         var read = await _dav.MustAsync(200, "GET", "cloud/f");
         Assert.Equal(("abcde", "ADLER32:05c801f0"), (read.Body, read.Headers["OC-Checksum"].Single()));
         (await CliAsync("fileinfo /eos/dev/cloud/f -m")).MustBe(Errno.None, " mtime=1000000000.");
-        Assert.DoesNotContain("parts", (await CliAsync("ls -a /eos/dev/cloud")).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain(".sys.a#", (await CliAsync("ls -a /eos/dev/cloud")).Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -272,6 +287,8 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 
         await _dav.MustAsync(400, "PROPPATCH", "props", "<!DOCTYPE a [<!ENTITY e 'text'>]>" + Patch("<a>&e;</a>"));
         await _dav.MustAsync(400, "PROPPATCH", "props", Patch(nested));
+        await _dav.MustAsync(400, "PROPPATCH", "props", Patch($"<a><b xmlns='{new string('x', 300)}'/></a>"));
+        await _dav.MustAsync(400, "PROPPATCH", "props", Patch(string.Concat(Enumerable.Repeat("<a/>", 5000))));
         await _dav.MustAsync(413, "PROPPATCH", "props", Patch($"<a>{new string('x', 256 << 10)}</a>"));
         await _dav.MustAsync(400, "PROPPATCH", "props", Patch($"<a>1</a><b>{new string('x', 64 << 10)}</b>"));
         var mixed = await _dav.MustAsync(207, "PROPPATCH", "props", Patch("<a>1</a><D:getetag>1</D:getetag>"));

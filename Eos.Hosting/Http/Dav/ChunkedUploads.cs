@@ -5,6 +5,7 @@ using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
@@ -22,40 +23,51 @@ internal static partial class ChunkedUploads
     {
         var (path, id, count, index) = Parse(call.Path);
         var sums = UploadHeaders.FileSums(call.Request);
-        var folder = NamespaceCall.Join(
-            NamespaceCall.ParentOf(path),
-            HiddenNames.PartsOf(path[(path.LastIndexOf('/') + 1)..])
-        );
-        await TryMakeAsync(call, folder);
+        var parent = NamespaceCall.ParentOf(path);
+        var folder = NamespaceCall.Join(parent, HiddenNames.PartsOf(path[(path.LastIndexOf('/') + 1)..], id));
+        var owner = await PrepareAsync(call, folder);
         var size = new PutOptions((ulong?)call.Request.ContentLength);
-        await call.Client.PutAsync($"{folder}/{id}-{index}", call.Request.Body, size, cancel: call.Cancel);
+        await call.Client.PutAsync($"{folder}/{index}", call.Request.Body, size, cancel: call.Cancel);
         call.Response.StatusCode = StatusCodes.Status201Created;
 
         var there = await call
             .Client.ListAsync(folder, detailed: true, call.Cancel)
-            .ToDictionaryAsync(part => part.Name, part => part.Size);
-        var parts = Enumerable.Range(0, count).Select(number => $"{id}-{number}").ToList();
-        if (!parts.TrueForAll(there.ContainsKey) || !await TryMakeAsync(call, $"{folder}/{id}-joining"))
+            .Where(part => part.Kind == EntryKind.File && part.Attributes.Owner.Uid == owner)
+            .ToDictionaryAsync(part => $"{folder}/{part.Name}", part => part.Size);
+        var parts = Enumerable.Range(0, count).Select(number => $"{folder}/{number}").ToList();
+        if (!parts.TrueForAll(there.ContainsKey))
             return;
 
         try
         {
-            var total = parts.Aggregate(0ul, (sum, part) => sum + there[part]);
-            if (call.Request.Headers["OC-Total-Length"] is [var said] && said != $"{total}")
-                throw new EosException(Errno.Invalid, $"OC-Total-Length is {said}, the parts have {total} bytes");
-            var whole = new PutOptions(total, call.Request.Headers.IfNoneMatch != "*")
-            {
-                Query = query,
-                Replaces = await Preconditions.CheckAsync(call with { Path = path }),
-            };
-            await JoinedFiles.StoreAsync(call, parts.ConvertAll(part => $"{folder}/{part}"), path, whole, sums);
+            await JoinAsync(call with { Path = path }, parts, (ulong)parts.Sum(part => (long)there[part]), query, sums);
         }
-        finally
+        catch (EosException wrong) when (wrong.Why == Errno.Invalid)
         {
-            await call.Client.RemoveTreeAsync(folder, cancel: CancellationToken.None);
+            await RemoveAsync(call, folder); // after any other failure, the client repeats the last part alone
+            throw;
         }
 
-        var file = await call.Client.StatStoredAsync(path, call.Cancel);
+        await RemoveAsync(call, folder);
+    }
+
+    private static async Task JoinAsync(
+        NamespaceCall call,
+        List<string> parts,
+        ulong total,
+        ImmutableSortedDictionary<string, string> query,
+        List<Checksum> sums
+    )
+    {
+        if (call.Request.Headers["OC-Total-Length"] is [var said] && said != $"{total}")
+            throw new EosException(Errno.Invalid, $"OC-Total-Length is {said}, the parts have {total} bytes");
+        var whole = new PutOptions(total, call.Request.Headers.IfNoneMatch != "*")
+        {
+            Query = query,
+            Replaces = await Preconditions.CheckAsync(call),
+        };
+        await JoinedFiles.StoreAsync(call, parts, call.Path, whole, sums);
+        var file = await call.Client.StatStoredAsync(call.Path, call.Cancel);
         FileHeaders.Write(call.Response, new FileId(file.Id), file.Checksum, file.Attributes.Times.Modified);
         UploadHeaders.Acknowledge(call.Response);
     }
@@ -73,17 +85,37 @@ internal static partial class ChunkedUploads
         int Number(int group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>False: another request has made it.</summary>
-    private static async Task<bool> TryMakeAsync(NamespaceCall call, string directory)
+    /// <summary>Makes the directory of the parts, or checks that no other user has made it.</summary>
+    /// <returns>Its owner.</returns>
+    private static async Task<uint> PrepareAsync(NamespaceCall call, string folder)
     {
         try
         {
-            await call.Client.MakeDirectoryAsync(directory, cancel: call.Cancel);
-            return true;
+            await call.Client.MakeDirectoryAsync(folder, cancel: call.Cancel);
         }
         catch (EosException there) when (there.Why == Errno.Exists)
         {
-            return false;
+            // of an earlier part, if the check below holds
+        }
+
+        var above = await call.Client.StatStoredAsync(NamespaceCall.ParentOf(folder), call.Cancel);
+        return
+            await call.Client.InfoAsync(folder, call.Cancel) is DirectoryInformation { Directory.Owner.Uid: var owner }
+            && (owner == above.Attributes.Owner.Uid || owner == await call.UidAsync())
+            ? owner
+            : throw new EosException(Errno.NotPermitted, $"{folder} belongs to another user");
+    }
+
+    /// <summary>Parts that stay do not change the answer, which is about the file.</summary>
+    private static async Task RemoveAsync(NamespaceCall call, string folder)
+    {
+        try
+        {
+            await call.Client.RemoveTreeAsync(folder, cancel: CancellationToken.None);
+        }
+        catch (EosException stays)
+        {
+            call.Response.Headers["X-Eos-Warning"] = $"the parts could not be removed: {stays.Why.Text()}";
         }
     }
 

@@ -63,7 +63,10 @@ internal static class DavLocks
     public static async Task<IReadOnlyList<WriteLock>> RequireAsync(NamespaceCall call, string path)
     {
         var locks = In(await AttributesAsync(call, path)).ToList();
-        if (locks.Count == 0 || locks.Exists(held => IsSubmitted(call, held)))
+        if (locks.Count == 0)
+            return locks;
+        var uid = await call.UidAsync();
+        if (locks.Exists(held => IsSubmitted(call, held) && (uid == held.Uid || uid == 0)))
             return locks;
         var refusal = DavRules.Locked(locks[0]);
         throw new EosException(refusal.Why, $"{path}: {refusal.Text}");
@@ -100,6 +103,10 @@ internal static class DavLocks
         await ReleaseAsync(call, RootOf(call, held), held);
         call.Response.StatusCode = StatusCodes.Status204NoContent;
     }
+
+    /// <summary>Puts a deep lock on a tree that has come into it.</summary>
+    public static async Task ExtendAsync(NamespaceCall call, string top, WriteLock held) =>
+        await TakeAsync(call, await WalkAsync(call, top, held), held);
 
     /// <summary>Takes a lock off an entry and all below. The top is last, so that a failure can be repeated.</summary>
     public static async Task ReleaseAsync(NamespaceCall call, string top, WriteLock held)
@@ -186,7 +193,7 @@ internal static class DavLocks
     private static Task SetAsync(NamespaceCall call, string path, string key, string value, CancellationToken cancel) =>
         call.Client.SetAttributesAsync(path, [new(key, value)], cancel: cancel);
 
-    private static bool IsSubmitted(NamespaceCall call, WriteLock held) =>
+    public static bool IsSubmitted(NamespaceCall call, WriteLock held) =>
         call.Client.Claim.LockIds.Split(' ').Contains(held.Id);
 
     /// <summary>A directory above may have another name by now.</summary>

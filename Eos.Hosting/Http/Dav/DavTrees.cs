@@ -30,7 +30,7 @@ internal static class DavTrees
 
     public static async Task MoveAsync(NamespaceCall call)
     {
-        var (_, to, target) = await PrepareAsync(call);
+        var (source, to, target) = await PrepareAsync(call);
         var locks = await DavLocks.RequireAsync(call, call.Name);
         if (target is null)
             await call.Client.RenameAsync(call.Name, to, overwrite: false, call.Cancel);
@@ -38,9 +38,16 @@ internal static class DavTrees
             await MoveOverAsync(call, to);
 
         // locks stay where they were taken
-        var above = locks.Count == 0 ? [] : await DavLocks.DeepOfAsync(call, NamespaceCall.ParentOf(to));
+        var above =
+            source.Kind == EntryKind.Directory ? await DavLocks.DeepOfAsync(call, NamespaceCall.ParentOf(to)) : [];
         foreach (var held in locks.ExceptBy(above.Select(one => one.Id), one => one.Id))
             await DavLocks.ReleaseAsync(call, to, held);
+        foreach (
+            var held in above
+                .Where(one => DavLocks.IsSubmitted(call, one))
+                .ExceptBy(locks.Select(one => one.Id), one => one.Id)
+        )
+            await DavLocks.ExtendAsync(call, to, held);
         Answer(call, target);
     }
 

@@ -13,7 +13,10 @@ internal static class DavXml
     public const int MostBytes = 256 << 10;
     public const int MostDepth = 64;
 
-    public static readonly XNamespace Dav = "DAV:";
+    /// <summary>Elements and attributes. With the length of their names, they bound what is written of a body.</summary>
+    public const int MostNodes = 4096;
+
+    public const int MostNameLength = 256;
 
     private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit };
 
@@ -22,6 +25,9 @@ internal static class DavXml
         OmitXmlDeclaration = true,
         NewLineHandling = NewLineHandling.Entitize,
     };
+
+    /// <summary>No field: a namespace keeps every name that was read in it, for as long as it lives.</summary>
+    public static XNamespace Dav => "DAV:";
 
     /// <summary>The root of a request's body, which must have that name. Null: there is no body.</summary>
     /// <exception cref="EosException">EINVAL, EFBIG.</exception>
@@ -48,13 +54,7 @@ internal static class DavXml
         try
         {
             using (var reader = XmlReader.Create(new MemoryStream(bytes), Reading))
-            {
-                while (reader.Read())
-                {
-                    if (reader.Depth > MostDepth)
-                        throw new XmlException($"it is nested deeper than {MostDepth}");
-                }
-            }
+                CheckLimits(reader);
 
             using var again = XmlReader.Create(new MemoryStream(bytes), Reading);
             return XElement.Load(again, LoadOptions.PreserveWhitespace);
@@ -131,6 +131,22 @@ internal static class DavXml
         if (!call.Response.HasStarted)
             call.Response.ContentLength = last.Length;
         await call.Response.Body.WriteAsync(last, call.Cancel);
+    }
+
+    private static void CheckLimits(XmlReader reader)
+    {
+        for (var nodes = 0; reader.Read(); )
+        {
+            if (reader.Depth > MostDepth)
+                throw new XmlException($"it is nested deeper than {MostDepth}");
+            if (reader.NodeType != XmlNodeType.Element)
+                continue;
+            do
+            {
+                if (++nodes > MostNodes || reader.NamespaceURI.Length + reader.Name.Length > MostNameLength)
+                    throw new XmlException($"more than {MostNodes} names, or one longer than {MostNameLength}");
+            } while (reader.MoveToNextAttribute());
+        }
     }
 
     private static XElement PropertiesWith(int status, IEnumerable<XElement> properties) =>

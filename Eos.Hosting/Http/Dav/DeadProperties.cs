@@ -10,7 +10,7 @@ namespace Eos.Host.Http;
 internal static class DeadProperties
 {
     /// <summary>Of those in `DAV:`, the only ones that are the client's.</summary>
-    private static readonly XName[] Writable = [Dav + "displayname", Dav + "getcontentlanguage"];
+    private static readonly string[] Writable = ["displayname", "getcontentlanguage"];
 
     public static IEnumerable<XElement> In(IReadOnlyDictionary<string, string> attributes) =>
         from attribute in attributes
@@ -74,7 +74,7 @@ internal static class DeadProperties
             await call.Client.SetAttributesAsync(to, changes, cancel: call.Cancel);
     }
 
-    private static bool IsProtected(XName name) => name.Namespace == Dav && !Writable.Contains(name);
+    private static bool IsProtected(XName name) => name.Namespace == Dav && !Writable.Contains(name.LocalName);
 
     private static string KeyOf(XName name) => DavRules.PropertyPrefix + Uri.EscapeDataString(name.ToString());
 

@@ -16,11 +16,14 @@ internal static class JoinedFiles
         IReadOnlyList<Checksum> expected
     )
     {
-        // an upload of a known size may count with its last byte, so the sums are compared in a pass of their own
         if (expected.Count > 0)
             await PassAsync(call, sources, bytes => CompareAsync(bytes, expected, call.Cancel));
+
+        // An upload of a known size counts with its last byte, before the download has compared its checksum.
+        var room = options.Query.SetItem("eos.bookingsize", $"{options.Size}");
+        var unsized = options with { Size = null, Query = room };
         await PassAsync(call, sources, bytes =>
-            call.Client.PutAsync(to, bytes.AsStream(leaveOpen: true), options, cancel: call.Cancel)
+            call.Client.PutAsync(to, bytes.AsStream(leaveOpen: true), unsized, cancel: call.Cancel)
         );
     }
 

@@ -17,13 +17,14 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
     /// <summary>Each is answered for each entry.</summary>
     public const int MostNamed = 256;
 
-    private static readonly XNamespace OwnCloud = "http://owncloud.org/ns";
-
-    private static readonly XName Locks = Dav + "lockdiscovery",
-        Free = Dav + "quota-available-bytes";
-
     private ulong? _free;
     private IReadOnlyList<WriteLock> _deepLocks = [];
+
+    private static XNamespace OwnCloud => "http://owncloud.org/ns";
+
+    private static XName Locks => Dav + "lockdiscovery";
+
+    private static XName Free => Dav + "quota-available-bytes";
 
     /// <summary>Attributes cost a request for each entry that has any.</summary>
     private bool NeedsAttributes =>
