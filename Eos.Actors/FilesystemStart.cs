@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Eos.Api;
 using Eos.Client;
@@ -15,6 +17,8 @@ namespace Eos;
 /// <summary>Puts the actors of one filesystem together.</summary>
 internal static class FilesystemStart
 {
+    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<ulong, Throttle>> Throttles = [];
+
     public static EosFilesystem Run(
         ActorSystem system,
         EosHandles handles,
@@ -24,7 +28,7 @@ internal static class FilesystemStart
         IClock? clock
     )
     {
-        var meter = new FilesystemMeter();
+        var meter = new FilesystemMeter { Throttle = ThrottleOf(system, disk) };
         (disk as FolderDisk)?.Deleting = (file, path) => handles.Traffic?.Deleting(file, identity.Id, path);
         var config = system.Settings.Config;
         var doors = new Settings(config, "eos.http");
@@ -94,6 +98,21 @@ internal static class FilesystemStart
             {
                 Traffic = handles.Traffic,
             };
+    }
+
+    /// <summary>Filesystems of a node that lie on one device share its time.</summary>
+    private static Throttle ThrottleOf(ActorSystem system, IDisk disk)
+    {
+        try
+        {
+            return disk is FolderDisk folder && folder.Volume.FindRoom(folder.Root).Device is not 0 and var device
+                ? Throttles.GetOrCreateValue(system).GetOrAdd(device, _ => new Throttle())
+                : new Throttle();
+        }
+        catch (Exception away) when (away is DiskFault or IOException)
+        {
+            return new Throttle();
+        }
     }
 
     /// <summary>

@@ -109,6 +109,8 @@ public sealed class HealBench : IBenchmark
         await ConfigureAsync(client, closed, "rw");
 
         await Task.Delay(Rest);
+        if (hasUser)
+            await UserP99Async(client, Task.Delay(Rest)); // warms the nodes up
         var calm = hasUser ? await UserP99Async(client, Task.Delay(TimeSpan.FromSeconds(10))) : 0;
         var before = await DoneAsync(client);
         await ConfigureAsync(client, [1], "off");

@@ -81,7 +81,7 @@ public sealed class FilesystemMeter
     private long _written;
 
     /// <summary>Holds background work back while users have transfers here.</summary>
-    internal Throttle Throttle { get; } = new();
+    internal Throttle Throttle { get; init; } = new();
 
     /// <summary>How the filesystem is, in words: `booted`, or what keeps it from serving.</summary>
     public string State { get; internal set; } = "booting";

@@ -15,7 +15,7 @@ internal sealed class Throttle
     private static readonly TimeSpan Remembered = TimeSpan.FromSeconds(1.5);
 
     /// <summary>Timers can't keep shorter pauses.</summary>
-    private static readonly TimeSpan LeastWork = TimeSpan.FromMilliseconds(3);
+    private static readonly TimeSpan LeastWork = TimeSpan.FromMilliseconds(1);
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
@@ -33,6 +33,9 @@ internal sealed class Throttle
     public static long Now => Stopwatch.GetTimestamp();
 
     public void NoteUser() => Volatile.Write(ref _lastUser, Now);
+
+    /// <summary>Whether <see cref="YieldAsync"/> would pause now.</summary>
+    public bool IsDue(long since) => HasUsers && Stopwatch.GetElapsedTime(since) >= LeastWork;
 
     /// <summary>Pauses for the work that was done since a moment, if users are there.</summary>
     /// <returns>The moment from which work counts for the next pause.</returns>

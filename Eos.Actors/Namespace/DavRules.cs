@@ -123,7 +123,7 @@ internal static class DavRules
             .Where(held => held.Directory == directory.Id.Value)
             .Concat(WriteLock.In(directory.Attributes, now).Where(held => held.IsDeep));
 
-    /// <summary>A caller needs each exclusive lock, and one of the shared ones. Only who has taken a lock has it.</summary>
+    /// <summary>A caller must have taken each exclusive lock, and one of the shared ones.</summary>
     private static Refusal? Against(Caller caller, IEnumerable<WriteLock> locks)
     {
         WriteLock? shared = null;

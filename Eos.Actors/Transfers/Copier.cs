@@ -27,8 +27,11 @@ internal static class Copier
             upload.Write(part.Span, at);
             gate.Meter.Wrote(part.Length);
             at += part.Length;
-            if (capability.IsBackground && job.IsLarge)
-                since = await gate.Meter.Throttle.YieldAsync(since, job.Cancel);
+            if (!capability.IsBackground || !job.IsLarge)
+                continue;
+            if (gate.Meter.Throttle.IsDue(since))
+                upload.Sync(); // the pause follows the disk's time, and a user's sync finds no backlog
+            since = await gate.Meter.Throttle.YieldAsync(since, job.Cancel);
         }
 
         var record = finish((ulong)at, upload.Sum());

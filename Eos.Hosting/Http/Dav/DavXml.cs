@@ -13,7 +13,7 @@ internal static class DavXml
     public const int MostBytes = 256 << 10;
     public const int MostDepth = 64;
 
-    /// <summary>Elements and attributes. With the length of their names, they bound what is written of a body.</summary>
+    /// <summary>Elements and attributes. With the length of their names, they bound the text of a body.</summary>
     public const int MostNodes = 4096;
 
     public const int MostNameLength = 256;
