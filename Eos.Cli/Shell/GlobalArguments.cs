@@ -122,7 +122,7 @@ internal sealed class GlobalArguments
                 Variable("EOS_SOCKET"),
                 choosesNetwork || urls.Count > 0,
                 key is not null || mgm is not null,
-                File.Exists
+                Directory.Exists
             ),
             MayLeaveSockets = socket is null,
         };
