@@ -36,6 +36,9 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
     /// <summary>It has lost its last place while a tape had its bytes.</summary>
     internal bool IsEvicted { get; init; }
 
+    /// <summary>Copies that were ordered to be deleted. It fences attachments whose bytes may be gone.</summary>
+    internal uint Drops { get; init; }
+
     internal bool NeedsNoPlace => Locations.IsEmpty && (Size == 0 || IsEvicted);
 
     /// <summary>How often they were changed since the file was uploaded.</summary>
@@ -82,6 +85,12 @@ public sealed record FileRecord(
                 AwaitsReplicas = Content.AwaitsReplicas && locations.Length < Content.Layout.Stripes,
             },
         };
+
+    internal FileRecord WithDropsOf(ImmutableArray<FsId> places)
+    {
+        var content = Content with { Drops = Content.Drops + (uint)places.Length };
+        return this with { Content = content };
+    }
 }
 
 /// <summary>

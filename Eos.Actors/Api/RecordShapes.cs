@@ -38,12 +38,14 @@ public static class RecordShapes
             w.UInt(5, v.Generation);
             w.Flag(6, v.AwaitsReplicas);
             w.Flag(9, v.IsEvicted);
+            w.UInt(10, v.Drops);
         },
         r => new Content(r.UInt(1), r.Part(2, KernelShapes.Sum), new LayoutId(r.UInt32(3)), r.Filesystems(4))
         {
             Generation = r.UInt32(5),
             AwaitsReplicas = r.Flag(6),
             IsEvicted = r.Flag(9),
+            Drops = r.UInt32(10),
         }
     );
 

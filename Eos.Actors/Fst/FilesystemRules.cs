@@ -114,7 +114,7 @@ public static class FilesystemRules
             Located x => HoldRules.OnLocated(s, x, facts),
             FstProtocol.Committed x => TransferRules.OnCommitted(s, x),
             FstProtocol.CommitRefused x => TransferRules.OnRefused(s, x, facts),
-            FstProtocol.CommitUnknown => FilesystemStep.To(s),
+            FstProtocol.CommitUnknown x => TransferRules.OnUnknown(s, x, facts),
             Kept x => FoldRules.OnKept(s, x, facts),
             Discarded x => x.Refusal is { } refusal ? MountRules.Trouble(s, refusal) : FilesystemStep.To(s),
             FstProtocol.DropReplicas x => DropRules.Order(s, x, facts),

@@ -64,6 +64,9 @@ public static partial class FstProtocol
     {
         /// <summary>Of background work: EAGAIN if the places have changed, EBUSY while the file is updated.</summary>
         internal PlaceCondition? Condition { get; init; }
+
+        /// <summary>The file's count of drops, as last heard. Null: the sender is of a release without it.</summary>
+        internal ulong? Drops { get; init; }
     }
 
     /// <summary>
@@ -107,7 +110,11 @@ public static partial class FstProtocol
 
     public sealed record CommitRefused(OpId Op, Errno Why, string Text);
 
-    public sealed record CommitUnknown(OpId Op);
+    public sealed record CommitUnknown(OpId Op)
+    {
+        /// <summary>Of an attachment: a filesystem that still has the bytes repeats it with this count.</summary>
+        internal ulong? Drops { get; init; }
+    }
 
     /// <summary>Answers <see cref="AbandonOpen"/> and <see cref="ReplicaDropped"/>.</summary>
     public sealed record Noted(OpId Op);

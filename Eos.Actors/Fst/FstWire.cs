@@ -76,6 +76,7 @@ public static class FstWire
                     w.Text(7, m.Name);
                     w.Optional(8, m.Replaces?.Value);
                     w.Part(9, OrderWire.Condition, m.Condition);
+                    w.Optional(10, m.Drops);
                 },
                 r => new AttachReplica(
                     To(r),
@@ -89,6 +90,7 @@ public static class FstWire
                 )
                 {
                     Condition = r.OptionalPart(9, OrderWire.Condition),
+                    Drops = r.Optional(10),
                 }
             ),
             Manifest.Create<RestoreReplica>(
@@ -193,8 +195,12 @@ public static class FstWire
             ),
             Manifest.Create<CommitUnknown>(
                 "fst.commit-unknown",
-                (m, w) => w.Value(1, KernelShapes.Op, m.Op),
-                r => new CommitUnknown(OpOf(r, 1))
+                (m, w) =>
+                {
+                    w.Value(1, KernelShapes.Op, m.Op);
+                    w.Optional(2, m.Drops);
+                },
+                r => new CommitUnknown(OpOf(r, 1)) { Drops = r.Optional(2) }
             ),
             Manifest.Create<Noted>(
                 "fst.noted",

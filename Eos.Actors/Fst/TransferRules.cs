@@ -97,6 +97,7 @@ public static class TransferRules
         )
         {
             Condition = x.Condition,
+            Drops = 0,
         };
 
     /// <summary>
@@ -128,6 +129,28 @@ public static class TransferRules
                 new FilesystemEffect.Keep(sent.Transfer, c.File, c.Open)
             )
             : FilesystemStep.To(s);
+
+    /// <summary>
+    /// An attachment gets the file's count of drops only while it is unanswered: so long nothing deletes its bytes.
+    /// </summary>
+    internal static FilesystemStep OnUnknown(FilesystemState s, FstProtocol.CommitUnknown x, FilesystemFacts facts)
+    {
+        if (x.Drops is null || !s.Sent.TryGetValue(x.Op, out var sent))
+            return FilesystemStep.To(s);
+        var transfer = s.Transfers[sent.Transfer];
+        if (transfer.Commit is not FstProtocol.AttachReplica earlier || earlier.Drops == x.Drops)
+            return FilesystemStep.To(s);
+
+        var attachment = earlier with { Drops = x.Drops };
+        return FilesystemStep.To(
+            s with
+            {
+                Transfers = s.Transfers.SetItem(sent.Transfer, transfer with { Commit = attachment }),
+                Sent = s.Sent.SetItem(x.Op, sent with { At = facts.Now }),
+            },
+            new FilesystemEffect.ToDirectory(attachment)
+        );
+    }
 
     /// <summary>
     /// A repetition may be refused though the first try was accepted: the file may have gone on to another directory

@@ -15,7 +15,8 @@ public sealed partial record DirectoryState
         if (!x.Truncated)
             return WithRecord(entry, file);
         var content = file.Content with { Size = 0, Checksum = Checksum.None, Locations = [] };
-        return WithRecord(entry, file with { Content = content }).WithUnlinked(file.Id, file.Content.Locations);
+        var emptied = (file with { Content = content }).WithDropsOf(file.Content.Locations);
+        return WithRecord(entry, emptied).WithUnlinked(file.Id, file.Content.Locations);
     }
 
     internal DirectoryState WithAccess(FileAccessed x) =>

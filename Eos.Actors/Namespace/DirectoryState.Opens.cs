@@ -62,8 +62,9 @@ public sealed partial record DirectoryState
         };
         if (file.IsOffline())
             file = file with { Attributes = TapeCopy.AfterRetrieve(file) };
-        var left = file.Content.Locations.Union(open.Plan.Locations).Except(x.Locations);
-        return WithRecord(entry, file with { Open = open.Id, Content = content }).WithUnlinked(file.Id, [.. left]);
+        var left = file.Content.Locations.Union(open.Plan.Locations).Except(x.Locations).ToImmutableArray();
+        var converted = (file with { Open = open.Id, Content = content }).WithDropsOf(left);
+        return WithRecord(entry, converted).WithUnlinked(file.Id, left);
     }
 
     /// <summary>The upload has come to a filesystem: whoever sent it there has had the answer.</summary>
@@ -81,7 +82,7 @@ public sealed partial record DirectoryState
             var left = open.Plan.LeftBehind(x.Locations);
             var updated = answered
                 .WithoutOpen(x.Open)
-                .WithRecord(there, Updated(there.File, x, left))
+                .WithRecord(there, Updated(there.File, x, left).WithDropsOf(left))
                 .WithUnlinked(open.File, left);
             return x.Next is { } next ? updated.WithOpen(next) : updated;
         }
@@ -98,9 +99,10 @@ public sealed partial record DirectoryState
                 : AttributeRules.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
         );
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
+        var unused = open.Plan.WithoutStripes(x.Locations); // they may have a part
         return cleared
-            .WithEntry(new FileEntry(open.Name, file))
-            .WithUnlinked(file.Id, open.Plan.WithoutStripes(x.Locations)) // they may have a part
+            .WithEntry(new FileEntry(open.Name, file.WithDropsOf(unused)))
+            .WithUnlinked(file.Id, unused)
             .ModifiedAt(x.Stamp.At);
     }
 

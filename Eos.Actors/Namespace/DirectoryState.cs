@@ -160,11 +160,13 @@ public sealed partial record DirectoryState
         if (added is { } come && !locations.Contains(come))
             locations = locations.Add(come);
 
-        var next = this with { Entries = Entries.Set(entry with { File = entry.File.WithLocations(locations) }) };
-        return removed is { } dropped ? next.WithUnlinked(file, [dropped]) : next;
+        ImmutableArray<FsId> dropped = removed is { } fs ? [fs] : [];
+        var record = entry.File.WithLocations(locations).WithDropsOf(dropped);
+        var next = this with { Entries = Entries.Set(entry with { File = record }) };
+        return next.WithUnlinked(file, dropped);
     }
 
-    /// <summary>These replicas of a file wait to be deleted.</summary>
+    /// <summary>These replicas of a file wait to be deleted. A file that stays counts them in its record.</summary>
     private DirectoryState WithUnlinked(FileId file, ImmutableArray<FsId> locations)
     {
         var unlinked = Unlinked;

@@ -15,6 +15,10 @@ public static class ReplicaRules
     /// Refused: ENOENT when the file is not there any more, or has other bytes; EBUSY while an earlier replica of it on
     /// that filesystem is not deleted yet, because that order may still come.
     /// </summary>
+    /// <remarks>
+    /// A try that was sent before a drop may name bytes that are deleted by now. It changes nothing, and is told the
+    /// file's count of drops. A filesystem that is to delete the file does not hear that count.
+    /// </remarks>
     public static Decision AttachReplica(DirectoryState s, FstProtocol.AttachReplica c, Facts facts)
     {
         if (Find(s, c.Name, c.Replica.File) is not { } entry || entry.File.Open != c.Replica.Open)
@@ -33,6 +37,9 @@ public static class ReplicaRules
             return No(unmet.Why, unmet.Text);
         if (content.Layout.IsCoded && replaced is null && content.Locations.Length >= content.Layout.Stripes)
             return No(Errno.Exists, "the file has all its stripes");
+        if (c.Drops is { } heard && heard != content.Drops)
+            return Decision.Answer(new FstProtocol.CommitUnknown(c.Op) { Drops = content.Drops });
+
         var attached = new ReplicaAttached(new Stamp(c.Op, 0, facts.Now), entry.Name, c.Replica.File, c.Fs, replaced);
         return replaced is { } gone
             ? Decision.Accept(attached, done, DeletionRules.Order(gone, c.Directory, c.Replica.File))

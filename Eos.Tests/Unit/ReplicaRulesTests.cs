@@ -25,7 +25,7 @@ public class ReplicaRulesTests
         var file = File(name);
         return new FstProtocol.AttachReplica(
             DirectoryModel.Id,
-            new OpId(DirectoryModel.Client, 5_000_000 + _number++),
+            NextOp(),
             new FstProtocol.Held(file.Id, file.Open),
             fs,
             file.Content.Size,
@@ -36,6 +36,11 @@ public class ReplicaRulesTests
     }
 
     private Errno Refused(FstProtocol.AttachReplica message) => _directory.Ask<FstProtocol.CommitRefused>(message).Why;
+
+    private OpId NextOp() => new(DirectoryModel.Client, 5_000_000 + _number++);
+
+    private void Deleted(FsId fs) =>
+        _directory.Ask<FstProtocol.Noted>(new FstProtocol.ReplicaDropped(DirectoryModel.Id, NextOp(), fs, [File().Id]));
 
     private void MustReplay()
     {
@@ -64,6 +69,50 @@ public class ReplicaRulesTests
         Assert.Equal(Errno.TryAgain, Refused(Attachment(Three, replaces: One) with { Condition = condition }));
         _directory.Ask<FstProtocol.Committed>(first);
         Assert.Equal([Two], File().Content.Locations.ToArray());
+    }
+
+    [Fact]
+    public void A_late_repetition_does_not_attach_bytes_that_were_deleted_since()
+    {
+        var there = Attachment(Two, replaces: One) with { Drops = 0 };
+        _directory.Ask<FstProtocol.Committed>(there);
+        Deleted(One);
+        var back = Attachment(One, replaces: Two) with { Drops = 0 };
+        var drops = _directory.Ask<FstProtocol.CommitUnknown>(back).Drops;
+        _directory.Ask<FstProtocol.Committed>(back with { Drops = drops });
+        Assert.Equal(Errno.Busy, Refused(there));
+        Deleted(Two);
+
+        _directory.Ask<FstProtocol.CommitUnknown>(there);
+        Assert.Equal([One], File().Content.Locations.ToArray());
+        MustReplay();
+    }
+
+    [Fact]
+    public void A_late_attachment_does_not_bring_back_a_place_that_an_update_left_behind()
+    {
+        _directory.Ask<FstProtocol.Committed>(Attachment(Two));
+        _directory.Ask<FstProtocol.Committed>(Attachment(Three));
+        var (id, content) = (File().Id, File().Content);
+        var plan = new OpenPlan(id, content.Layout, content.Locations, null) { Updates = File().Open };
+        var open = new OpenFile(DirectoryModel.Id, _directory.Call(), "f", Overwrite: true, plan);
+        _directory.Ask<FileOpened>(open);
+        var commit = new FstProtocol.CommitFile(
+            DirectoryModel.Id,
+            NextOp(),
+            new OpenId(open.Call.Op),
+            id,
+            content.Size,
+            content.Checksum,
+            [One, Two],
+            _directory.Now
+        );
+        _directory.Ask<FstProtocol.Committed>(commit with { IsUpdate = true });
+        var late = Attachment(Three) with { Drops = 0 };
+        Deleted(Three);
+
+        _directory.Ask<FstProtocol.CommitUnknown>(late);
+        Assert.Equal([One, Two], File().Content.Locations.ToArray());
     }
 
     [Fact]

@@ -68,7 +68,7 @@ internal sealed class SimServers
     /// <summary>The chance of each message, and of each piece of a transfer, to be lost.</summary>
     public double Losing { get; set; }
 
-    /// <summary>The chance of a job's change to be so late that clients and later masters come first.</summary>
+    /// <summary>The chance of a change of places to be so late that clients and later masters come first.</summary>
     public double Overtaking { get; set; }
 
     /// <summary>What the loss looks like to a transfer.</summary>
@@ -150,11 +150,13 @@ internal sealed class SimServers
 
     public void TellDirectory(IForDirectory message, Action<object> answered)
     {
-        // a filesystem repeats what is lost
-        if (message is FstProtocol.AttachReplica { Condition: not null } && Chances.Of(Overtaking))
-            return;
-
-        if (message is DirectoryProtocol.DropReplica or DirectoryProtocol.RemoveFile && Chances.Of(Overtaking))
+        var mayBeLate =
+            message
+            is FstProtocol.AttachReplica
+                or FstProtocol.ReplicaDropped
+                or DirectoryProtocol.DropReplica
+                or DirectoryProtocol.RemoveFile;
+        if (HasServices && mayBeLate && Chances.Of(Overtaking))
             Loop.After(Chances.Between(0, 6000), () => Deliver(message, answered));
         else
             Deliver(message, answered);

@@ -56,6 +56,24 @@ public class RestoreRulesTests
     }
 
     [Fact]
+    public void An_attachment_is_repeated_with_the_count_of_drops_only_while_it_is_unanswered()
+    {
+        var c = FilesystemCase.Booted();
+        var finish = new Finish(c.Begin(Wanted(5)), FilesystemCase.Record(Wanted(5)));
+        var first = (FstProtocol.AttachReplica)c.Only<FilesystemEffect.ToDirectory>(finish).Message;
+        Assert.Equal(0ul, first.Drops);
+
+        var fenced = new FstProtocol.CommitUnknown(first.Op) { Drops = 2 };
+        Assert.Equal(first with { Drops = 2 }, c.Only<FilesystemEffect.ToDirectory>(fenced).Message);
+        Assert.Empty(c.Take(fenced));
+        c.Now += FilesystemCase.Settings.RetryInterval;
+        Assert.Equal(first with { Drops = 2 }, c.Only<FilesystemEffect.ToDirectory>(new RetryTick()).Message);
+
+        c.Only<FilesystemEffect.Keep>(new FstProtocol.Committed(first.Op, first.Replica.File));
+        Assert.Empty(c.Take(fenced with { Drops = 3 }));
+    }
+
+    [Fact]
     public void A_replica_that_the_directory_does_not_want_is_discarded()
     {
         var c = FilesystemCase.Booted();
