@@ -33,6 +33,9 @@ public sealed partial class FolderDisk(string root) : IDisk
     /// <summary>Uploads that were given up, and that the disk has failed to remove.</summary>
     private readonly ConcurrentDictionary<(FileId, OpenId), bool> _unremoved = new();
 
+    /// <summary>Complete bytes that the disk has failed to rename: they go when their file is deleted.</summary>
+    private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _unkept = new();
+
     /// <summary>Held while a file's record is replaced or removed; a file has one of them.</summary>
     private readonly Lock[] _records = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
     private ulong _headroom;
@@ -95,12 +98,22 @@ public sealed partial class FolderDisk(string root) : IDisk
     public void Keep(FileId file, OpenId open) =>
         Guarded(() =>
         {
-            using var record = RecordFile.Open(Volume, RecordPath(file, open));
-            if (record is { Head.Update: not null })
-                KeepUpdate(record.Whole);
-            else
-                lock (LockOf(file))
-                    KeepUpload(file, open);
+            try
+            {
+                using var record = RecordFile.Open(Volume, RecordPath(file, open));
+                if (record is { Head.Update: not null })
+                    KeepUpdate(record.Whole);
+                else
+                    lock (LockOf(file))
+                        KeepUpload(file, open);
+            }
+            catch (Exception failure) when (failure is not DiskFault { Why: Errno.NoEntry })
+            {
+                _unkept[(file, open)] = true;
+                throw;
+            }
+
+            _unkept.TryRemove((file, open), out _);
             return 0;
         });
 
@@ -141,6 +154,7 @@ public sealed partial class FolderDisk(string root) : IDisk
             Volume.Remove(RoomPath(file, open));
             Volume.Remove(PartPath(file, open));
             _updates.TryRemove((file, open), out _);
+            _unkept.TryRemove((file, open), out _);
             return 0;
         });
 
@@ -163,7 +177,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         Guarded(() =>
         {
             CheckLabel();
-            foreach (var (file, open) in _updates.Keys.Where(update => files.Contains(update.File)))
+            foreach (var (file, open) in _updates.Keys.Union(_unkept.Keys).Where(left => files.Contains(left.File)))
                 Discard(file, open);
             var kept = 0;
             foreach (var ofFolder in files.GroupBy(FolderOf))
