@@ -143,25 +143,41 @@ internal sealed class FsResyncOperation(
     OperationFacts facts
 ) : FsRowsOperation(request, fs.Id, who, facts)
 {
-    protected override Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
+    protected override async Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
     {
-        var orders = ImmutableArray.CreateBuilder<FstProtocol.IOrder>();
         if (Request.From == 0)
         {
-            orders.Add(new FstProtocol.OrderBoot(Fs));
+            Context.Order([new FstProtocol.OrderBoot(Fs)]);
             Lines.Add(FsBootOperation.Line(fs));
         }
+
+        var looks = new List<(FileRecord File, ReplicaOrder Order)>();
         foreach (var file in files)
-            if (file.Record is { } record && EosPath.Parse(file.Path).Path is { } path)
-                orders.Add(
-                    new FstProtocol.VerifyReplica(
-                        Fs,
-                        Capability(path, file.Parent, record, [Fs, .. Serving(record).Remove(Fs)]),
-                        Whole: false
-                    )
-                );
-        if (orders.Count > 0)
-            Context.Order(orders.ToImmutable());
-        return Task.CompletedTask;
+        {
+            if (file.Record is not { } record || EosPath.Parse(file.Path).Path is not { } path)
+                continue;
+            var capability = Capability(path, file.Parent, record, [Fs, .. Serving(record).Remove(Fs)]);
+            looks.Add((record, new ReplicaOrder(Fs, Op, OrderKind.Look, record.Id, capability) { Mends = true }));
+        }
+
+        var serves = looks.Count > 0 && Serving(looks[0].File).Contains(Fs);
+        var results = await Context.OrderAsync(
+            [.. looks.Select(look => look.Order)],
+            serves ? Patience : TimeSpan.Zero
+        );
+        var bad = looks.Where((_, i) => results[i].Fault != CopyFault.None).Select(look => look.File).ToList();
+        if (bad.Count > 0)
+            Lines.Add($"info: missing or wrong on fs={Fs}: {bad.Count}; {await QueueRepairsAsync(bad)}");
+        if (results.Count(result => !result.IsDone) is > 0 and var unknown)
+            Lines.Add($"info: without a result from fs={Fs}: {unknown}; repeat the command to be sure");
+    }
+
+    /// <returns>Who repairs them.</returns>
+    private async Task<string> QueueRepairsAsync(List<FileRecord> files)
+    {
+        var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Repair, [.. files.Select(RepairOf)], []);
+        return await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience)
+            ? "'eos service queue repair' lists the jobs until they have ended"
+            : "the filesystem tries to repair them";
     }
 }

@@ -87,6 +87,9 @@ public static partial class GatewayProtocol
     {
         /// <summary>Of work that is not done yet: its service and file, as `eos service queue` takes them.</summary>
         public string? Job { get; init; }
+
+        /// <summary>Of work that no job sees through: why it is not done. Null: it is.</summary>
+        public string? Unfinished { get; init; }
     }
 
     /// <summary>What is done with a replica. Append only.</summary>

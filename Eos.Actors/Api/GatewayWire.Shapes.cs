@@ -147,10 +147,12 @@ public static partial class GatewayWire
             w.UInt(2, v.Fs.Value);
             w.Optional(3, v.Source?.Value);
             w.Text(4, v.Job ?? "");
+            w.Text(5, v.Unfinished ?? "");
         },
         r => new ReplicaWork((ReplicaDeed)r.UInt(1), new FsId(r.UInt32(2)), FsOf(r, 3))
         {
             Job = r.Text(4) is { Length: > 0 } job ? job : null,
+            Unfinished = r.Text(5) is { Length: > 0 } why ? why : null,
         }
     );
 }

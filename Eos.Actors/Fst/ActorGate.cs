@@ -51,6 +51,25 @@ public sealed class ActorGate(
     public Task AttachAsync(TransferId transfer, ReplicaRecord record, FsId? replaces) =>
         CommitAsync(new Finish(transfer, record) { Replaces = replaces });
 
+    /// <summary>Null: the directory has accepted the correction.</summary>
+    internal async Task<Refusal?> CorrectAsync(FstProtocol.CorrectFile correction)
+    {
+        var unknown = new Refusal(Errno.TryAgain, "it is not known whether the directory has taken the correction");
+        try
+        {
+            return await actor.Ask<object>(new Correct(correction), commitTimeout) switch
+            {
+                FstProtocol.Committed => null,
+                FstProtocol.CommitRefused refused => new Refusal(refused.Why, refused.Text),
+                _ => unknown,
+            };
+        }
+        catch (AskTimeoutException)
+        {
+            return unknown;
+        }
+    }
+
     public async Task HoldAsync(TransferId transfer, ReplicaRecord record)
     {
         if (await AskAsync(new Hold(transfer, record), answerTimeout, CancellationToken.None) is NotStored refused)

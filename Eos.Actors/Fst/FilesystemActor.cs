@@ -102,6 +102,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             else
                 _restorer.Forward(x);
         });
+        Command<Correct>(x => _parts.Directories.Tell(x.Correction, Sender));
         Command<Leave>(x =>
         {
             Handle(x);

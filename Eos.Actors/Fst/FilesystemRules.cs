@@ -100,7 +100,6 @@ public static class FilesystemRules
             Hold x => HoldRules.Hold(s, x, facts),
             Settle x => HoldRules.Settle(s, x),
             FoundBad x => DamageRules.OnFoundBad(s, x, facts.Now),
-            Correct x => FilesystemStep.To(s, new FilesystemEffect.ToDirectory(x.Correction)),
             MadeGood x => DamageRules.OnMadeGood(s, x.File),
             LeftBad x => DamageRules.OnLeftBad(s, x, facts.Now),
             Examined x => DamageRules.OnExamined(s, x.File),

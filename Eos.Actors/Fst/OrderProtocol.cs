@@ -81,6 +81,15 @@ internal sealed record ReplicaOrder(FsId Fs, OpId Id, OrderKind Kind, FileId Fil
 
     /// <summary>Of a list: how many records at most.</summary>
     public uint Limit { get; init; }
+
+    /// <summary>Of a look or a verification: the filesystem begins to repair what it finds bad.</summary>
+    public bool Mends { get; init; }
+
+    /// <summary>Of a verification: bytes a second at most; 0: as fast as it goes.</summary>
+    public ulong Rate { get; init; }
+
+    /// <summary>Of a verification: what of the bytes that are found counts from now on.</summary>
+    public FstProtocol.Correction Corrects { get; init; }
 }
 
 /// <summary>When a directory lets background work change the places of a file.</summary>

@@ -34,6 +34,9 @@ internal static class OrderWire
                     w.Part(10, Condition, m.Condition);
                     w.Text(11, m.Target);
                     w.UInt(14, m.Limit);
+                    w.Flag(15, m.Mends);
+                    w.UInt(16, m.Rate);
+                    w.UInt(17, (ulong)m.Corrects);
                 },
                 r => new ReplicaOrder(
                     new FsId(r.UInt32(1)),
@@ -50,6 +53,9 @@ internal static class OrderWire
                     Condition = r.OptionalPart(10, Condition),
                     Target = r.Text(11),
                     Limit = r.UInt32(14),
+                    Mends = r.Flag(15),
+                    Rate = r.UInt(16),
+                    Corrects = (FstProtocol.Correction)r.UInt(17),
                 }
             ),
             Manifest.Create<OrderResult>(

@@ -93,6 +93,9 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         return (null, goesOn ? await QueueAsync(service, sequel) : null);
     }
 
+    /// <summary>The job that reads all copies of a file, and makes the bad ones again.</summary>
+    private protected StoredJob RepairOf(FileRecord file) => new(file.Id, "", "verify and repair", file.Open, Op);
+
     /// <returns>The name of the job; null: no master has taken it.</returns>
     private protected async Task<string?> QueueAsync(string service, StoredJob job) =>
         await RunnerProtocol.QueueAsync(Context, service, job, Facts.Settings.NodePatience)

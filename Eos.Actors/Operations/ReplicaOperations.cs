@@ -54,7 +54,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
                     Ordinal = (uint)i,
                 }
         );
-        var sequel = new StoredJob(file.Id, "", "verify and repair", file.Open, Op);
+        var sequel = RepairOf(file);
         var (failure, job) = await AwaitOrdersAsync([.. copies], RunnerProtocol.Repair, sequel);
         if (failure is not null)
             return Refuse(failure, path);
@@ -88,7 +88,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
     }
 }
 
-/// <summary>`file verify`. With an option that corrects, glances or paces, filesystems do not answer.</summary>
+/// <summary>`file verify`.</summary>
 public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
@@ -121,14 +121,43 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
             );
         }
 
-        Context.Order([
-            .. asked.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: !request.Glance)
+        return new Arranged(Op, await ExamineAsync(found.Record, asked, text));
+    }
+
+    /// <summary>A job would read at full speed, and undo a correction: so it follows only a copy that is bad.</summary>
+    private async Task<ImmutableArray<ReplicaWork>> ExamineAsync(
+        FileRecord file,
+        ImmutableArray<FsId> places,
+        string capability
+    )
+    {
+        var kind = request is { Glance: true, Corrects: 0 } ? OrderKind.Look : OrderKind.Verify;
+        var orders = places.Select(fs => new ReplicaOrder(fs, Op, kind, file.Id, capability)
+        {
+            Mends = true,
+            Rate = request.Rate,
+            Corrects = request.Corrects,
+        });
+        var results = await Context.OrderAsync([.. orders], Patience);
+        var isBad = results.Any(result => result.Fault != CopyFault.None);
+        var job = isBad ? await QueueAsync(RunnerProtocol.Repair, RepairOf(file)) : null;
+        return
+        [
+            .. results.Select(result => new ReplicaWork(ReplicaDeed.Verify, result.Fs, null)
             {
-                Corrects = request.Corrects,
-                Rate = request.Rate,
+                Job = job,
+                Unfinished = WhyUnfinished(result),
             }),
-        ]);
-        return new Arranged(Op, [.. asked.Select(fs => new ReplicaWork(ReplicaDeed.Verify, fs, null))]);
+        ];
+
+        string? WhyUnfinished(OrderResult result) =>
+            result switch
+            {
+                { IsPending: true } => "no result in time; what the filesystem has begun goes on",
+                { IsDone: false } => result.Text,
+                { IsGood: false } when job is null => "the copy is bad; the filesystem tries to repair it",
+                _ => null,
+            };
     }
 
     /// <summary>What a filesystem can't repair, the service may make on another.</summary>
@@ -136,7 +165,7 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
     private async Task<string?> RepairAsync(FileRecord file, ImmutableArray<FsId> places, string capability)
     {
         var orders = places.Select(fs => new ReplicaOrder(fs, Op, OrderKind.Repair, file.Id, capability));
-        var sequel = new StoredJob(file.Id, "", "verify and repair", file.Open, Op);
+        var sequel = RepairOf(file);
         var (failure, job) = await AwaitOrdersAsync([.. orders], RunnerProtocol.Repair, sequel);
         return failure is null ? job : await QueueAsync(RunnerProtocol.Repair, sequel);
     }

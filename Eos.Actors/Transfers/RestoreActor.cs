@@ -25,11 +25,11 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private readonly RestoreSettings _settings;
     private readonly IPeers _peers;
     private readonly RestoreWork _work;
-    private readonly FsId _fs;
+    private readonly ActorGate _gate;
 
     public RestoreActor(ActorGate gate, IPeers peers, RestoreSettings settings, TransferSettings transfers)
     {
-        _fs = gate.Id;
+        _gate = gate;
         _peers = peers;
         _settings = settings;
         _queue = new RestoreQueue(settings.InFlight);
@@ -132,7 +132,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             .GetLogger()
             .Warning(
                 "filesystem {0}: too many replicas wait to be looked after; {1} of file {2} is not done",
-                _fs,
+                _gate.Id,
                 job.Task,
                 job.File
             );
@@ -176,7 +176,10 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     {
         // disks are not looked at in the actor's turn
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        return await _work.RunAsync(job);
+        var end = await _work.RunAsync(job);
+        return end.Correction is { } correction && await _gate.CorrectAsync(correction) is { } refusal
+            ? new RestoreEnd(job, RestoreOutcome.Failed) { Failure = refusal }
+            : end;
     }
 
     private void OnEnded(RestoreEnd x)
@@ -217,6 +220,14 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             LogFailure(x);
         if (order is { Kind: OrderKind.Repair, Token: 0 })
             ReportGuess(x);
+        if (order.Mends && x.Outcome == RestoreOutcome.Seen)
+            ReportFault(x);
+    }
+
+    private static void ReportFault(RestoreEnd x)
+    {
+        if (x.Verdict.Kind is { } fault)
+            Context.Parent.Tell(new FilesystemProtocol.FoundBad(x.Job.Grant, fault) { IsAwaited = true });
     }
 
     /// <summary>A stripe without a record is made as the one that seems missing: the master checks that.</summary>
@@ -232,14 +243,11 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         _known.Remove((job.File, job.Task));
         switch (x.Outcome)
         {
-            case RestoreOutcome.Seen when x.Verdict.Kind is { } fault:
-                Context.Parent.Tell(new FilesystemProtocol.FoundBad(job.Grant, fault) { IsAwaited = true });
-                break;
-            case RestoreOutcome.Corrected when x.Correction is { } correction:
-                Context.Parent.Tell(new FilesystemProtocol.Correct(correction));
+            case RestoreOutcome.Seen:
+                ReportFault(x);
                 break;
             case RestoreOutcome.Made:
-                Context.GetLogger().Info("filesystem {0}: file {1} is done: {2}", _fs, job.File, job.Task);
+                Context.GetLogger().Info("filesystem {0}: file {1} is done: {2}", _gate.Id, job.File, job.Task);
                 break;
             case RestoreOutcome.Failed:
                 LogFailure(x);
@@ -259,7 +267,13 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private void LogFailure(RestoreEnd x) =>
         Context
             .GetLogger()
-            .Warning("filesystem {0}: file {1} is not done: {2}: {3}", _fs, x.Job.File, x.Job.Task, x.Failure!.Text);
+            .Warning(
+                "filesystem {0}: file {1} is not done: {2}: {3}",
+                _gate.Id,
+                x.Job.File,
+                x.Job.Task,
+                x.Failure!.Text
+            );
 
     private sealed record CheckLeases;
 }

@@ -34,6 +34,8 @@ internal sealed class RestoreWork(
                 Order = order,
                 Replaces = order.Replaces,
                 Ordinal = (int)order.Ordinal,
+                Rate = order.Rate,
+                Corrects = order.Corrects,
             }
             : null;
 
@@ -103,6 +105,7 @@ internal sealed class RestoreWork(
             OrderKind.Copy => RestoreTask.Attach,
             OrderKind.Repair => RestoreTask.Heal,
             OrderKind.Convert => RestoreTask.Convert,
+            OrderKind.Verify when order.Corrects != 0 => RestoreTask.Correct,
             OrderKind.Verify => RestoreTask.Verify,
             _ => RestoreTask.Look,
         };

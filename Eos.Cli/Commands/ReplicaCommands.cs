@@ -270,6 +270,8 @@ internal static class ReplicaCommands
             session.Out.WriteLine(line);
         foreach (var job in work.Select(one => one.Job).OfType<string>().Distinct())
             session.Out.WriteLine($"info: not done yet; 'eos service queue {job}' lists the job until it has ended");
+        foreach (var one in work.Where(one => one.Unfinished is not null))
+            session.Out.WriteLine($"info: not done on fsid={one.Fs}: {one.Unfinished}");
     }
 
     private static IEnumerable<string> Lines(IEnumerable<ReplicaWork> work) =>

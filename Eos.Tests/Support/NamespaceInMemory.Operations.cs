@@ -178,7 +178,7 @@ public sealed partial class NamespaceInMemory
             TimeSpan? patience
         )
         {
-            eos.Ordered.AddRange(orders.Where(order => order.Kind > OrderKind.Verify));
+            eos.Ordered.AddRange(orders.Where(order => order.Kind > OrderKind.Verify || order.Mends));
             return Task.FromResult<ImmutableArray<OrderResult>>([.. orders.Select(order => OrderResult.Of(order))]);
         }
 

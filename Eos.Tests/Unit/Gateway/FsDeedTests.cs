@@ -142,8 +142,8 @@ public sealed class FsDeedTests
         Lines("fs boot * --syncdisk");
         Assert.Equal([false, true], _eos.Ordered.OfType<FstProtocol.OrderBoot>().Select(o => o.Sweeps));
         Assert.Equal("success: boot message sent to node1:8001:/disk", Lines("fs boot 1 --syncmgm"));
-        var look = Assert.IsType<FstProtocol.VerifyReplica>(_eos.Ordered[^1]);
-        Assert.Equal((new FsId(1), false), (look.Fs, look.Whole));
+        var look = Assert.IsType<ReplicaOrder>(_eos.Ordered[^1]);
+        Assert.Equal((new FsId(1), OrderKind.Look, true), (look.Fs, look.Kind, look.Mends));
         Assert.Equal(Errno.Invalid, Why("fs boot 1 --syncmgm --syncdisk"));
     }
 

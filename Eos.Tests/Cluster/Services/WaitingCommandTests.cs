@@ -1,0 +1,58 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>Commands that order work wait for its result, or name the job.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Theory]
+    [InlineData("-resync")]
+    [InlineData("-rate 5")]
+    public async Task Verify_names_the_job_that_repairs_what_it_has_found(string option)
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var file = await space.PutAsync("f");
+        var line = $"file verify {space.PathOf("f")} {option}";
+        Assert.DoesNotContain("info:", await MustAsync(line));
+
+        var lost = space.OnDisk(file.Content.Locations[0], file);
+        File.Delete(lost);
+        Assert.Contains($"'eos service queue repair {file.Id}'", await MustAsync(line));
+        await Eventually.True(() => File.Exists(lost), "the replica is made again");
+        await space.WholeAsync();
+    }
+
+    [Fact]
+    public async Task Verify_returns_when_the_namespace_has_a_correction_and_says_if_it_has_none()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        var file = await space.PutAsync("f");
+        var fs = space.Filesystems[0];
+        var line = $"file verify {space.PathOf("f")} -commitsize -commitchecksum";
+        await File.AppendAllTextAsync(space.OnDisk(fs, file), "more");
+
+        Assert.Equal($"success: sending verify to fsid={fs}\n", await MustAsync(line));
+        Assert.Equal(file.Content.Size + 4, (await space.RecordAsync("f")).Content.Size);
+
+        File.Delete(space.OnDisk(fs, file));
+        Assert.Contains($"info: not done on fsid={fs}: ", await MustAsync(line));
+    }
+
+    [Fact]
+    public async Task A_boot_that_looks_for_all_files_counts_the_missing_ones_and_names_their_jobs()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var files = await space.PutManyAsync(3);
+        var fs = space.Filesystems[0];
+        var lost = space.OnDisk(fs, files[1]);
+        File.Delete(lost);
+
+        Assert.EndsWith(
+            $"info: missing or wrong on fs={fs}: 1; 'eos service queue repair' lists the jobs until they have ended\n",
+            await MustAsync($"fs boot {fs} --syncmgm")
+        );
+        await Eventually.True(() => File.Exists(lost), "the replica is made again");
+        await space.WholeAsync();
+    }
+}
