@@ -86,6 +86,27 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
+    public async Task The_tracker_lists_only_incomplete_files_and_only_until_they_are_repaired()
+    {
+        var space = await NewSpaceAsync("raid6", 0, 0, 1, 1, 2, 2);
+        await space.PutManyAsync(2);
+        var away = space.Filesystems[0];
+        await SetAsync("service config repair status=", "off", "on");
+        await MustAsync($"file drop {space.PathOf("f0")} {space.Filesystems[1]}");
+        await MustAsync($"fs config {away} configstatus=off");
+
+        await SaysAsync($"degraded 5/6 {space.PathOf("f1")}", "health files");
+        var listed = $"degraded 4/6 {space.PathOf("f0")} ({away}:rep_offline)\n";
+        Assert.Equal(listed, await MustAsync("tracker"));
+        Assert.Equal(listed, await MustAsync("space tracker"));
+
+        await MustAsync($"fs config {away} configstatus=rw");
+        await MustAsync("service config repair status=on");
+        await space.WholeAsync();
+        Assert.Empty(await MustAsync("tracker"));
+    }
+
+    [Fact]
     public async Task Verify_returns_when_the_replica_is_repaired()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
