@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -35,9 +33,8 @@ internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, Virtua
         return await new OpenReadOperation(open, who, Facts) { Held = held }.RunAsync(Context);
     }
 
+    /// <summary>A file may be open for longer than its capability counts, and while the keys are changed.</summary>
     private bool IsSignedHere() =>
-        CryptographicOperations.FixedTimeEquals(
-            Encoding.UTF8.GetBytes(Facts.Sign(Opened)),
-            Encoding.UTF8.GetBytes(request.Capability)
-        );
+        Facts.SigningKeys() is { } keys
+        && SignedCapability.Open(request.Capability, keys, Instant.Epoch).Capability is not null;
 }

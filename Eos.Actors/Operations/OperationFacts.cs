@@ -42,6 +42,9 @@ public sealed record OperationFacts(
     /// <summary>The secret of tokens that count too while keys are changed; null: there is none.</summary>
     internal Func<byte[]?> OtherTokenKey { get; init; } = () => null;
 
+    /// <summary>The keys whose capabilities count; null: none does.</summary>
+    internal Func<Fst.CapabilityKeys?> SigningKeys { get; init; } = () => null;
+
     /// <summary>The nodes of the instance, some moments ago; null: it keeps no roster.</summary>
     internal Func<RosterState?> Roster { get; init; } = () => null;
 

@@ -20,6 +20,9 @@ public sealed class KeyRotationTests
         await using var users = await SteadyUsers.StartAsync(nodes, alsoByHttp: false);
         var oldToken = await IssueTokenAsync(bySocket);
 
+        var open = await users.Client.OpenAsync("/eos/dev/open", OpenIntent.Create);
+        await open.SyncAsync();
+
         users.Phase = "rotate";
         await nodes[2].StopAsync();
         (await bySocket.RunAsync(["key", "rotate"])).MustBe(Errno.None, "node3 is away, and gets the new keys");
@@ -35,6 +38,8 @@ public sealed class KeyRotationTests
         users.Phase = "node3 gets the keys, and is away again when the old ones end";
         await nodes.StartAsync(2);
         await users.GoOnAsync();
+        await open.WriteAsync("opened before the rotation"u8.ToArray(), 0);
+        await open.DisposeAsync();
         await nodes[2].StopAsync();
         await using (var administrator = new CommandLineInProcess([nodes.Place(1)], newCopy))
             (await administrator.RunAsync(["key", "retire"])).MustBe(Errno.None, "only the new keys count");

@@ -45,6 +45,7 @@ public sealed partial class NamespaceInMemory
     public OperationFacts Facts =>
         new(Settings, _cache, () => View, this, _ops.Next, c => SignedCapability.Sign(c, Key), 1)
         {
+            SigningKeys = () => new CapabilityKeys(Key, null),
             OwnIds = _ownIds,
             IsLearning = IsLearning,
             Instance = () => Instance.State,
