@@ -14,7 +14,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>Query key of a read: only the blocks of its range need to be good.</summary>
     internal const string PartQuery = "part";
 
-    private readonly HttpClient _http = DirectHttp.ForContents(patience);
+    private readonly HttpClient _http = DirectHttp.Client(patience);
 
     public TimeSpan Patience => patience;
 

@@ -16,7 +16,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
 {
     private const int BufferSize = 1 << 20;
 
-    private readonly HttpClient _http = DirectHttp.ForContents(settings.Patience);
+    private readonly HttpClient _http = DirectHttp.Client(settings.Patience);
 
     public async Task<Stored> PutAsync(
         GatewayProtocol.Redirect redirect,

@@ -9,7 +9,10 @@ namespace Eos.Kernel;
 /// </summary>
 public static class DirectHttp
 {
-    /// <summary>Follows no redirects, and leaves bodies as they come.</summary>
+    /// <summary>
+    /// Follows no redirects, and leaves bodies as they come. Of a data port with TLS it accepts the keys that a request
+    /// names.
+    /// </summary>
     /// <param name="patience">For a connection, and for the answer to `Expect: 100-continue`.</param>
     public static SocketsHttpHandler Handler(TimeSpan patience) =>
         new()
@@ -17,6 +20,7 @@ public static class DirectHttp
             UseProxy = false,
             AllowAutoRedirect = false,
             AutomaticDecompression = DecompressionMethods.None,
+            ConnectCallback = PinnedTls.ConnectAsync,
             ConnectTimeout = patience,
             Expect100ContinueTimeout = patience,
         };
@@ -24,13 +28,4 @@ public static class DirectHttp
     /// <summary>A client whose requests take as long as they take.</summary>
     /// <inheritdoc cref="Handler"/>
     public static HttpClient Client(TimeSpan patience) => new(Handler(patience)) { Timeout = Timeout.InfiniteTimeSpan };
-
-    /// <summary>For data ports: by TLS it accepts the keys that a request names (<see cref="PinnedTls"/>).</summary>
-    /// <inheritdoc cref="Handler"/>
-    internal static HttpClient ForContents(TimeSpan patience, TimeSpan? timeout = null)
-    {
-        var handler = Handler(patience);
-        handler.ConnectCallback = PinnedTls.ConnectAsync;
-        return new HttpClient(handler) { Timeout = timeout ?? Timeout.InfiniteTimeSpan };
-    }
 }

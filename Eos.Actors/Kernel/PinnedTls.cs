@@ -29,6 +29,9 @@ internal static class PinnedTls
         try
         {
             await socket.ConnectAsync(context.DnsEndPoint, cancel).ConfigureAwait(false);
+
+            // .NET asks for this next, and lets a SocketException escape if the server has reset the connection by then
+            _ = socket.RemoteEndPoint;
             var plain = new NetworkStream(socket, ownsSocket: true);
             return context.InitialRequestMessage.Options.TryGetValue(Pins, out var keys) && !keys.IsEmpty
                 ? await AuthenticateAsync(plain, keys, cancel).ConfigureAwait(false)

@@ -34,7 +34,7 @@ internal sealed class ContentsRelay(TimeSpan patience) : IDisposable
         "X-Gateway-Authorization"
     );
 
-    private readonly HttpClient _http = DirectHttp.ForContents(patience);
+    private readonly HttpClient _http = DirectHttp.Client(patience);
 
     /// <param name="open">Asks the gateway for a place, but for these filesystems.</param>
     /// <param name="query">Further keys for the data port, each with its `&amp;`.</param>

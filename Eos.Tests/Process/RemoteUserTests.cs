@@ -153,7 +153,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync(clear + data.PathAndQuery)).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync(clear + "/health")).StatusCode);
 
-        using var misled = DirectHttp.ForContents(Eventually.Patience);
+        using var misled = DirectHttp.Client(Eventually.Patience);
         var otherKey = new KeyPins(new string('0', 64));
         await Assert.ThrowsAsync<HttpRequestException>(() =>
             misled.SendAsync(PinnedTls.Request(HttpMethod.Get, data, otherKey))

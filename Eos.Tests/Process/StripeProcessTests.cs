@@ -90,7 +90,7 @@ public sealed class StripeProcessTests
         using var body = new StreamContent(new Interrupted(bytes, nodes[victim].KillAsync));
         body.Headers.ContentLength = bytes.Length;
         using var answer = await http.PutAsync(redirect.Url, body);
-        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+        Assert.True(answer.IsSuccessStatusCode, $"{await answer.Content.ReadAsStringAsync()}\n{nodes[head].Log}");
         Assert.Equal(4, (await InfoAsync()).File.Content.Locations.Length);
         await ReadsRightAsync();
 

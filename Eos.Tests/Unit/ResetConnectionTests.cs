@@ -1,0 +1,33 @@
+using System.Net;
+using System.Net.Sockets;
+using Eos.Kernel;
+
+namespace Eos.Tests.Unit;
+
+public sealed class ResetConnectionTests
+{
+    /// <summary>As a server does that is killed. Callers take any other exception for a fault of their own.</summary>
+    [Fact]
+    public async Task A_connection_that_is_reset_at_once_is_a_failed_request()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        var resetting = Task.Factory.StartNew(() => Reset(server), TaskCreationOptions.LongRunning);
+        using var http = DirectHttp.Client(TimeSpan.FromSeconds(60));
+
+        await Parallel.ForAsync(0, 10_000, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, cancel) =>
+            await Assert.ThrowsAsync<HttpRequestException>(() =>
+                http.GetAsync($"http://{server.LocalEndpoint}/", cancel)
+            )
+        );
+
+        server.Stop();
+        await Assert.ThrowsAnyAsync<Exception>(() => resetting);
+    }
+
+    private static void Reset(TcpListener server)
+    {
+        while (true)
+            server.AcceptSocket().Close(timeout: 0);
+    }
+}
