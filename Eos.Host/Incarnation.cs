@@ -88,6 +88,8 @@ internal sealed class Incarnation(
             group = group with { Shards = await FormAsync() };
             _roster = await NodeMembership.JoinAsync(system, options.Name, settings, folder, Ports.Fst, _ended.Token);
             group = group with { Roster = _roster };
+            var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
+            NodeAdmin.Listen(system, _roster.Self.Place, admin.Task);
             var eos = EosNode.Start(system, _roles, () => Keys.Current, null, group, options.Name);
             if (eos.Gateway is { } gateway)
             {
@@ -117,6 +119,7 @@ internal sealed class Incarnation(
             if (Filesystems.Count > 0)
                 await _doors!.WaitForRecoveryAsync(_ended.Token);
             await StartAdminAsync(root);
+            admin.SetResult(_admin!);
             _ended.Token.ThrowIfCancellationRequested();
             _isServing = true;
             Become(Standing);

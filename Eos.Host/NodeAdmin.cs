@@ -69,9 +69,12 @@ internal sealed class NodeAdmin
 
     private NodeCard Self => _names.Self;
 
+    /// <summary>Takes orders before the node's gateway serves; they wait for the rest of the start.</summary>
+    public static void Listen(ActorSystem system, string place, Task<NodeAdmin> admin) =>
+        system.ActorOf(Props.Create(() => new Receiver(place, admin)), Name);
+
     public void Start()
     {
-        _parts.System.ActorOf(Props.Create(() => new Receiver(this)), Name);
         _ = RepeatAsync(_members.AdvanceAsync);
         if (_parts.Member is null || NodeRecord.Read(_parts.Folder.Path).HasJoined)
             _ = RepeatAsync(FollowMembersAsync);
@@ -188,6 +191,20 @@ internal sealed class NodeAdmin
 
     private sealed class Receiver : ReceiveActor
     {
-        public Receiver(NodeAdmin admin) => Receive<Order>(order => admin.AnswerAsync(order).PipeTo(Sender));
+        /// <summary>Less than the gateway waits for an answer.</summary>
+        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+
+        public Receiver(string place, Task<NodeAdmin> admin) =>
+            Receive<Order>(order => AnswerAsync(place, admin, order).PipeTo(Sender));
+
+        private static async Task<INodeReply> AnswerAsync(string place, Task<NodeAdmin> starting, Order order)
+        {
+            await ((Task)starting.WaitAsync(Patience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (starting.IsCompletedSuccessfully)
+                return await (await starting).AnswerAsync(order);
+            return order.IsFirst
+                ? new Admin.NodeAdminProtocol.Failed(place, Errno.TryAgain, "the node is starting")
+                : new NotMine(place);
+        }
     }
 }
