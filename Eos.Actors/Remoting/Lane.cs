@@ -16,6 +16,12 @@ internal sealed class Lane
     /// <summary>With so many, all pairs count as being in the engine.</summary>
     private const int MostPairs = 4096;
 
+    /// <summary>
+    /// Probes in a row without an echo that end the connections; of a new lane, the first one does. An engine that is
+    /// called while it gives up the former connection may keep the new one open and never read it.
+    /// </summary>
+    private const int MostUnanswered = 2;
+
     /// <summary>Heartbeats are held too, so this is far below the pause that they may make.</summary>
     private static readonly TimeSpan LongestHold = TimeSpan.FromMilliseconds(500);
 
@@ -28,6 +34,7 @@ internal sealed class Lane
     private List<Outgoing>? _held;
     private TlsLink? _probed;
     private bool _isProbing;
+    private int _probesToBreak = 1;
     private long _newestHeard;
     private volatile int _level;
 
@@ -138,6 +145,10 @@ internal sealed class Lane
             _isProbing = false;
             _probed = echo.IsCompletedSuccessfully && link == EnginesLink ? link : null;
             Release();
+            if (echo.IsCompletedSuccessfully)
+                _probesToBreak = MostUnanswered;
+            else if (link is { IsOpen: true, IsBetweenNodes: true } && --_probesToBreak <= 0)
+                _links.ForEach(deaf => deaf.Break());
         }
     }
 

@@ -121,6 +121,9 @@ internal sealed class TlsLink : AssociationHandle
         _outbox.Writer.TryComplete();
     }
 
+    /// <summary>Ends it as a failure of the network does: both engines are told, and dial again.</summary>
+    public void Break() => _socket.Dispose();
+
     private async Task RunAsync()
     {
         var reading = ReadAsync();

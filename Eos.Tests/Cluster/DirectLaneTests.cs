@@ -153,10 +153,32 @@ public sealed class DirectLaneTests : IAsyncDisposable
         Assert.Equal(1, DirectLanes.Find(there).Delivered);
         sending.ReadHandlerSource.SetResult(new ActorHandleEventListener(engine));
         await Task.WhenAll(listening.Shutdown(), dialling.Shutdown());
-
-        static TlsTransport TransportOf(ActorSystem system) =>
-            new(system, system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
     }
+
+    [Fact]
+    public async Task A_connection_whose_engine_reads_nothing_is_ended()
+    {
+        var (here, there) = (Start("here"), Start("there"));
+        var (engine, told) = Hearing.In(there);
+        var listening = TransportOf(there);
+        var (address, listener) = await listening.Listen();
+        listener.SetResult(new ActorAssociationEventListener(engine));
+        var dialling = TransportOf(here);
+        await dialling.Listen();
+        var sending = (TlsLink)await dialling.Associate(address);
+        var receiving = (TlsLink)(await told.Next<InboundAssociation>("a connection")).Association;
+        receiving.ReadHandlerSource.SetResult(new ActorHandleEventListener(engine));
+        sending.ReadHandlerSource.SetResult(new ActorHandleEventListener(Hearing.In(here).Item1));
+        var deaf = ((ExtendedActorSystem)here).Provider.ResolveActorRef($"akka.{address}/user/deaf");
+
+        deaf.Tell(Numbered(1));
+
+        await sending.Closed.WaitAsync(Hearing.Patience);
+        await Task.WhenAll(listening.Shutdown(), dialling.Shutdown());
+    }
+
+    private static TlsTransport TransportOf(ActorSystem system) =>
+        new(system, system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
 
     /// <summary>Sends a few messages each millisecond.</summary>
     private static async Task SendUntilAsync(Action send, Func<bool> isEnough)
