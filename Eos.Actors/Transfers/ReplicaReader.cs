@@ -19,6 +19,9 @@ internal sealed class ReplicaReader : IFileBytes
     private long _remoteAt;
     private bool _hasTold;
 
+    /// <summary>The own replica is switched off, or wrong in a way that no read of a block shows.</summary>
+    private bool _shunsOwn;
+
     /// <summary>The other place that is read; null: the own replica is.</summary>
     private ChainGrant? _source;
 
@@ -55,6 +58,7 @@ internal sealed class ReplicaReader : IFileBytes
         var reader = new ReplicaReader(peers, gate, here, alone);
         if (refusal is not null)
         {
+            reader._shunsOwn = true;
             await reader.SwitchAsync(refusal, cancel);
             return reader;
         }
@@ -122,8 +126,11 @@ internal sealed class ReplicaReader : IFileBytes
     /// </summary>
     public void IsWrong(EosException failure)
     {
-        if (IsOwn)
-            Tell(failure);
+        if (!IsOwn)
+            return;
+
+        _shunsOwn = true;
+        Tell(failure);
     }
 
     /// <summary>
@@ -151,7 +158,43 @@ internal sealed class ReplicaReader : IFileBytes
                     failure = next;
             }
         }
-        throw ForClient(failure);
+        return ReadReopened(block.Span, at) ?? throw ForClient(failure);
+    }
+
+    /// <summary>
+    /// A repair puts a new file in the place of the one that is open here, and the other replicas may have moved since.
+    /// </summary>
+    /// <returns>Null: this server has no good replica of the version that is read.</returns>
+    private int? ReadReopened(Span<byte> into, long at)
+    {
+        if (_shunsOwn)
+            return null;
+
+        IStoredBytes? spare = null;
+        try
+        {
+            var fresh = spare = _gate.Disk.Open(Record.File, Record.Open);
+            var content = _here.Capability.Content with { Size = Record.Size, Checksum = Record.Checksum };
+            if (fresh.Head.Generation != Record.Generation || StoredBytesRules.WhyBroken(fresh, content) is not null)
+                return null;
+
+            var read = fresh.Read(into, at);
+            if (read == 0)
+                return null;
+
+            spare = _own;
+            _own = fresh;
+            _source = null;
+            return read;
+        }
+        catch (DiskFault)
+        {
+            return null; // the caller has the first failure
+        }
+        finally
+        {
+            spare?.Dispose();
+        }
     }
 
     /// <summary>Gives the own replica up for the first other one that opens, or throws the failure.</summary>

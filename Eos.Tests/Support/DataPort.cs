@@ -5,6 +5,7 @@ using Eos.Fst;
 using Eos.Host.Http;
 using Eos.Host.XRootD;
 using Eos.Kernel;
+using Eos.Transfers;
 
 namespace Eos.Tests.Support;
 
@@ -109,6 +110,13 @@ public sealed class DataPort : IAsyncDisposable
 
     /// <summary>A capability to read what the other wrote.</summary>
     public Capability ToRead(Capability written) => written with { Operation = CapabilityOperation.Read };
+
+    /// <summary>Another server of the same filesystem, without a port.</summary>
+    internal DataServer ServerWith(IPeers peers) =>
+        new(
+            new DataServerParts(id => id == Gate.Id ? Gate : null, () => Keys, peers, SystemClock.Instance, _ => { }),
+            Settings.Transfers
+        );
 
     public static string Signed(Capability capability) => SignedCapability.Sign(capability, Keys.Current);
 

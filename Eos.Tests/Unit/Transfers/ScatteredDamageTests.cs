@@ -71,4 +71,31 @@ public sealed class ScatteredDamageTests : IDisposable
         Assert.Equal(bytes, await first.Client.GetByteArrayAsync(DataPort.Url(first.ToRead(written))));
         Assert.Equal([(written.File, ReplicaFault.Broken)], first.Gate.Bad);
     }
+
+    [Fact]
+    public async Task A_reader_takes_its_own_replica_again_when_that_was_repaired_and_the_other_has_moved()
+    {
+        await using var first = await DataPort.StartAsync(_folder.Of("first"));
+        await using var second = await DataPort.StartAsync(_folder.Of("second"), id: 2);
+        var bytes = HttpFiles.Bytes(4, 2 * Block);
+        var written = first.ToWrite(5, second);
+        using var stored = await first.Client.PutAsync(DataPort.Url(written), new ByteArrayContent(bytes));
+        await Eventually.Is(() => Task.FromResult(second.Gate.Settled.Count), count => count == 1, "it is kept");
+        var path = ((FolderDisk)first.Gate.Disk).PathOf(written.File);
+        await File.WriteAllBytesAsync(path, [.. bytes[..^1], (byte)~bytes[^1]]);
+        var peers = new PeersInMemory();
+        peers.Add(second.Gate.Id, second.ServerWith(peers));
+        var server = first.ServerWith(peers);
+        var admitted = server.Admit(DataPort.Signed(first.ToRead(written)), CapabilityOperation.Read, null).Value!;
+        await using var file = (await server.OpenReadAsync(admitted, false, default)).Value!;
+
+        await File.WriteAllBytesAsync(path + ".repaired", bytes);
+        File.Move(path + ".repaired", path, overwrite: true);
+        second.Gate.Disk.Delete([written.File]);
+
+        var block = new byte[Block];
+        var read = await file.ReadAsync(block, Block, default);
+        Assert.Null(read.Refusal);
+        Assert.Equal(bytes[Block..], block);
+    }
 }
