@@ -2,6 +2,7 @@ using System.Globalization;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Traffic;
+using Eos.Views;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Traffic.TrafficProtocol;
@@ -36,6 +37,7 @@ internal static class ShapingVerbs
         new(Noun, "shaping policy rm", AdminRight.Root, f => WithKey(f, Remove)),
         new(Noun, "shaping pressure ls", AdminRight.Administrator, Pressure),
         new(Noun, "shaping config ls", AdminRight.Administrator, Configuration),
+        new(Noun, "shaping config set", AdminRight.Root, Configure),
     ];
 
     private static AdminVerdict Switch(string value, string word) =>
@@ -47,9 +49,65 @@ internal static class ShapingVerbs
         return Rows([
             AdminRecord
                 .Empty.Add("enabled", configuration.IsOn(IoConfiguration.Shaping) ? "true" : "false")
-                .Add("policies", (ulong)configuration.Policies.Count),
+                .Add("policies", (ulong)configuration.Policies.Count)
+                .Add("limits_enabled", configuration.IsOn(IoConfiguration.Limits) ? "true" : "false")
+                .Add("reservations_enabled", configuration.IsOn(IoConfiguration.Reservations) ? "true" : "false")
+                .Add("controller_min_limit_bytes_per_sec", (ulong)configuration.Yielding.LeastRate)
+                .Add("io_pressure_threshold", configuration.Yielding.LeastPressure),
         ]);
     }
+
+    private static AdminVerdict Configure(AdminFacts f)
+    {
+        if (f.Request.Options.IsEmpty)
+            return Refuse(Errno.Invalid, "nothing to set: see `io shaping config set --help`");
+
+        var revision = Revision.None;
+        foreach (var (option, given) in f.Request.Options)
+        {
+            if (WhyNoSetting(option) is { } why)
+                return Refuse(Errno.NotSupported, $"--{option} is not available: {why}");
+
+            var (value, wanted) = ParseSetting(option, given);
+            if (value is null)
+                return Refuse(Errno.Invalid, $"--{option}: {PlainText.Quoted(given)} is not {wanted}");
+            revision = revision.And(IoConfiguration.Section, $"{IoConfiguration.Shaping}.{option}", value);
+        }
+
+        return Change(_ => revision, "success: changed the configuration of shaping");
+    }
+
+    private static string? WhyNoSetting(string option) =>
+        option switch
+        {
+            "limits" or "reservations" or "controller-min-limit" or "io-pressure-threshold" => null,
+            "detail" or "detail-auto" => "rates are always counted for each filesystem too",
+            "system-window" => "`io shaping ls --window` takes the window",
+            "active-node-rate-threshold" => "a node counts as soon as it has a transfer",
+            "max-delay" => "a transfer waits 20 s at most",
+            "gc-idle" => "nodes forget idle clients by themselves",
+            _ => "each node measures and plans once a second",
+        };
+
+    /// <returns>What is stored, null for a wrong value; and what a value must be.</returns>
+    private static (string? Value, string Wanted) ParseSetting(string option, string given) =>
+        option switch
+        {
+            "controller-min-limit" => (
+                ByteCount.Parse(given) is >= LeastLimit and var rate ? $"{rate}" : null,
+                $"a rate of at least {LeastLimit} bytes a second"
+            ),
+            "io-pressure-threshold" => (ValueRule.ParseDecimal(given) <= 1 ? given : null, "a number from 0 to 1"),
+            _ => (
+                given switch
+                {
+                    "enabled" => "on",
+                    "disabled" => "off",
+                    _ => null,
+                },
+                "enabled or disabled"
+            ),
+        };
 
     private static AdminVerdict Rates(AdminFacts f)
     {

@@ -13,7 +13,7 @@ public static class HiddenNames
     public const int AllVersions = int.MaxValue;
 
     private const string Versions = ".sys.v#.";
-    private const string Atomic = ".sys.a#.";
+    internal const string Atomic = ".sys.a#.";
 
     /// <summary>The directory that has the versions of a file of this name.</summary>
     public static string VersionsOf(string file) => Versions + file;

@@ -140,6 +140,7 @@ public static class ServiceTable
             new GeoBalancer(),
             new LruService(),
             new InspectorService(),
+            new TrackerService(),
         ];
 
     private static MasterProtocol.Service Runner(ServiceParts parts, GatewaySettings settings)

@@ -15,6 +15,10 @@ internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> 
         Popular = "popularity",
         ByPath = "reportnamespace",
         Shaping = "shaping",
+        Limits = "shaping.limits",
+        Reservations = "shaping.reservations",
+        LeastRate = "shaping.controller-min-limit",
+        LeastPressure = "shaping.io-pressure-threshold",
         Target = "udp.",
         Policy = "policy.";
 
@@ -30,14 +34,36 @@ internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> 
                 pair => ShapingPolicy.Parse(pair.Value)
             );
 
+    /// <summary>The policies without what is switched off.</summary>
+    public ImmutableDictionary<TrafficKey, ShapingPolicy> InForce =>
+        IsOn(Shaping) ? Policies.ToImmutableDictionary(pair => pair.Key, pair => InForceOf(pair.Value)) : [];
+
+    public Yielding Yielding => new(Number(LeastRate) ?? 1 << 20, Number(LeastPressure) ?? 0.5);
+
     public static string KeyOf(TrafficKey policy) => $"{Policy}{policy.Kind}.{policy.Name}";
 
-    public bool IsOn(string key) => keys.TryGetValue(key, out var value) ? value == "on" : key is Statistics or Popular;
+    public bool IsOn(string key) =>
+        keys.TryGetValue(key, out var value) ? value == "on" : key is Statistics or Popular or Limits or Reservations;
+
+    private ShapingPolicy InForceOf(ShapingPolicy policy)
+    {
+        if (!IsOn(Limits))
+            policy = policy with { ReadLimit = 0, WriteLimit = 0 };
+        return IsOn(Reservations) ? policy : policy with { ReadReserve = 0, WriteReserve = 0 };
+    }
+
+    private double? Number(string key) =>
+        double.TryParse(keys.GetValueOrDefault(key), CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private IEnumerable<KeyValuePair<string, string>> After(string prefix) =>
         keys.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Select(pair => KeyValuePair.Create(pair.Key[prefix.Length..], pair.Value));
 }
+
+/// <summary>How applications without a reservation give way to one that has.</summary>
+/// <param name="LeastRate">What they keep at a node, in bytes a second.</param>
+/// <param name="LeastPressure">With less, an application that gets less than is reserved wants no more.</param>
+internal readonly record struct Yielding(double LeastRate, double LeastPressure);
 
 /// <summary>Bytes a second for one user, group or application in the whole instance; 0: no such rule.</summary>
 internal sealed record ShapingPolicy(

@@ -19,11 +19,6 @@ internal readonly record struct FlowLoad(int Transfers, double Rate, double Busy
 /// </summary>
 internal static class ShapingRules
 {
-    /// <summary>With less pressure, an application that gets less than is reserved wants no more.</summary>
-    private const double LeastPressure = 0.5;
-
-    /// <summary>What applications without a reservation keep at a node, in bytes a second.</summary>
-    private const double LeastRate = 1 << 20;
     private const double Down = 0.7;
     private const double Up = 1.2;
 
@@ -32,7 +27,8 @@ internal static class ShapingRules
         ImmutableDictionary<TrafficKey, ShapingPolicy> policies,
         IReadOnlyDictionary<Flow, FlowLoad> here,
         Func<Flow, int> elsewhere,
-        ShapingPlan before
+        ShapingPlan before,
+        Yielding yielding
     )
     {
         var rates = ImmutableDictionary.CreateBuilder<Flow, double>();
@@ -51,11 +47,11 @@ internal static class ShapingRules
                     continue;
                 reserved.Add(flow);
                 isAnyActive |= load.Transfers > 0;
-                isAnyShort |= load.Pressure >= LeastPressure && load.Rate < policy.Reserve(isWrite) * share;
+                isAnyShort |= load.Pressure >= yielding.LeastPressure && load.Rate < policy.Reserve(isWrite) * share;
             }
             var others = Flow.Unreserved(isWrite);
             var limit = before.Rates.GetValueOrDefault(others, double.PositiveInfinity);
-            if (isAnyActive && Yield(limit, here.GetValueOrDefault(others).Rate, isAnyShort) is { } rate)
+            if (isAnyActive && Yield(limit, here.GetValueOrDefault(others).Rate, isAnyShort, yielding) is { } rate)
                 rates[others] = rate;
         }
         return new ShapingPlan(rates.ToImmutable(), reserved.ToImmutable());
@@ -66,8 +62,8 @@ internal static class ShapingRules
         Math.Max(1, here.Transfers) / (double)(Math.Max(1, here.Transfers) + elsewhere);
 
     /// <summary>The next limit of those without a reservation; null: none, they use far less anyway.</summary>
-    private static double? Yield(double limit, double rate, bool isAnyShort) =>
-        isAnyShort && rate > 0 ? Math.Max(LeastRate, Math.Min(limit, rate) * Down)
+    private static double? Yield(double limit, double rate, bool isAnyShort, Yielding yielding) =>
+        isAnyShort && rate > 0 ? Math.Max(yielding.LeastRate, Math.Min(limit, rate) * Down)
         : limit < 2 * rate ? limit * Up
         : null;
 }

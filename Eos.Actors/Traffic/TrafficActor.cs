@@ -75,7 +75,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     {
         Sample(); // what came before is judged by the settings of before
         _configuration = configuration;
-        _policies = configuration.IsOn(IoConfiguration.Shaping) ? configuration.Policies : [];
+        _policies = configuration.InForce;
         Shape();
     }
 
@@ -107,7 +107,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     {
         foreach (var silent in _others.Where(other => Now - other.Value.At > DemandLife).ToList())
             _others.Remove(silent.Key);
-        _plan = ShapingRules.Plan(_policies, _loads, Elsewhere, _plan);
+        _plan = ShapingRules.Plan(_policies, _loads, Elsewhere, _plan, _configuration.Yielding);
         _parts.Meter.Shaper.Follow(_plan);
 
         int Elsewhere(Flow flow) => _others.Values.Sum(other => other.Transfers.GetValueOrDefault(flow));

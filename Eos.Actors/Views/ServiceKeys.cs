@@ -70,6 +70,9 @@ internal static class ServiceKeys
         ["geobalancer.rate"] = ("0", ValueRule.Whole(0)),
         ["lru.ntx"] = ("16", ValueRule.Whole(1, 5000)),
         ["lru.rate"] = ("0", ValueRule.Whole(0)),
+        ["tracker.status"] = ("on", ValueRule.Switch),
+        ["tracker.interval"] = ("3600", ValueRule.Whole(1)),
+        ["tracker.age"] = ("172800", ValueRule.Whole(0)),
         ["clone.ntx"] = ("32", ValueRule.Whole(1, 5000)),
         ["clone.rate"] = ("0", ValueRule.Whole(0)),
     };

@@ -97,7 +97,11 @@ internal static class IoCommand
             {
                 Verb("pressure ls", "Print rate and pressure of each reservation at each node."),
             },
-            new Command("config", "The state of shaping.") { Verb("config ls", "Print whether shaping is on.") },
+            new Command("config", "The state of shaping.")
+            {
+                Verb("config ls", "Print whether shaping is on, and its settings."),
+                Verb("config set", "Change settings of shaping.", Settings()),
+            },
         };
 
         Command Verb(string words, string description, Option[]? flags = null)
@@ -107,6 +111,28 @@ internal static class IoCommand
             return command;
         }
     }
+
+    /// <summary>The hidden ones are those of CERN's EOS that the node refuses with a reason.</summary>
+    private static Option[] Settings() =>
+        [
+            Value("--limits", "`enabled` or `disabled`: whether the limits of policies count."),
+            Value("--reservations", "The same for their reservations."),
+            Value("--controller-min-limit", "What others keep at a node beside a reservation; default 1 MiB/s."),
+            Value("--io-pressure-threshold", "Others are slowed from this pressure on, 0 to 1; default 0.5."),
+            .. from name in (string[])
+                [
+                    "--estimators-period",
+                    "--policy-period",
+                    "--report-period",
+                    "--system-window",
+                    "--detail",
+                    "--detail-auto",
+                    "--active-node-rate-threshold",
+                    "--max-delay",
+                    "--gc-idle",
+                ]
+            select new Option<string>(name) { Hidden = true },
+        ];
 
     private static Option[] Switches() =>
         [

@@ -38,7 +38,7 @@ internal static class NsCommand
             ),
             Refused(session, "mutex"),
             WithWords(session, "drain", "Show or set the limits of drains.", "`list`, or `set KEY=VALUE`."),
-            WithWords(session, "tracker", "List files that have a running job.", "`list`."),
+            Tracker(session),
             Refused(session, "behaviour"),
         };
         foreach (var verb in QuotaCommand.OfNamespace(session))
@@ -55,6 +55,18 @@ internal static class NsCommand
             }
         );
         return command;
+    }
+
+    private static Command Tracker(Session session)
+    {
+        var clear = new Command("clear", "Give up running jobs, which frees their files. Services try them again.");
+        Reports.Fill(session, clear, "ns", "tracker clear", [], [Name()]);
+        var words = new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = "`list`." };
+        var tracker = Reports.Verb(session, "ns", "tracker", "List files that have a running job.", [words], [Name()]);
+        tracker.Add(clear);
+        return tracker;
+
+        static Option<string> Name() => new("--name") { Description = "drain, balance, fsck or convert." };
     }
 
     private static Command Refused(Session session, string verb) =>

@@ -80,13 +80,13 @@ public class TrafficTests
 
         Assert.Equal(
             6 * Mega,
-            ShapingRules.Plan(policies, Loads((Reads, new(3, 1, 0))), _ => 1, ShapingPlan.None).Rates[Reads]
+            ShapingRules.Plan(policies, Loads((Reads, new(3, 1, 0))), _ => 1, ShapingPlan.None, Usual).Rates[Reads]
         );
         Assert.Equal(
             2 * Mega,
-            ShapingRules.Plan(policies, Loads((Reads, new(1, 1, 0))), _ => 3, ShapingPlan.None).Rates[Reads]
+            ShapingRules.Plan(policies, Loads((Reads, new(1, 1, 0))), _ => 3, ShapingPlan.None, Usual).Rates[Reads]
         );
-        Assert.Equal([Reads], ShapingRules.Plan(policies, Loads(), _ => 0, ShapingPlan.None).Rates.Keys);
+        Assert.Equal([Reads], ShapingRules.Plan(policies, Loads(), _ => 0, ShapingPlan.None, Usual).Rates.Keys);
     }
 
     /// <summary>A disk of 100 MB/s serves its waiting transfers in turn.</summary>
@@ -109,12 +109,36 @@ public class TrafficTests
                 (others, new(9, ofOthers * Mega, 9))
             );
             loads[Reads] = loads[Reads] with { Busy = reserved < wanted ? 1 : 0.1 };
-            plan = ShapingRules.Plan(policies, loads, _ => 0, plan);
+            plan = ShapingRules.Plan(policies, loads, _ => 0, plan, Usual);
         }
 
         Assert.InRange(rates.Skip(10).Average(rate => rate.Reserved), expected, expected * 1.15);
         Assert.InRange(rates.Skip(10).Average(rate => rate.Others), Math.Min(90, 100 - expected) * 0.75, 100);
-        Assert.Empty(ShapingRules.Plan(policies, Loads((others, new(9, 30 * Mega, 9))), _ => 0, plan).Rates);
+        Assert.Empty(ShapingRules.Plan(policies, Loads((others, new(9, 30 * Mega, 9))), _ => 0, plan, Usual).Rates);
+    }
+
+    [Theory]
+    [InlineData("shaping.limits", "on", true, 7)]
+    [InlineData("shaping.limits", "off", false, 7)]
+    [InlineData("shaping.reservations", "off", true, 0)]
+    [InlineData("shaping.controller-min-limit", "9000000", true, 9)]
+    [InlineData("shaping.io-pressure-threshold", "0.9", true, 0)]
+    public void The_settings_of_shaping_decide_who_is_slowed(string key, string value, bool isLimited, int ofOthers)
+    {
+        var policy = ShapingPolicy.None with { ReadLimit = 90_000_000, ReadReserve = 60_000_000 };
+        var configuration = new IoConfiguration(
+            ImmutableSortedDictionary<string, string>
+                .Empty.Add(IoConfiguration.Shaping, "on")
+                .Add(IoConfiguration.KeyOf(Batch), policy.Write())
+                .Add(key, value)
+        );
+        var others = Flow.Unreserved(isWrite: false);
+        var loads = Loads((Reads, new(1, 1e6, 0.8)), (others, new(9, 10e6, 9)));
+
+        var plan = ShapingRules.Plan(configuration.InForce, loads, _ => 0, ShapingPlan.None, configuration.Yielding);
+
+        Assert.Equal(isLimited, plan.Rates.ContainsKey(Reads));
+        Assert.Equal(ofOthers * 1e6, plan.Rates.GetValueOrDefault(others), tolerance: 1);
     }
 
     [Fact]
@@ -129,6 +153,8 @@ public class TrafficTests
         Assert.InRange(shaper.Take(Facts("/f"), isWrite: false, 1).TotalSeconds, 5, 15);
         Assert.Equal(TimeSpan.Zero, shaper.Take(Facts("/f"), isWrite: true, 15_000_000));
     }
+
+    private static Yielding Usual => new IoConfiguration(ImmutableSortedDictionary<string, string>.Empty).Yielding;
 
     private static TransferFacts Facts(string path) =>
         new(

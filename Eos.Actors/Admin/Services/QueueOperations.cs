@@ -89,3 +89,23 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
         );
     }
 }
+
+/// <summary>`ns tracker clear`: services give up their running jobs.</summary>
+internal sealed class ReleaseOperation(AdminFacts asked, string[] services, OperationFacts facts)
+    : Operation(asked.Request.Head, asked.Who, facts)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        if (await ServiceRows.ReadServicesAsync(Context) is null)
+            return Refuse(Errno.NotSupported, "this instance has no indexes, so no service goes through its files");
+
+        foreach (var service in services)
+        {
+            var release = new RunnerProtocol.ChangeJobs(service, [], []) { Releases = true };
+            if (!await RunnerProtocol.SendAsync(Context, release, Facts.Settings.NodePatience))
+                return new Unknown(Op, "the master has not answered");
+        }
+
+        return new Report(Op, [], [$"success: gave up the running jobs of {string.Join(", ", services)}"]);
+    }
+}

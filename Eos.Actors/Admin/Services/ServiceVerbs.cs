@@ -20,6 +20,9 @@ internal static class ServiceVerbs
         new("service", "clear", AdminRight.Root, f => Queue(f, clears: true)),
         new("ns", "drain", AdminRight.Root, NsDrain),
         new("ns", "tracker", AdminRight.Administrator, NsTracker),
+        new("ns", "tracker clear", AdminRight.Root, f =>
+            WithTracked(f, names => Run(facts => new ReleaseOperation(f, names, facts)))
+        ),
         new("service", "config", AdminRight.Root, f => Configure(f.Word(0), f.Word(1))),
     ];
 
@@ -67,11 +70,33 @@ internal static class ServiceVerbs
             _ => Refuse(Errno.Invalid, "ns drain takes: list, or set KEY=VALUE"),
         };
 
-    /// <summary>A claim on a file ends with its job, so there is nothing to clear.</summary>
-    private static AdminVerdict NsTracker(AdminFacts f) =>
-        f.Word(0) is "" or "list"
-            ? Read(f, all => Rows(all.SelectMany(status => status.Jobs.Select(note => RecordOf(note, status.Name)))))
-            : Refuse(Errno.NotSupported, "ns tracker takes only list: a file is free when its job ends");
+    private static AdminVerdict NsTracker(AdminFacts f)
+    {
+        if (f.Word(0) is not ("" or "list"))
+            return Refuse(Errno.Invalid, "ns tracker takes list or clear");
+        return f.Has("name") ? WithTracked(f, names => List(names.Contains)) : List(_ => true);
+
+        AdminVerdict List(Func<string, bool> isWanted) =>
+            Read(f, all =>
+                Rows(
+                    from status in all
+                    where isWanted(status.Name)
+                    from note in status.Jobs
+                    select RecordOf(note, status.Name)
+                )
+            );
+    }
+
+    /// <summary>Decides by the services that `--name` stands for.</summary>
+    private static AdminVerdict WithTracked(AdminFacts f, Func<string[], AdminVerdict> decide) =>
+        f.Option("name") switch
+        {
+            "drain" => decide(["drain", "groupdrain"]),
+            "balance" => decide(["balancer", "groupbalancer", "geobalancer"]),
+            "fsck" => decide([RunnerProtocol.Fsck]),
+            "convert" => decide([RunnerProtocol.Converter]),
+            _ => Refuse(Errno.Invalid, "--name is drain, balance, fsck or convert"),
+        };
 
     private static AdminRecord RecordOf(ServiceStatus status) =>
         AdminRecord

@@ -38,6 +38,9 @@ internal abstract record FileSource
     /// </param>
     public sealed record Walk(string Attribute = "") : FileSource;
 
+    /// <summary>Files and directories whose names are those of unfinished uploads. No directory is woken.</summary>
+    public sealed record Unfinished : FileSource;
+
     /// <summary>One item, for work that is about no file.</summary>
     public sealed record Once : FileSource;
 }

@@ -78,6 +78,9 @@ internal sealed record SourceItem(FileId File, DirectoryId Directory, FileEntry?
 
     /// <summary>Of a walk that looks for attributes: the directory.</summary>
     public WalkedDirectory? Walked { get; init; }
+
+    /// <summary>Of a source of names: the name in the directory.</summary>
+    public string Name { get; init; } = "";
 }
 
 /// <param name="Attributes">Those that count there, also of a linked directory and of the space.</param>

@@ -41,6 +41,17 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         return answer is Refused { Why: Errno.NoEntry or Errno.Stale } ? null : JobResult.Of(answer).Failure;
     }
 
+    /// <summary>It is no failure if the directory is gone, or not empty.</summary>
+    protected async Task<Refusal?> RemoveEmptyAsync(EosPath path)
+    {
+        var answer = await WithOwnIdAsync(call =>
+            new RemoveDirectoryOperation(new RemoveDirectory(HeadOf(call), path.ToString()), Who, Facts).RunAsync(
+                Context
+            )
+        );
+        return answer is Refused { Why: Errno.NoEntry or Errno.NotEmpty } ? null : JobResult.Of(answer).Failure;
+    }
+
     private static Refusal BeingWritten(EosPath path) => new(Errno.Busy, $"{path}: it is being written");
 
     /// <summary>
@@ -89,17 +100,7 @@ internal sealed class EmptyDirectoryJob(WalkedDirectory directory, JobStart star
         )
             return new JobResult(Op, null);
 
-        var answer = await WithOwnIdAsync(call =>
-            new RemoveDirectoryOperation(
-                new RemoveDirectory(HeadOf(call), directory.Path.ToString()),
-                Who,
-                Facts
-            ).RunAsync(Context)
-        );
-        return new JobResult(
-            Op,
-            answer is Refused { Why: Errno.NoEntry or Errno.NotEmpty } ? null : JobResult.Of(answer).Failure
-        );
+        return new JobResult(Op, await RemoveEmptyAsync(directory.Path));
     }
 }
 

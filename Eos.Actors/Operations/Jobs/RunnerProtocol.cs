@@ -18,7 +18,11 @@ internal static class RunnerProtocol
         Fsck = "fsck";
 
     /// <summary>Changes the queue of a service. Answered <see cref="JobsChanged"/> when that is stored.</summary>
-    public sealed record ChangeJobs(string Service, ImmutableArray<StoredJob> Added, ImmutableArray<StoredJob> Removed);
+    public sealed record ChangeJobs(string Service, ImmutableArray<StoredJob> Added, ImmutableArray<StoredJob> Removed)
+    {
+        /// <summary>The service gives up its running jobs, and forgets which files it leaves alone.</summary>
+        public bool Releases { get; init; }
+    }
 
     public sealed record JobsChanged(string Node) : INodeReply;
 
@@ -53,8 +57,12 @@ internal static class RunnerWire
                     w.Text(1, m.Service);
                     w.Parts(2, StoredJob.Shape, m.Added);
                     w.Parts(3, StoredJob.Shape, m.Removed);
+                    w.Flag(4, m.Releases);
                 },
                 r => new RunnerProtocol.ChangeJobs(r.Text(1), r.Parts(2, StoredJob.Shape), r.Parts(3, StoredJob.Shape))
+                {
+                    Releases = r.Flag(4),
+                }
             ),
             Manifest.Create<RunnerProtocol.JobsChanged>(
                 "jobs.changed",

@@ -30,7 +30,8 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             FileSource.Unindexed disk => await ListDiskAsync(disk.Fs),
             FileSource.Strays => await ReadStraysAsync(),
             FileSource.Queue queue => await ReadQueueAsync(queue.Service),
-            FileSource.Walk walk => await WalkAsync(walk.Attribute),
+            FileSource.Walk walk => await WalkAsync((at, items) => ReadDirectoryAsync(at, walk.Attribute, items)),
+            FileSource.Unfinished => await WalkAsync(ReadUnfinishedAsync),
             _ => new SourcePage(Op, [new SourceItem(default, default, null)], null),
         };
 
@@ -140,7 +141,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     }
 
     /// <summary>The cursor is a directory, and the name after which it goes on; without a name it is done.</summary>
-    private async Task<SourcePage> WalkAsync(string attribute)
+    private async Task<SourcePage> WalkAsync(Func<NamespaceIndex.Spot, List<SourceItem>, Task<string>> read)
     {
         var at = after.Length == 0 ? new NamespaceIndex.Spot(DirectoryId.Root, "") : NamespaceIndex.SpotOf(after);
         var rows = await ScanAsync(NamespaceIndex.Directories, [], NamespaceIndex.Key(at.Directory), WalkDirectories);
@@ -153,7 +154,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         var items = new List<SourceItem>();
         foreach (var directory in directories)
         {
-            at = directory with { Name = await ReadDirectoryAsync(directory, attribute, items) };
+            at = directory with { Name = await read(directory, items) };
             if (items.Count >= WalkFiles)
                 return new SourcePage(Op, [.. items], NamespaceIndex.Value(at));
         }
@@ -188,6 +189,31 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
                 break;
 
             name = page.Entries[^1].Name;
+            if (items.Count >= WalkFiles)
+                return name;
+        }
+
+        return "";
+    }
+
+    /// <inheritdoc cref="ReadDirectoryAsync"/>
+    private async Task<string> ReadUnfinishedAsync(NamespaceIndex.Spot at, List<SourceItem> items)
+    {
+        var name = at.Name.Length > 0 ? at.Name : HiddenNames.Atomic;
+
+        // most directories have none, which their first entry shows
+        for (
+            uint limit = 1;
+            await PeekAsync(at.Directory, name, limit) is DirectoryProtocol.Page page;
+            limit = PageSize
+        )
+        {
+            var found = page.Entries.Where(entry => HiddenNames.IsAtomic(entry.Name)).ToList();
+            items.AddRange(found.Select(entry => new SourceItem(default, at.Directory, null) { Name = entry.Name }));
+            if (!page.More || found.Count < page.Entries.Length)
+                break;
+
+            name = found[^1].Name;
             if (items.Count >= WalkFiles)
                 return name;
         }

@@ -277,6 +277,8 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         if (_runs.FirstOrDefault(known => known.Name == change.Service) is not { } run)
             return;
 
+        if (change.Releases)
+            run.Release();
         foreach (var job in change.Removed)
             Store(ServiceRows.Jobs, ServiceRows.Key(run.Name, job.File, job.Slot), null);
         foreach (var job in change.Added)

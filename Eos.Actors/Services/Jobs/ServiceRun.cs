@@ -99,6 +99,13 @@ internal sealed class ServiceRun(
     /// <summary>Filesystems have come or gone: what has failed may work now.</summary>
     public void EndRests() => _ledger.EndRests();
 
+    /// <summary>Gives up the running jobs. The next pass has their files again.</summary>
+    public void Release()
+    {
+        Abandon(_ => true);
+        EndRests();
+    }
+
     /// <summary>Jobs were taken out of the queue: none of them starts, and those that run are given up.</summary>
     public void Withdraw(IEnumerable<StoredJob> jobs)
     {
@@ -184,7 +191,7 @@ internal sealed class ServiceRun(
             {
                 if (answer is not SourcePage page)
                     host.After(host.Facts.Settings.Tick, () => TakePage(pass, [], cursor));
-                else if (files is FileSource.Walk) // a walk leaves half of the time to others
+                else if (files is FileSource.Walk or FileSource.Unfinished) // a walk leaves half of the time to others
                     host.After(host.Now - began, () => TakePage(pass, page.Items, page.Next));
                 else
                     TakePage(pass, page.Items, page.Next);

@@ -104,6 +104,7 @@ internal static class ClientOnly
             "the messages of EOS for it are not read",
             [
                 "io shaping config ls",
+                "io shaping config set",
                 "io shaping disable",
                 "io shaping enable",
                 "io shaping ls",

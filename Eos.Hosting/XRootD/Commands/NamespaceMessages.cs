@@ -27,9 +27,16 @@ internal static class NamespaceMessages
                     .Text(ids.Number(2), "the directory")
             ),
             (10, _ => throw ClientOnly.Refuse("ns benchmark")),
-            (11, _ => new("ns", "tracker")),
+            (11, Tracker),
             (12, _ => new("ns", "behaviour"))
         );
+
+    private static CommandWords Tracker(Fields tracker) =>
+        (
+            NameOf(tracker, 1, "", "list", "clear") == "clear"
+                ? new CommandWords("ns", "tracker", "clear")
+                : new("ns", "tracker")
+        ).Option("--name", tracker.Text(2));
 
     private static CommandWords Statistics(Fields stat) =>
         stat.Flag(5)

@@ -37,6 +37,52 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
+    public async Task Clearing_the_tracker_gives_a_running_job_up_and_the_service_does_it_again()
+    {
+        var space = await NewSpaceAsync("plain", 0, 1);
+        var file = await space.PutAsync("f");
+        await SetAsync("convert config set status=", "on", "off");
+        await RefusedAsync(Errno.Invalid, "drain, balance, fsck or convert", "ns tracker clear");
+        space.Filesystems.ForEach(fs => Instance.VolumeOf(fs).Writable.Reset());
+        await MustAsync($"file convert {space.PathOf("f")} replica:2");
+        var running = await SaysAsync($"fxid={file.Id}", "ns tracker list --name convert -m");
+        Assert.Empty(await MustAsync("ns tracker list --name drain -m"));
+
+        // a job that begins in the same second would look the same
+        await Eventually.Is(ClearAsync, now => now != running, "the job is given up");
+        space.Filesystems.ForEach(fs => Instance.VolumeOf(fs).Writable.Set());
+
+        await SaysAsync("^info: no pending conversions", "convert list");
+        Assert.Equal(2, (await space.RecordAsync("f")).Content.Locations.Length);
+        await space.WholeAsync();
+
+        async Task<string> ClearAsync()
+        {
+            await MustAsync("ns tracker clear --name convert");
+            return await MustAsync("ns tracker list --name convert -m");
+        }
+    }
+
+    [Fact]
+    public async Task Shaping_takes_its_settings_all_or_not_at_all()
+    {
+        await RefusedAsync(Errno.Invalid, "nothing to set", "io shaping config set");
+        await RefusedAsync(
+            Errno.Invalid,
+            "0 to 1",
+            "io shaping config set --limits disabled --io-pressure-threshold 2"
+        );
+        await RefusedAsync(Errno.NotSupported, "once a second", "io shaping config set --estimators-period 200");
+        await SetAsync("io shaping config set --reservations ", "disabled", "enabled");
+        await SetAsync("io shaping config set --controller-min-limit ", "5M", "1048576");
+
+        Assert.Contains(
+            "limits_enabled=true reservations_enabled=false controller_min_limit_bytes_per_sec=5000000",
+            await MustAsync("io shaping config ls -m")
+        );
+    }
+
+    [Fact]
     public async Task Who_waits_for_a_conversion_hears_how_it_has_ended()
     {
         var space = await NewSpaceAsync("replica", 0, 0, 1, 1, 2, 2);

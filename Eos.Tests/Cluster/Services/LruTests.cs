@@ -97,6 +97,31 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance)
         }
     }
 
+    [Fact]
+    public async Task The_tracker_removes_what_uploads_have_left_when_it_is_old_and_nothing_else()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        foreach (var folder in (string[])[".sys.a#.big.1", ".sys.a#.empty.2", ".sys.a#.a-tree"])
+            await Instance.Client.MakeDirectoryAsync(space.PathOf(folder));
+        foreach (var name in (string[])[".sys.a#.big.1/0", ".sys.a#.big.1/1", ".sys.a#.a-tree/f", ".sys.a#.f.3", "f"])
+            await space.PutAsync(name);
+        var before = await ListAsync();
+        await SetAsync("service config tracker interval=", "1", "3600");
+        await SaysAsync(@"service=tracker .* done=([4-9]|\d\d+) ", "service ls -m");
+        Assert.Equal(before, await ListAsync());
+
+        await SetAsync("service config tracker age=", "0", "172800");
+
+        await Eventually.Is(ListAsync, names => names == ".sys.a#.a-tree f", "the left-overs are gone");
+        await Instance.Client.StatAsync(space.PathOf(".sys.a#.a-tree/f"));
+
+        async Task<string> ListAsync() =>
+            string.Join(
+                ' ',
+                await Instance.Client.ListAsync(space.Directory).Select(entry => entry.Name).ToListAsync()
+            );
+    }
+
     /// <summary>Returns when a walk that began after the call has ended.</summary>
     private async Task AwaitWalkAsync()
     {

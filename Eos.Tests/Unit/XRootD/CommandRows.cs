@@ -172,6 +172,7 @@ internal static class CommandRows
         ),
         (Query((3, Write((9, Write((1, 100), (2, 200)))))), "ns reserve-ids -- 100 200"),
         (Query((3, Write((11, Write((1, 1)))))), "ns tracker"),
+        (Query((3, Write((11, Write((1, 2), (2, "drain")))))), "ns tracker clear --name=drain"),
         (Query((3, Write((12, Write((1, 1)))))), "ns behaviour"),
         (
             Query(

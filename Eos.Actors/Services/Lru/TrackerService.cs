@@ -1,0 +1,29 @@
+using Eos.Operations;
+using Eos.Views;
+
+namespace Eos.Services;
+
+/// <summary>Removes what unfinished uploads have left under hidden names.</summary>
+internal sealed class TrackerService : IService
+{
+    public string Name => "tracker";
+
+    public bool IsOn(ServiceFacts facts) => ServiceKeys.IsOn(facts.Instance, "tracker.status");
+
+    public int Width(ServiceFacts facts) => 4;
+
+    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+        [
+            new("walk", new FileSource.Unfinished(), TimeSpan.FromSeconds(facts.Number("tracker.interval")), Plan)
+            {
+                IsRemembered = true,
+                StartsLate = true,
+            },
+        ];
+
+    private static Job Plan(SourceItem item, ServiceFacts facts, Tally tally)
+    {
+        var oldest = facts.Now - TimeSpan.FromSeconds(facts.Number("tracker.age"));
+        return new Job($"look at {item.Name}", start => new LeftOverJob(item, oldest, start));
+    }
+}
