@@ -8,6 +8,7 @@ using Eos.Cli;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Gateway;
+using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Host.Http;
 using Eos.Host.Local;
@@ -212,6 +213,8 @@ internal sealed class Incarnation(
             Http with
             {
                 Dav = DavSettings.From(new Settings(system.Settings.Config, "eos.dav")),
+                Grid = GridSettings.From(new Settings(system.Settings.Config, "eos.grid")),
+                Copies = CopySettings.From(new Settings(system.Settings.Config, "eos.grid.copy")),
             },
             _roles.Contains(EosNode.Mgm) ? () => Client : null,
             data,

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Configuration;
 using Eos.Host.Http;
 using Eos.Kernel;
+using Microsoft.Extensions.Logging.Abstractions;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
@@ -62,8 +63,8 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
     {
         if (options.Token is null)
             NodeSetup.CheckIdentity(NodeConfig.Given(options), record, options.Data);
-        if (HttpSettings.From(new Settings(config, "eos.http")).Tls is { } tls)
-            HttpTls.CreateOptions(tls);
+        if (HttpSettings.From(new Settings(config, "eos.http")) is { Tls: { } tls } http)
+            HttpTls.CreateOptions(tls, HttpTls.CreateUsers(http, NullLogger.Instance));
         return "all keys are known, and all values in range";
     }
 

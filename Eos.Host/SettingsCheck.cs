@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Eos.Client;
 using Eos.Fst;
+using Eos.Host.Authentication;
 using Eos.Host.Http;
 using Eos.Host.Local;
 using Eos.Host.Resp;
@@ -85,6 +86,8 @@ internal static class SettingsCheck
             ("eos.fst.restore", RestoreSettings.From),
             ("eos.http", HttpSettings.From),
             ("eos.root", RootSettings.From),
+            ("eos.grid", GridSettings.From),
+            ("eos.grid.copy", CopySettings.From),
             ("eos.raft", s => RaftSettings.From(s)),
             ("eos.raft", s =>
                 Array.ConvertAll(["default", "relaxed", "tight"], (string preset) => RaftSettings.From(s, preset))

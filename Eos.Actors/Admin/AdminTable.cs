@@ -18,6 +18,8 @@ public static class AdminTable
         WhoVerbs.All,
         LogVerbs.All,
         TokenOperation.Verbs,
+        MacaroonOperation.Verbs,
+        PasswordVerbs.All,
         SpaceVerbs.All,
         GroupVerbs.All,
         NodeVerbs.All,

@@ -27,6 +27,7 @@ internal static class VidVerbs
         "voms",
         "grpc",
         "oauth2",
+        "password",
         "ztn",
     ];
 

@@ -81,6 +81,9 @@ public static partial class GatewayProtocol
 
         internal Opening Opening { get; init; }
 
+        /// <summary>Only asks whether the caller may: answered <see cref="Done"/>, and nothing is opened.</summary>
+        internal bool IsTrial { get; init; }
+
         string IRequest.Command => "OpenWrite";
     }
 

@@ -64,6 +64,9 @@ public static partial class GatewayProtocol
 
         /// <summary>The locks of WebDAV that it holds, with blanks between.</summary>
         internal string LockIds { get; init; } = "";
+
+        /// <summary>`user:password`, which counts instead of any other proof. Empty: none.</summary>
+        internal string Login { get; init; } = "";
     }
 
     /// <summary>

@@ -24,6 +24,7 @@ public static partial class GatewayWire
             w.Text(11, v.Door);
             w.Text(20, v.Comment);
             w.Text(21, v.LockIds);
+            w.Text(30, v.Login);
         },
         r => new Claim(r.UInt32(1), r.UInt32(2), r.Text(3), r.Text(4), r.Text(5))
         {
@@ -35,6 +36,7 @@ public static partial class GatewayWire
             Door = r.Text(11),
             Comment = r.Text(20),
             LockIds = r.Text(21),
+            Login = r.Text(30),
         }
     );
 

@@ -26,6 +26,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         Operations = origin.Operations;
         Warned = origin.Warned;
         Prove = origin.Prove;
+        Verify = origin.Verify;
     }
 
     public Claim Claim => claim;
@@ -43,6 +44,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     private Func<Claim, Claim> Prove { get; init; } = c => c;
 
+    /// <summary>Turns what the caller has shown into a proof, for each request; null: there is nothing to do.</summary>
+    private Func<Claim, CancellationToken, Task<Claim>>? Verify { get; init; }
+
     /// <summary>
     /// A client for somebody else over the same link, which stays this one's: the other is not to be disposed.
     /// </summary>
@@ -51,6 +55,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>The same with proofs that end.</summary>
     /// <param name="prove">Adds a proof to the claim of each request.</param>
     public EosClient As(Claim other, Func<Claim, Claim> prove) => new(this, link, other, timeout) { Prove = prove };
+
+    /// <summary>The same with a proof that takes time, and that may be refused.</summary>
+    internal EosClient AsVerified(Claim other, Func<Claim, CancellationToken, Task<Claim>> verify) =>
+        new(this, link, other, timeout) { Verify = verify };
 
     /// <summary>The same client, whose removals cause no events if it is a sudoer.</summary>
     public EosClient WithoutWorkflows() => new(this, link, claim, timeout) { SkipsWorkflows = true };
@@ -288,7 +296,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal Download DownloadBy(Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
         new(open, _transfer.Value, _suspects.Value, link.Transfer);
 
-    private ValueTask<Claim> ProveAsync(CancellationToken cancel) => link.ProveAsync(Prove(claim), cancel);
+    private async ValueTask<Claim> ProveAsync(CancellationToken cancel) =>
+        await link.ProveAsync(Verify is null ? Prove(claim) : await Verify(claim, cancel), cancel);
 
     internal async Task<T> AskAsync<T>(Func<Head, IRequest> request, CancellationToken cancel)
         where T : IFinal

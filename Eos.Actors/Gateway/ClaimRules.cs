@@ -1,6 +1,7 @@
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Operations;
 
 namespace Eos.Gateway;
 
@@ -10,6 +11,8 @@ namespace Eos.Gateway;
 /// </summary>
 public static class ClaimRules
 {
+    internal const string WrongPassword = "the user or the password is wrong";
+
     /// <param name="key">What tickets are signed by.</param>
     public static (Credentials Credentials, Refusal? Refusal) Proved(
         GatewayProtocol.Claim c,
@@ -25,6 +28,42 @@ public static class ClaimRules
         CapabilityKeys keys,
         Instant now
     ) => Proved(c, users, c.Ticket.Length == 0 ? null : SignedTicket.Open(c.Ticket, keys, now));
+
+    /// <summary>Who that is, by whatever it has shown.</summary>
+    internal static Mapped Identify(
+        GatewayProtocol.Claim c,
+        VidBook book,
+        UserBook users,
+        CapabilityKeys keys,
+        OperationFacts facts
+    )
+    {
+        var (credentials, refusal) = Proved(c, users, keys, facts.Now);
+        if (refusal is not null)
+            return No(refusal);
+        if (Macaroon.IsOne(credentials.Token))
+        {
+            (var bearer, refusal) = facts.OpenMacaroon(credentials.Token);
+            return bearer is null ? No(refusal!) : Mapping.Map(credentials, bearer, book, users);
+        }
+        if (c.Login.Length > 0)
+        {
+            if (PasswordRow.Find(c.Login, facts.Instance().Section(PasswordRow.Section), users) is not { } row)
+                return No(new Refusal(Errno.AccessDenied, WrongPassword));
+            var name = users.User(row.Uid);
+            credentials = credentials with
+            {
+                Proof = Proof.Password,
+                Uid = row.Uid,
+                Gid = row.Gid,
+                Name = name,
+                Endorsement = null,
+            };
+        }
+        return Mapping.Map(credentials, book, users, facts.OpenToken);
+
+        Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, c.App), why);
+    }
 
     /// <param name="check">Null: there is no ticket.</param>
     private static (Credentials Credentials, Refusal? Refusal) Proved(
@@ -60,13 +99,14 @@ public static class ClaimRules
                     Gid = ticket.Gid,
                     Name = ticket.Name.Length > 0 ? ticket.Name : users.User(ticket.Uid),
                     Host = ticket.Host,
+                    Endorsement = ticket.Endorsement,
                 },
                 null
             );
     }
 
     /// <summary>Tools of the grid put the value of an HTTP header into a URL: `authz=Bearer%20zteos64%3A…`.</summary>
-    private static string BareToken(string given)
+    internal static string BareToken(string given)
     {
         const string scheme = "Bearer ";
         var text = Uri.UnescapeDataString(given);

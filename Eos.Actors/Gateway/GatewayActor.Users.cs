@@ -70,10 +70,14 @@ public sealed partial class GatewayActor
     }
 
     /// <summary>The command line claims to be root, also where its ticket says who it is.</summary>
-    private uint UidOf(Claim claim) =>
-        claim is { Uid: 0, Ticket.Length: > 0 }
+    private uint UidOf(Claim claim)
+    {
+        if (claim.Login.Length > 0 || Macaroon.IsOne(ClaimRules.BareToken(claim.Token)))
+            return Identify(claim).Who.Uid;
+        return claim is { Uid: 0, Ticket.Length: > 0 }
             ? SignedTicket.Open(claim.Ticket, _parts.AllKeys, _parts.Clock.Now).Ticket?.Uid ?? 0
             : claim.Uid;
+    }
 
     private void LookUp(uint uid) =>
         SystemUsers

@@ -300,15 +300,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private Mapped Identify(Claim c)
     {
         var users = _users ?? UserBook.Empty;
-        return _claims.Map(c, _vid, users, () => Identify(c, users));
-    }
-
-    private Mapped Identify(Claim c, UserBook users)
-    {
-        var (credentials, refusal) = ClaimRules.Proved(c, users, _parts.AllKeys, _parts.Clock.Now);
-        return refusal is not null
-            ? new Mapped(VirtualIdentity.Nobody(c.Host, c.App), refusal)
-            : Mapping.Map(credentials, _vid, users, _facts.OpenToken);
+        return _claims.Map(c, _vid, users, () => ClaimRules.Identify(c, _vid, users, _parts.AllKeys, _facts));
     }
 
     private void Finished(GatewaySignals.Finished done)

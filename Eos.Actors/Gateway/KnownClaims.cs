@@ -15,8 +15,8 @@ public sealed class KnownClaims(int size)
     /// <param name="map">Finds out who it is.</param>
     public Mapped Map(GatewayProtocol.Claim claim, VidBook rules, UserBook users, Func<Mapped> map)
     {
-        // Tokens and tickets end.
-        if (claim.Token.Length > 0 || claim.Ticket.Length > 0)
+        // Tokens, tickets and passwords end.
+        if (claim.Token.Length > 0 || claim.Ticket.Length > 0 || claim.Login.Length > 0)
             return map();
         if (!ReferenceEquals(_rules, rules) || !ReferenceEquals(_users, users) || _known.Count >= size)
             _known.Clear();

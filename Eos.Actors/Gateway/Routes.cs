@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Reflection;
 using Eos.Admin;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -18,6 +19,13 @@ public static class Routes
     /// <summary>Null: the gateway answers by itself.</summary>
     public static Operation? FindOperation(IRequest request, VirtualIdentity who, OperationFacts facts)
     {
+        if (who.Scopes is { } scopes)
+        {
+            var closed = new Refusal(Errno.NotPermitted, "this is not done with a macaroon or the token of an issuer");
+            if (ScopeRules.Narrow(request, who, scopes, facts.Instance()) is not { } narrowed)
+                return new RefusalOperation(request.Head, closed, who, facts);
+            (request, who) = narrowed;
+        }
         if (request is Administer command)
             return AdminOperation.Create(command, who, facts);
         return Operations.TryGetValue(request.GetType(), out var constructor)

@@ -19,6 +19,9 @@ public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, s
     /// <summary>Of one that has proved nothing, by what door it comes: what gateway rules go by.</summary>
     public string Door { get; init; } = "none";
 
+    /// <summary>What VOMS or the issuer of a token says of it; null: nothing.</summary>
+    internal Endorsement? Endorsement { get; init; }
+
     public string Protocol => Proof == Proof.None ? Door : ProtocolOf(Proof);
 
     /// <summary>EOS's word for a way of proof, as rules and listings have it.</summary>
@@ -30,6 +33,9 @@ public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, s
             Proof.Certificate => "https",
             Proof.Kerberos => "krb5",
             Proof.Proxy => "gsi",
+            Proof.Issuer => "oauth2",
+            Proof.Password => "password",
+            Proof.Macaroon => "macaroon",
             _ => "none",
         };
 }

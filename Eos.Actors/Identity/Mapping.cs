@@ -20,7 +20,9 @@ public static class Mapping
         var who = Base(c, book, users) with { Geotag = book.GeotagOf(c.Host) };
         if (c.Key.Length > 0)
             who = ByKey(c, who, book, users);
-        who = ByRule(c, who, book, users);
+        who = ByEndorsement(c, ByRule(c, who, book, users), book, users);
+        if (c is { Proof: Proof.Issuer, Endorsement: { } token })
+            return Scoped(c, who, token.ReadScopes(), book);
         var isSudoer = IsSudoer(who, book); // also with a token, which takes the right itself away
         if (c.Token.Length > 0)
         {
@@ -30,6 +32,23 @@ public static class Mapping
             who = bearer;
         }
         return Named(InRole(c, Allowed(who, book), isSudoer, book, users));
+    }
+
+    /// <summary>The bearer of a macaroon is its user, whatever else it has proved.</summary>
+    internal static Mapped Map(Credentials c, MacaroonBearer bearer, VidBook book, UserBook users)
+    {
+        var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = Proof.Macaroon };
+        var who = ToIdentity((bearer.Uid, bearer.Gid), nobody, users) with { Geotag = book.GeotagOf(c.Host) };
+        return Scoped(c, who, bearer.Scopes, book);
+    }
+
+    /// <summary>A bearer with scopes takes no role, and is never root, whose rights reach beyond paths.</summary>
+    private static Mapped Scoped(Credentials c, VirtualIdentity who, Scopes scopes, VidBook book)
+    {
+        if (who.Uid == 0 || (c.RoleUid ?? who.Uid) != who.Uid || (c.RoleGid ?? who.Gid) != who.Gid)
+            return new Mapped(who, new Refusal(Errno.NotPermitted, "this token acts neither as root nor in a role"));
+        var caller = Allowed(who, book).Caller with { IsSudoer = false };
+        return Named(new Mapped(who with { Scopes = scopes, Caller = caller }, null));
     }
 
     /// <summary>As `sys.owner.auth` names it: `sss:ann`.</summary>
@@ -56,7 +75,7 @@ public static class Mapping
             return IsGateway(c, book)
                 ? ToIdentity(users.Find(c.Name) is { } user ? user : (c.Uid, c.Gid), nobody, users)
                 : nobody;
-        return c.Proof is not (Proof.Certificate or Proof.Proxy) && book.IsByName(c.Protocol)
+        return c.Proof is not (Proof.Certificate or Proof.Proxy or Proof.Issuer) && book.IsByName(c.Protocol)
             ? ToIdentity((c.Uid, c.Gid), nobody with { Name = c.Name }, users)
             : nobody;
     }
@@ -86,13 +105,19 @@ public static class Mapping
     /// </summary>
     private static VirtualIdentity ByRule(Credentials c, VirtualIdentity who, VidBook book, UserBook users)
     {
-        if (c.Proof == Proof.None)
+        if (c.Proof is Proof.None or Proof.Issuer)
             return who;
         var rule = new MapRule(c.Protocol, c.Name);
         if (c.Proof == Proof.Proxy && !book.Maps.ContainsKey(rule))
             rule = new MapRule(Credentials.ProtocolOf(Proof.Certificate), c.Name);
         return book.Maps.TryGetValue(rule, out var ids) ? ToIdentity(Ids(ids, who), who, users) : who;
     }
+
+    /// <summary>`vid set map -voms /atlas:production …` and `-oauth2 ISSUER#group:/atlas …`.</summary>
+    private static VirtualIdentity ByEndorsement(Credentials c, VirtualIdentity who, VidBook book, UserBook users) =>
+        c.Endorsement?.RulesFor(c.Name).FirstOrDefault(book.Maps.ContainsKey) is { Protocol: not null } rule
+            ? ToIdentity(Ids(book.Maps[rule], who), who, users)
+            : who;
 
     private static Mapped ByToken(Credentials c, VirtualIdentity who, VidBook book, UserBook users, TokenCheck check)
     {

@@ -13,7 +13,11 @@ namespace Eos.Identity;
 /// <param name="Name">The subject of a certificate; empty: the user's name is looked up by its number.</param>
 /// <param name="Host">Where the caller is.</param>
 /// <param name="Expires">From when on it counts for nothing.</param>
-public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string Host, Instant Expires);
+public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string Host, Instant Expires)
+{
+    /// <summary>What VOMS or the issuer of a token says of the caller; null: nothing.</summary>
+    internal Endorsement? Endorsement { get; init; }
+}
 
 /// <summary>A ticket that was opened and counts, or why it does not.</summary>
 public readonly record struct TicketCheck(Ticket? Ticket, Refusal? Refusal);
@@ -23,7 +27,10 @@ public readonly record struct TicketCheck(Ticket? Ticket, Refusal? Refusal);
 public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 {
     public string Sign(Proof proof, (uint Uid, uint Gid) user, string name, string host) =>
-        SignedTicket.Sign(new Ticket(proof, user.Uid, user.Gid, name, host, clock.Now + life), key());
+        Sign(new Ticket(proof, user.Uid, user.Gid, name, host, default));
+
+    /// <summary>Gives the ticket its end.</summary>
+    internal string Sign(Ticket ticket) => SignedTicket.Sign(ticket with { Expires = clock.Now + life }, key());
 }
 
 /// <summary>
@@ -33,6 +40,23 @@ public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 public static class SignedTicket
 {
     private const int MaxText = 16 * 1024;
+
+    private static readonly Shape<Endorsement> Endorsed = new(
+        "endorsement",
+        (v, w) =>
+        {
+            w.Text(1, v.Groups);
+            w.Text(2, v.Issuer);
+            w.Text(3, v.Directory);
+            w.Text(4, v.Scope);
+        },
+        r => new Endorsement(r.Text(1))
+        {
+            Issuer = r.Text(2),
+            Directory = r.Text(3),
+            Scope = r.Text(4),
+        }
+    );
 
     private static readonly Shape<Ticket> Body = new(
         "ticket",
@@ -44,8 +68,12 @@ public static class SignedTicket
             w.Text(4, v.Name);
             w.Text(5, v.Host);
             w.At(6, v.Expires);
+            w.Part(7, Endorsed, v.Endorsement);
         },
         r => new Ticket((Proof)r.UInt(1), r.UInt32(2), r.UInt32(3), r.Text(4), r.Text(5), r.At(6))
+        {
+            Endorsement = r.OptionalPart(7, Endorsed),
+        }
     );
 
     private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> Whole = new(

@@ -30,6 +30,15 @@ public enum Proof
 
     /// <summary>The holder of a certificate's key at `root://`, or of that of a proxy certificate.</summary>
     Proxy = 6,
+
+    /// <summary>The bearer of a token that a configured issuer has signed.</summary>
+    Issuer = 10,
+
+    /// <summary>A user with a password that the instance has made.</summary>
+    Password = 11,
+
+    /// <summary>The bearer of a macaroon that the instance has issued.</summary>
+    Macaroon = 12,
 }
 
 /// <summary>Who a request is run as: what permission depends on, and what is shown and logged of it.</summary>
@@ -46,6 +55,9 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
 
     /// <summary>What it showed beside its proof; null: nothing.</summary>
     public EosToken? Token { get; init; }
+
+    /// <summary>What a macaroon or the token of an issuer leaves of the user's rights; null: all.</summary>
+    internal Scopes? Scopes { get; init; }
 
     public uint Uid => Caller.Uid;
     public uint Gid => Caller.Gid;

@@ -43,5 +43,6 @@ public partial class DirectoryClient
     /// <summary>No directory stands above it whose rules would say more.</summary>
     private bool MaySee(FileRecord file) =>
         Caller.Token is null
+        && Who.Scopes is null
         && (Caller.IsPrivileged || (Caller.Uid == file.Owner.Uid && Caller.Uid != VirtualIdentity.NobodyId));
 }

@@ -40,9 +40,27 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? Contradiction(options)) is { } contradiction)
             return Refuse(contradiction, path);
+        if (request.IsTrial)
+            return await TryAsync(path);
         return options.IsInjection
             ? await new InjectOperation(request.Head, request, Who, Facts).RunAsync(Context)
             : await OpenAsync(path, options);
+    }
+
+    private async Task<IFinal> TryAsync(EosPath path)
+    {
+        var ((real, found), end) = await LookAtAsync(path, follow: true);
+        if (end is not null)
+            return end;
+        var intent = found.Entry is null ? Intent.Create : Intent.Update;
+        if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, intent, found.Entry)) is { } denied)
+            return Refuse(denied, path);
+        return found.Entry switch
+        {
+            ChildEntry => Refuse(Errno.IsADirectory, $"{path}: is a directory"),
+            not null when !request.Overwrite => Refuse(Errno.Exists, $"{path}: file exists"),
+            _ => new Done(Op),
+        };
     }
 
     /// <summary>Through symbolic links to the file that they lead to; one that is not there is made.</summary>

@@ -89,6 +89,12 @@ public sealed record OperationFacts(
             : check;
     }
 
+    /// <summary>The same for a macaroon.</summary>
+    internal MacaroonCheck OpenMacaroon(string text) =>
+        SigningKeys() is { } keys
+            ? MacaroonRules.Open(text, keys, TokenRules.GenerationOf(View().Configuration), Now)
+            : new MacaroonCheck(null, new Refusal(Errno.NotPermitted, "no key signs macaroons here"));
+
     /// <summary>How a file is stored of which its client says nothing, in a directory with these attributes.</summary>
     public LayoutQuestion QuestionOf(IReadOnlyDictionary<string, string> attributes) =>
         new(Settings.UsualIn(View()), RequestOptions.None, attributes, Placement.Spaces(View(), Now), MayPass: false);

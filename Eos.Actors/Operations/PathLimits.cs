@@ -7,15 +7,15 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Where a caller may go at all, whatever directories allow: nobody above the public levels only, the bearer of a token
-/// within its paths. Asked for each object that a request touches, by its path without symbolic links. Refused with
-/// EACCES; null: open. Mutable: learns where links lead. Belongs to one operation.
+/// within its paths or scopes. Asked for each object that a request touches, by its path without symbolic links.
+/// Refused with EACCES; null: open. Mutable: learns where links lead. Belongs to one operation.
 /// </summary>
 public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
 {
     private TokenScope? _scope = who.Caller.Token is { } token ? new TokenScope(token.Paths, token.Tree) : null;
 
     /// <summary>Nothing is closed to this caller.</summary>
-    public bool AreNone => _scope is null && who.Uid != VirtualIdentity.NobodyId;
+    public bool AreNone => _scope is null && who.Scopes is null && who.Uid != VirtualIdentity.NobodyId;
 
     /// <summary>To see what has a name.</summary>
     public Refusal? Look(EosPath path) => Check(path, (scope, text) => scope.Has(text));
@@ -53,6 +53,10 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
     {
         if (who.Uid == VirtualIdentity.NobodyId && path.Names.Length >= publicAccessLevel)
             return No($"the public sees {publicAccessLevel - 1} levels only");
+        if (who.Scopes is { } scopes)
+            return scopes.Allow($"{path}") || (FileOf(path) is { } versioned && scopes.Allow(versioned))
+                ? null
+                : No("the token does not allow that here");
         if (_scope is null || isCovered(_scope, path.ToString()))
             return null;
         return FileOf(path) is { } file && _scope.HasFile(file) ? null : No("the token is for other paths");

@@ -9,6 +9,9 @@ namespace Eos.Transfers;
 /// <param name="Sums">Checksums that the bytes must have.</param>
 public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
 {
+    /// <summary>How the refusal of bytes with another checksum begins.</summary>
+    internal const string Mismatch = "checksum mismatch";
+
     /// <summary>Options of EOS and XRootD that travel from the namespace to the data port.</summary>
     public static readonly string[] OptionKeys =
     [
@@ -73,7 +76,7 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
             if (real.Hex == sum.Hex)
                 continue;
             var name = DigestHeader.Name(sum.Type);
-            throw Invalid($"checksum mismatch: {name} {sum.Hex} was announced, the bytes have {real.Hex}");
+            throw Invalid($"{Mismatch}: {name} {sum.Hex} was announced, the bytes have {real.Hex}");
         }
     }
 

@@ -58,6 +58,7 @@ internal static class Nouns
         new("key", RosterCommands.Key),
         new("upgrade", RosterCommands.Upgrade),
         new("token", TokenCommand.Build),
+        new("password", PasswordCommand.Build),
         new("who", WhoCommands.Who),
         new("whoami", WhoCommands.WhoAmI),
         new("member", WhoCommands.Member),

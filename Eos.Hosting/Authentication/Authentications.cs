@@ -13,7 +13,14 @@ internal sealed class Authentications
     private readonly IReadOnlyList<IAuthentication> _all;
 
     /// <param name="gsi">Null: the node has no certificate, or knows no authorities.</param>
-    public Authentications(AuthenticationSettings settings, GsiServer? gsi, IClock clock, ILogger log)
+    /// <param name="issuers">Null: no tokens of issuers count.</param>
+    public Authentications(
+        AuthenticationSettings settings,
+        GsiServer? gsi,
+        IClock clock,
+        ILogger log,
+        IssuerTokens? issuers = null
+    )
     {
         _all = [.. settings.Order.Select(Create)];
         Offer(isSecure: true); // the log says at once what is missing
@@ -21,10 +28,10 @@ internal sealed class Authentications
         IAuthentication Create(string name) =>
             name switch
             {
-                "ztn" => new TokenAuthentication(),
+                "ztn" => new TokenAuthentication(issuers),
                 "sss" => new SssAuthentication(settings.SssKeytab, clock, log),
                 "krb5" => new KerberosAuthentication(settings.KerberosKeytab, settings.KerberosPrincipal, log),
-                "gsi" => new GsiAuthentication(gsi, clock, log),
+                "gsi" => new GsiAuthentication(gsi, log),
                 "unix" => new UnixAuthentication(),
                 "host" => new HostAuthentication(),
                 _ => throw new ArgumentException($"no protocol {name}", nameof(settings)),
@@ -49,15 +56,19 @@ internal sealed class Authentications
         var name = Encoding.ASCII.GetString(end < 0 ? payload.Span : payload.Span[..end]);
         var way = _all.FirstOrDefault(way => way.Name == name && way.Offer(login.IsSecure) is not null)
             ?? throw new ProofException("this way of authentication is not offered here");
-        var identity = await way.CheckAsync(payload, login, cancel);
-        // nobody has a number in EOS that machines seldom give to their user of that name
-        return identity is null or { Proof: Proof.None or Proof.Proxy } or { Name: "nobody" }
-            ? identity
-            : await WithUserAsync(identity);
+        return await way.CheckAsync(payload, login, cancel) is { } identity ? await WithUserAsync(identity) : null;
     }
+
+    /// <summary>The same for HTTP, while <see cref="TakesKerberos"/>.</summary>
+    /// <param name="token">What follows `Negotiate`.</param>
+    public Task<ClientIdentity> CheckNegotiateAsync(string token) =>
+        WithUserAsync(_all.OfType<KerberosAuthentication>().Single().CheckNegotiate(token));
 
     private static async Task<ClientIdentity> WithUserAsync(ClientIdentity identity)
     {
+        // nobody has a number in EOS that machines seldom give to their user of that name
+        if (identity is { Proof: Proof.None or Proof.Proxy } or { Name: "nobody" })
+            return identity;
         try
         {
             return await SystemUsers.FindAsync(identity.Name, LookupLimit) is { } user

@@ -14,6 +14,7 @@ namespace Eos.Host.Authentication;
 internal sealed class ClientAuthorities
 {
     private const string ForClients = "1.3.6.1.5.5.7.3.2";
+    private const string ForServers = "1.3.6.1.5.5.7.3.1";
     private const string ListLabel = "X509 CRL";
 
     /// <summary>A folder of the grid has a thousand files: they are not looked at for each client.</summary>
@@ -35,7 +36,14 @@ internal sealed class ClientAuthorities
     }
 
     /// <summary>Whether it is valid now, meant for clients, signed by an authority, and not revoked.</summary>
-    public bool Believe(X509Certificate2 certificate, X509Certificate2Collection sent)
+    public bool Believe(X509Certificate2 certificate, X509Certificate2Collection sent) =>
+        Believe(certificate, sent, ForClients);
+
+    /// <summary>The same for a certificate of a server.</summary>
+    public bool BelieveServer(X509Certificate2 certificate, X509Certificate2Collection sent) =>
+        Believe(certificate, sent, ForServers);
+
+    private bool Believe(X509Certificate2 certificate, X509Certificate2Collection sent, string purpose)
     {
         var content = Newest();
         using var chain = new X509Chain();
@@ -44,7 +52,7 @@ internal sealed class ClientAuthorities
         policy.CustomTrustStore.AddRange(content.Certificates);
         policy.RevocationMode = X509RevocationMode.NoCheck; // it would ask the network, and never our lists
         policy.DisableCertificateDownloads = true;
-        policy.ApplicationPolicy.Add(new Oid(ForClients));
+        policy.ApplicationPolicy.Add(new Oid(purpose));
         policy.ExtraStore.AddRange(sent);
         return chain.Build(certificate)
             && !chain.ChainElements.Any(element => IsRevoked(element.Certificate, content.Lists));

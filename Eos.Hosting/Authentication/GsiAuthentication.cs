@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Eos.Identity;
-using Eos.Kernel;
 using Microsoft.Extensions.Logging;
 using Org.BouncyCastle.Crypto;
 using Org.BouncyCastle.Security;
@@ -11,11 +10,7 @@ using Org.BouncyCastle.Security;
 namespace Eos.Host.Authentication;
 
 /// <summary>What this node shows to clients with certificates, and which of theirs it believes.</summary>
-/// <param name="IsBelieved">Gets a user's certificate, and others that may link it to an authority.</param>
-internal sealed record GsiServer(
-    X509Certificate2 Certificate,
-    Func<X509Certificate2, X509Certificate2Collection, bool> IsBelieved
-);
+internal sealed record GsiServer(X509Certificate2 Certificate, CertificateUsers Users);
 
 /// <summary>What this node remembers between the two messages of a client.</summary>
 /// <param name="Challenge">What the client has to sign.</param>
@@ -40,12 +35,10 @@ internal sealed class GsiAuthentication : IAuthentication
 
     private readonly GsiServer? _server;
     private readonly AsymmetricKeyParameter? _key;
-    private readonly IClock _clock;
     private readonly string _offer = "";
 
-    public GsiAuthentication(GsiServer? server, IClock clock, ILogger log)
+    public GsiAuthentication(GsiServer? server, ILogger log)
     {
-        _clock = clock;
         using var key = server?.Certificate.GetRSAPrivateKey();
         if (server is null || key is null)
         {
@@ -72,9 +65,8 @@ internal sealed class GsiAuthentication : IAuthentication
                 (login.Handshake, login.Question) = Begin(message);
                 return Task.FromResult<ClientIdentity?>(null);
             case ShowsCertificate when handshake is not null:
-                var subject = CertificateSubject.Format(FindUser(message, handshake).SubjectName);
-                return subject.Length > 0
-                    ? Task.FromResult<ClientIdentity?>(new ClientIdentity(Proof.Proxy, subject))
+                return FindUser(message, handshake) is { Proof: Proof.Proxy } user
+                    ? Task.FromResult<ClientIdentity?>(user)
                     : throw new ProofException("the certificate has no name that rules can have");
             default:
                 throw new ProofException("this message of gsi is not expected");
@@ -112,8 +104,8 @@ internal sealed class GsiAuthentication : IAuthentication
         return (handshake, answer.Write());
     }
 
-    /// <summary>The certificate of the user who has signed the node's challenge.</summary>
-    private X509Certificate2 FindUser(GsiMessage message, GsiHandshake handshake)
+    /// <summary>The user who has signed the node's challenge.</summary>
+    private ClientIdentity FindUser(GsiMessage message, GsiHandshake handshake)
     {
         var (key, info) = ReadKey(message[GsiPart.PublicKey]);
         var exchange = Encoding.ASCII.GetString(GsiSignature.Recover(message[GsiPart.Exchange].Span, key));
@@ -133,16 +125,13 @@ internal sealed class GsiAuthentication : IAuthentication
         }
     }
 
-    private X509Certificate2 FindUser(string pem, byte[] key)
+    private ClientIdentity FindUser(string pem, byte[] key)
     {
         var all = new X509Certificate2Collection();
         all.ImportFromPem(pem);
         var last = all.FirstOrDefault(one => one.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key))
             ?? throw new ProofException("the client does not show the certificate of its key");
-        var user = ProxyChain.FindUser(last, all, _clock.Now);
-        return _server!.IsBelieved(user, all)
-            ? user
-            : throw new ProofException("no authority of this node has signed the certificate, or it has expired");
+        return _server!.Users.Identify(Proof.Proxy, last, all);
     }
 
     private static (AsymmetricKeyParameter Key, byte[] Info) ReadKey(ReadOnlyMemory<byte> pem)

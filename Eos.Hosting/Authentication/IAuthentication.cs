@@ -43,6 +43,9 @@ internal sealed record ClientIdentity(Proof Proof, string Name)
 
     /// <summary>A token that counts for all requests; empty: none.</summary>
     public string Token { get; init; } = "";
+
+    /// <summary>What VOMS or the issuer of a token says of it; null: nothing.</summary>
+    public Endorsement? Endorsement { get; init; }
 }
 
 /// <summary>A client has not proved who it is. The text is for the client.</summary>

@@ -24,10 +24,15 @@ internal sealed class KerberosAuthentication : IAuthentication
 
     public Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel)
     {
-        var keytab = _keytab?.Content ?? throw new ProofException("the server has no key of Kerberos");
         if (payload.Length <= HeadLength)
             throw new ProofException("there is no ticket");
-        var name = keytab.ReadClient(payload.Span[HeadLength..]);
+        var name = Keytab.ReadClient(payload.Span[HeadLength..], isForAnyKey: false);
         return Task.FromResult<ClientIdentity?>(new ClientIdentity(Proof.Kerberos, name));
     }
+
+    /// <summary>Browsers have tickets for `HTTP/host`, and `eos` for `host/host`: each key counts.</summary>
+    public ClientIdentity CheckNegotiate(string token) =>
+        new(Proof.Kerberos, Keytab.ReadClient(NegotiateToken.ReadRequest(token), isForAnyKey: true));
+
+    private KerberosKeytab Keytab => _keytab?.Content ?? throw new ProofException("the server has no key of Kerberos");
 }

@@ -34,11 +34,12 @@ internal sealed record KerberosKeytab(string Path, string Principal)
 
     /// <summary>The user who has made the request: its name here, or else the whole name of its principal.</summary>
     /// <param name="request">An AP-REQ, which counts once.</param>
+    /// <param name="isForAnyKey">It may be for another principal of the file.</param>
     /// <exception cref="ProofException">Nobody has proved anything by it.</exception>
-    public string ReadClient(ReadOnlySpan<byte> request)
+    public string ReadClient(ReadOnlySpan<byte> request, bool isForAnyKey)
     {
         using var session = new Session(Path);
-        return session.ReadClient(request, Principal);
+        return session.ReadClient(request, isForAnyKey ? null : Principal);
     }
 
     private sealed class Session : IDisposable
@@ -84,9 +85,11 @@ internal sealed record KerberosKeytab(string Path, string Principal)
             }
         }
 
-        public unsafe string ReadClient(ReadOnlySpan<byte> request, string server)
+        public unsafe string ReadClient(ReadOnlySpan<byte> request, string? server)
         {
-            Check(Krb5.ParseName(_context, server, out var principal));
+            nint principal = 0;
+            if (server is not null)
+                Check(Krb5.ParseName(_context, server, out principal));
             nint exchange = 0;
             try
             {

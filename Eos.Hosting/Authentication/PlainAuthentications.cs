@@ -35,7 +35,8 @@ internal sealed class HostAuthentication : IAuthentication
 }
 
 /// <summary>`ztn`: a token. Clients show it by TLS only.</summary>
-internal sealed class TokenAuthentication : IAuthentication
+/// <param name="issuers">Null: no tokens of issuers count.</param>
+internal sealed class TokenAuthentication(IssuerTokens? issuers) : IAuthentication
 {
     public string Name => "ztn";
 
@@ -48,7 +49,7 @@ internal sealed class TokenAuthentication : IAuthentication
         var token =
             payload.Length > headLength ? Encoding.UTF8.GetString(payload.Span[headLength..]).Split('\0')[0] : "";
         // a token of others would be refused with each request: the client goes another way
-        return token.StartsWith(SignedToken.Prefix, StringComparison.Ordinal)
+        return SignedToken.IsToken(token) || Macaroon.IsOne(token) || issuers?.KnowsIssuerOf(token) == true
             ? Task.FromResult<ClientIdentity?>(ClientIdentity.Nobody with { Token = token })
             : throw new ProofException("this is no token of EOS");
     }

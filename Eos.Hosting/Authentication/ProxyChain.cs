@@ -33,8 +33,14 @@ internal static class ProxyChain
     /// <summary>The user's own certificate, which somebody else must believe.</summary>
     /// <param name="last">The certificate of the key that the client has.</param>
     /// <param name="all">Those that may have signed it.</param>
+    /// <param name="proxies">Gets the proxies on the way, the last first.</param>
     /// <exception cref="ProofException">A proxy was not made by its user, or not for this.</exception>
-    public static X509Certificate2 FindUser(X509Certificate2 last, X509Certificate2Collection all, Instant now)
+    public static X509Certificate2 FindUser(
+        X509Certificate2 last,
+        X509Certificate2Collection all,
+        Instant now,
+        ICollection<X509Certificate2>? proxies = null
+    )
     {
         var certificate = last;
         for (var below = 0; certificate.Extensions[ProxyInfo] is { } info; below++)
@@ -47,6 +53,7 @@ internal static class ProxyChain
                 throw new ProofException("the certificate that has signed the proxy is missing");
             CheckInfo(info, below);
             CheckProxy(certificate, issuer, now);
+            proxies?.Add(certificate);
             certificate = issuer;
         }
         return certificate;

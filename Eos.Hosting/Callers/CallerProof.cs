@@ -12,6 +12,9 @@ internal sealed record CallerProof(string Protocol, string Host, ClientIdentity 
     /// <summary>The token of this request, which counts instead of the login's. Empty: none.</summary>
     public string Token { get; init; } = "";
 
+    /// <summary>`user:password`, which counts instead of <see cref="Identity"/>. Empty: none.</summary>
+    public string Login { get; init; } = "";
+
     /// <summary>The key of a gateway, which a rule maps to a user. Empty: none.</summary>
     public string Key { get; init; } = "";
 

@@ -95,20 +95,11 @@ internal sealed class ClientConversations(
         var (ticket, refusal) = keys.Open(claim.Ticket, clock.Now);
         if (ticket is null)
             return refusal;
-        var identity = caller.Identity;
-        var proved = new Ticket(
-            identity.Proof,
-            identity.User.Uid,
-            identity.User.Gid,
-            identity.Name,
-            caller.Host,
-            ticket.Expires
-        );
-        if (ticket != proved)
+        if (ticket != CallerResolver.Unsigned(caller) with { Expires = ticket.Expires })
             return new Refusal(Errno.NotPermitted, "the ticket is another's");
 
         // Rules about tokens and gateways go by the protocol that a request names.
-        return identity.Proof == Proof.UnixSocket || claim.Door == caller.Protocol
+        return caller.Identity.Proof == Proof.UnixSocket || claim.Door == caller.Protocol
             ? null
             : new Refusal(Errno.NotPermitted, $"the request has come by {caller.Protocol}, and names another way");
     }

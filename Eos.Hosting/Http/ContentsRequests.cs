@@ -155,7 +155,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <summary>The keys of the query that EOS and XRootD know; those of others mean nothing here.</summary>
-    private static ImmutableSortedDictionary<string, string> QueryOf(HttpRequest request) =>
+    public static ImmutableSortedDictionary<string, string> QueryOf(HttpRequest request) =>
         request
             .Query.Where(pair => RequestOptions.IsKey(pair.Key))
             .ToImmutableSortedDictionary(pair => pair.Key, pair => pair.Value.ToString(), StringComparer.Ordinal);

@@ -1,11 +1,11 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Eos.Host.Http;
 
@@ -15,6 +15,8 @@ namespace Eos.Host.Http;
 /// </summary>
 internal static class HttpCaller
 {
+    public const string FrontEndHeader = "X-Gateway-Authorization";
+
     private const string Bearer = "Bearer ";
 
     private static readonly OwnerNames Users = new();
@@ -27,7 +29,7 @@ internal static class HttpCaller
     public static async ValueTask<CallerProof> ReadWithFrontEndAsync(HttpContext http)
     {
         var headers = http.Request.Headers;
-        var proof = Read(http) with { Key = headers["X-Gateway-Authorization"].ToString() };
+        var proof = Read(http) with { Key = headers[FrontEndHeader].ToString() };
         if (proof.Key.Length == 0)
             return proof;
         if (!http.Request.IsHttps && !IPAddress.IsLoopback(IPAddress.Parse(proof.Host)))
@@ -45,7 +47,7 @@ internal static class HttpCaller
     {
         var header = http.Request.Headers.Authorization.ToString();
         var host = CallerProof.HostOf(http.Connection.RemoteIpAddress!);
-        return new CallerProof(http.Request.Scheme, host, IdentityOf(http.Connection.ClientCertificate))
+        return new CallerProof(http.Request.Scheme, host, IdentityOf(http.Features))
         {
             Token = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
                 ? header[Bearer.Length..].Trim()
@@ -54,8 +56,6 @@ internal static class HttpCaller
         };
     }
 
-    public static ClientIdentity IdentityOf(X509Certificate2? certificate) =>
-        certificate is not null && CertificateSubject.Format(certificate.SubjectName) is { Length: > 0 } subject
-            ? new ClientIdentity(Proof.Certificate, subject)
-            : ClientIdentity.Nobody;
+    public static ClientIdentity IdentityOf(IFeatureCollection connection) =>
+        connection.Get<ClientIdentity>() ?? ClientIdentity.Nobody;
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Eos.Host.Callers;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Connections;
@@ -20,11 +21,24 @@ internal static class HttpConnections
         await RunAsync(lease, connection, next);
     }
 
+    /// <summary>Runs before TLS, which throws at some faults of a client's certificates.</summary>
+    public static async Task DropUnreadableAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        try
+        {
+            await next(connection);
+        }
+        catch (CryptographicException)
+        {
+            connection.Abort();
+        }
+    }
+
     /// <summary>Runs behind TLS: a connection with a certificate counts for its subject.</summary>
     public static Task IdentifyAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var lease = connection.Features.GetRequiredFeature<ConnectionBudget.Lease>();
-        lease.MoveTo(HttpCaller.IdentityOf(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate));
+        lease.MoveTo(HttpCaller.IdentityOf(connection.Features));
         return RunAsync(lease, connection, next);
     }
 

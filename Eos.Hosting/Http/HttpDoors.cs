@@ -13,6 +13,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Host.Http;
 
@@ -32,6 +33,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private readonly StalledReaders _stalled;
     private PeerPort? _peers;
     private ContentsRelay? _relay;
+    private NodeLogins? _logins;
     private WaitingFiles? _waiting;
     private HandleKeeper? _handles;
 
@@ -97,7 +99,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 doors.MgmPort = await doors.StartNamespaceAsync(
                     settings,
                     client,
-                    new CallerResolver(tickets),
+                    tickets,
                     health,
                     log,
                     root,
@@ -136,6 +138,7 @@ public sealed class HttpDoors : IAsyncDisposable
             await _handles.DisposeAsync();
         _peers?.Dispose();
         _relay?.Dispose();
+        _logins?.Dispose();
         _exporter.Dispose();
         _meter.Dispose();
     }
@@ -143,7 +146,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private async Task<int> StartNamespaceAsync(
         HttpSettings settings,
         Func<EosClient> client,
-        CallerResolver callers,
+        TicketSigner? tickets,
         Func<Health> health,
         ILoggerProvider? log,
         RootSettings? root,
@@ -151,14 +154,17 @@ public sealed class HttpDoors : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var ports = new NamespacePorts(settings);
+        var loginLog = log?.CreateLogger("root") ?? NullLogger.Instance;
+        var logins = _logins = new NodeLogins(settings, root, loginLog);
+        var callers = new CallerResolver(tickets, logins.Issuers);
+        var ports = new NamespacePorts(settings, logins.Certificates);
         var server = new KestrelServers(settings, _stalled, log).Build(ports.All);
-        var tape = new TapeDoor(client, callers, _meter);
+        var tape = new TapeDoor(client, callers, logins.OfHttp, _meter);
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
-        var door = new NamespaceDoor(client, callers, contents, _meter, server.Logger);
-        var logins = root is null ? null : LoginsOf(settings, root, RootLogOf(server));
-        var users = new ClientDoor(() => Clients, logins, server.Logger, server.Lifetime.ApplicationStopping);
+        var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
+        var door = new NamespaceDoor(client, callers, logins.OfHttp, contents, copies, _meter, server.Logger);
+        var users = new ClientDoor(() => Clients, logins.OfHttp, server.Logger, server.Lifetime.ApplicationStopping);
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -189,18 +195,10 @@ public sealed class HttpDoors : IAsyncDisposable
             RootPort = Listen(
                 root.PlaceOfNames(settings.Bind),
                 settings.Connections,
-                ForNames(RootLogOf(server), settings, root, logins!, client, callers, commands)
+                ForNames(RootLogOf(server), settings, root, logins.OfRoot!, client, callers, commands)
             );
         return ports.Plain.Number;
     }
-
-    private static Authentications LoginsOf(HttpSettings settings, RootSettings root, ILogger log) =>
-        new(
-            root.Authentication,
-            root.Authentication.Order.Contains("gsi") ? HttpTls.CreateGsiServer(settings.Tls) : null,
-            SystemClock.Instance,
-            log
-        );
 
     private static RootPort ForNames(
         ILogger log,

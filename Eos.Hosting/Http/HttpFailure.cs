@@ -1,6 +1,7 @@
 using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Transfers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -40,7 +41,8 @@ internal static class HttpFailure
     public static Task AnswerAsync(HttpContext http, Errno why, string text, FsId? failed = null)
     {
         var reason = HttpMethods.IsHead(http.Request.Method) ? ReasonOf(text) : null;
-        return WriteAsync(http, why, StatusOf(why, http.Request), text + "\n", failed, reason);
+        var status = StatusOf(IsMismatchOfGrid(http.Request, text) ? Errno.Stale : why, http.Request);
+        return WriteAsync(http, why, status, text + "\n", failed, reason);
     }
 
     /// <summary>Answers as the CLI writes on stderr: the namespace port, whose bodies people see.</summary>
@@ -56,6 +58,11 @@ internal static class HttpFailure
     /// </summary>
     private static int StatusOf(Errno why, HttpRequest request) =>
         StatusOf(why == Errno.Exists && request.Headers.IfNoneMatch.Count > 0 ? Errno.Stale : why);
+
+    /// <summary>Programs of the grid spell it `Repr-Digest: adler32=`, and expect 412 for other bytes.</summary>
+    private static bool IsMismatchOfGrid(HttpRequest request, string text) =>
+        text.Contains($"{UploadChecks.Mismatch}: adler32", StringComparison.Ordinal)
+        && request.Headers["Repr-Digest"].ToString().Contains("adler32=", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// The answer to HEAD has no body, so that the text stands in its first line: `file check` shows it.

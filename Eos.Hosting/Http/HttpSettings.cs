@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -43,6 +44,12 @@ public sealed record HttpSettings(
 
     /// <summary>Null: there are no ports of WebDAV.</summary>
     internal DavSettings? Dav { get; init; }
+
+    /// <summary>Null: neither tokens of issuers nor attributes of VOMS count.</summary>
+    internal GridSettings? Grid { get; init; }
+
+    /// <summary>Null: there are no third-party copies by HTTP.</summary>
+    internal CopySettings? Copies { get; init; }
 
     /// <summary>Bytes that a transfer keeps in memory at most.</summary>
     internal long BufferSize => Math.Max(1 << 20, 4L * BlockSize);

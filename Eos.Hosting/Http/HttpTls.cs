@@ -4,8 +4,11 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Eos.Host.Authentication;
+using Eos.Identity;
 using Eos.Kernel;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
@@ -35,15 +38,16 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
 /// <summary>What the server shows, and whom it asks about the certificates of clients.</summary>
 internal static class HttpTls
 {
+    /// <param name="users">Null: no client is asked for a certificate.</param>
     /// <exception cref="ConfigurationException">A file can't be read, or has not what it should.</exception>
-    public static HttpsConnectionAdapterOptions CreateOptions(HttpTlsSettings settings)
+    public static HttpsConnectionAdapterOptions CreateOptions(HttpTlsSettings settings, CertificateUsers? users = null)
     {
         if (settings.CertificatePath.Length == 0)
             throw new ConfigurationException("eos.http.enable-ssl needs eos.http.ssl.certificate.path");
         var all = Read(settings.CertificatePath, path =>
             X509CertificateLoader.LoadPkcs12CollectionFromFile(path, settings.CertificatePassword)
         );
-        var options = new HttpsConnectionAdapterOptions
+        return new HttpsConnectionAdapterOptions
         {
             ServerCertificate = all.FirstOrDefault(c => c.HasPrivateKey)
                 ?? throw new ConfigurationException(
@@ -51,24 +55,22 @@ internal static class HttpTls
                 ),
             ServerCertificateChain = all,
             SslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-            ClientCertificateMode = ClientCertificateMode.NoCertificate,
+            OnAuthenticate = users is null ? null : (connection, tls) => AskForCertificate(connection, tls, users),
         };
-        if (settings.Authorities.Length == 0)
-            return options;
-        var authorities = new ClientAuthorities(settings.Authorities, SystemClock.Instance);
-        options.ClientCertificateMode = ClientCertificateMode.AllowCertificate;
-        options.ClientCertificateValidation = (certificate, chain, _) =>
-            authorities.Believe(certificate, chain?.ChainPolicy.ExtraStore ?? []);
-        return options;
     }
 
-    /// <summary>The same for `gsi`, which is no TLS; null: there is no certificate, or no authority.</summary>
-    public static GsiServer? CreateGsiServer(HttpTlsSettings? settings)
+    /// <summary>Null: there is no TLS, or no authority.</summary>
+    /// <exception cref="ConfigurationException">The authorities can't be read.</exception>
+    public static CertificateUsers? CreateUsers(HttpSettings settings, ILogger log)
     {
-        if (settings is null || settings.Authorities.Length == 0)
+        if (settings.Tls is not { Authorities.Length: > 0 } tls)
             return null;
-        var authorities = new ClientAuthorities(settings.Authorities, SystemClock.Instance);
-        return new GsiServer(CreateOptions(settings).ServerCertificate!, authorities.Believe);
+        if (!ProxyHandshake.IsSupported)
+            log.LogWarning("proxy certificates need OpenSSL 3 to count by HTTPS");
+        var clock = SystemClock.Instance;
+        var authorities = new ClientAuthorities(tls.Authorities, clock);
+        var voms = settings.Grid is { } grid ? new VomsSigners(grid.VomsFolder, authorities, clock, log) : null;
+        return new CertificateUsers(authorities, voms, clock);
     }
 
     /// <summary>The same certificate for protocols that begin TLS by themselves; clients show none there.</summary>
@@ -83,6 +85,39 @@ internal static class HttpTls
                 options.ServerCertificateChain,
                 offline: true
             ),
+        };
+    }
+
+    /// <summary>The connection gets the <see cref="ClientIdentity"/> of a certificate as a feature.</summary>
+    private static void AskForCertificate(
+        ConnectionContext connection,
+        SslServerAuthenticationOptions tls,
+        CertificateUsers users
+    )
+    {
+        var handshake = ProxyHandshake.Begin();
+        tls.ClientCertificateRequired = true;
+        tls.AllowTlsResume = false; // a resumed session has a proxy without the certificate that has signed it
+        tls.CertificateChainPolicy = new X509ChainPolicy
+        {
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        tls.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+        {
+            handshake.Dispose();
+            try
+            {
+                if (certificate is X509Certificate2 shown)
+                    connection.Features.Set(
+                        users.Identify(Proof.Certificate, shown, chain?.ChainPolicy.ExtraStore ?? [])
+                    );
+                return true;
+            }
+            catch (Exception e) when (e is ProofException or CryptographicException)
+            {
+                return false;
+            }
         };
     }
 

@@ -15,7 +15,9 @@ namespace Eos.Host.Http;
 internal sealed class NamespaceDoor(
     Func<EosClient> client,
     CallerResolver callers,
+    HttpLogins logins,
     ContentsRequests contents,
+    ThirdPartyCopies copies,
     HttpMeter meter,
     ILogger log
 )
@@ -39,6 +41,10 @@ internal sealed class NamespaceDoor(
             http.Response.Headers.Connection = "close";
             http.Response.ContentLength = 0;
         }
+        catch (EosException refusal) when (logins.ChallengesFor(http, refusal, isDav) is [_, ..] challenges)
+        {
+            await ChallengeAsync(http, refusal, challenges);
+        }
         catch (EosException refusal)
         {
             await RefuseAsync(http, refusal.Why, refusal.Message, StatusOf(refusal, http.Request.Method, isDav));
@@ -57,7 +63,7 @@ internal sealed class NamespaceDoor(
     {
         CheckQuery(http.Request);
         var conditions = IfHeader.Parse(http.Request.Headers["If"].ToString());
-        var proof = await HttpCaller.ReadWithFrontEndAsync(http) with { LockIds = conditions.LockIds };
+        var proof = await logins.ReadAsync(http) with { LockIds = conditions.LockIds };
         var meant = http.Request.Query[LogicalName].ToString();
         var call = new NamespaceCall(http, callers.ClientFor(client(), proof), meant.Length > 0 ? meant : path, isDav);
         call = call with { Path = await UnicodeNames.ResolveAsync(call, call.Path) };
@@ -68,6 +74,7 @@ internal sealed class NamespaceDoor(
     private Task DispatchAsync(NamespaceCall call) =>
         call.Request.Method switch
         {
+            "POST" when MacaroonRequests.IsOne(call.Request) => MacaroonRequests.AnswerAsync(call),
             "PUT" or "POST" => contents.PutAsync(call),
             "PATCH" => contents.PatchAsync(call),
             "GET" => GetAsync(call),
@@ -79,6 +86,7 @@ internal sealed class NamespaceDoor(
             "PROPPATCH" => DeadProperties.PatchAsync(call),
             "LOCK" => DavLocks.LockAsync(call),
             "UNLOCK" => DavLocks.UnlockAsync(call),
+            "COPY" when CopyRequest.IsOne(call.Request) => copies.RunAsync(call),
             "COPY" => DavTrees.CopyAsync(call),
             "MOVE" => DavTrees.MoveAsync(call),
             var other => throw new EosException(Errno.NotSupported, $"{other} is not known here"),
@@ -97,6 +105,17 @@ internal sealed class NamespaceDoor(
     {
         log.LogDebug("{Method} {Path}: {Text} (errc={Errno})", http.Request.Method, http.Request.Path, text, (int)why);
         return HttpFailure.AnswerForPeopleAsync(http, why, text, status);
+    }
+
+    private Task ChallengeAsync(HttpContext http, EosException refusal, string[] challenges)
+    {
+        if (!http.Response.HasStarted)
+            http.Response.OnStarting(() =>
+            {
+                http.Response.Headers.WWWAuthenticate = challenges;
+                return Task.CompletedTask;
+            });
+        return RefuseAsync(http, refusal.Why, refusal.Message, StatusCodes.Status401Unauthorized);
     }
 
     private async Task GetAsync(NamespaceCall call)

@@ -1,4 +1,5 @@
 using System.Net;
+using Eos.Host.Authentication;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -10,7 +11,7 @@ internal sealed class NamespacePorts
 {
     private readonly DavSettings? _dav;
 
-    public NamespacePorts(HttpSettings settings)
+    public NamespacePorts(HttpSettings settings, CertificateUsers? users)
     {
         var address = IPAddress.Parse(settings.Bind);
         _dav = settings.Dav;
@@ -19,12 +20,13 @@ internal sealed class NamespacePorts
         if (settings.Tls is not { } tls)
             return;
 
-        var options = HttpTls.CreateOptions(tls);
+        var options = HttpTls.CreateOptions(tls, users);
         Secure = new HttpPort(new IPEndPoint(address, tls.Port), Encrypt);
         SecureDav = _dav is null ? null : new HttpPort(_dav.SecurePlace(address), Encrypt);
 
         void Encrypt(ListenOptions listen)
         {
+            listen.Use(next => connection => HttpConnections.DropUnreadableAsync(connection, next));
             listen.UseHttps(options);
             listen.Use(next => connection => HttpConnections.IdentifyAsync(connection, next));
         }

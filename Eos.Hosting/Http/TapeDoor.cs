@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Eos.Host.Http;
 
 /// <summary>The tape REST API of WLCG, version 1. Who knows the id of a request may read and delete it.</summary>
-internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, HttpMeter meter)
+internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, HttpLogins logins, HttpMeter meter)
 {
     private const string Discovery = "/.well-known/wlcg-tape-rest-api";
     private const string Api = "/api/v1/";
@@ -64,7 +64,7 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
         var instance = (await root.VersionAsync(cancel)).Instance;
         var call = new Call(
             http,
-            callers.ClientFor(client(), await HttpCaller.ReadWithFrontEndAsync(http)),
+            callers.ClientFor(client(), await logins.ReadAsync(http)),
             new StageRequests(root, instance)
         );
         var words = path == Discovery ? [] : path[Api.Length..].TrimEnd('/').Split('/');

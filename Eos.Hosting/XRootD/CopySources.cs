@@ -4,7 +4,7 @@ using System.Net.NetworkInformation;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// Where a third-party copy may fetch from. A client must not reach by this server what it can't reach itself: services
+/// Where a third-party copy may connect to. A client must not reach by this server what it can't reach itself: services
 /// of this machine, and link-local addresses, such as those by which clouds tell machines their secrets.
 /// </summary>
 /// <param name="client">Who orders the copy.</param>
@@ -12,18 +12,26 @@ namespace Eos.Host.XRootD;
 /// <param name="own">The addresses of this machine.</param>
 internal sealed class CopySources(IPAddress client, IPEndPoint dataPort, IReadOnlyCollection<IPAddress> own)
 {
+    /// <summary>The port for names at which the client has ordered the copy; 0: none.</summary>
+    public int NamePort { get; init; }
+
+    public static CopySources For(RootSession session) => For(IPAddress.Parse(session.Host), session.LocalEnd, 0);
+
     /// <summary>With the addresses that the machine has now.</summary>
-    public static CopySources For(RootSession session) =>
+    public static CopySources For(IPAddress client, IPEndPoint dataPort, int namePort) =>
         new(
-            IPAddress.Parse(session.Host),
-            session.LocalEnd,
+            client,
+            dataPort,
             [
                 .. NetworkInterface
                     .GetAllNetworkInterfaces()
                     .SelectMany(card => card.GetIPProperties().UnicastAddresses)
                     .Select(unicast => unicast.Address),
             ]
-        );
+        )
+        {
+            NamePort = namePort,
+        };
 
     /// <summary>Where to connect for a source; null: nowhere.</summary>
     public IPEndPoint? Admit(IPEndPoint source)
@@ -39,7 +47,8 @@ internal sealed class CopySources(IPAddress client, IPEndPoint dataPort, IReadOn
             return source;
 
         // a copy between two files of this node
-        return source.Port == dataPort.Port ? dataPort : null;
+        var isOpen = source.Port != 0 && (source.Port == dataPort.Port || source.Port == NamePort);
+        return isOpen ? new IPEndPoint(dataPort.Address, source.Port) : null;
     }
 
     private bool IsOwn(IPAddress address) => IPAddress.IsLoopback(address) || own.Select(Plain).Contains(address);

@@ -1,4 +1,7 @@
 using Eos.Api;
+using Eos.Gateway;
+using Eos.Host.Authentication;
+using Eos.Identity;
 
 namespace Eos.Host.XRootD;
 
@@ -15,7 +18,7 @@ internal static class TreeCopy
     {
         var value = RootPath.Parse(open.Text).Value("authz");
         var slash = value.IndexOf('/', StringComparison.Ordinal);
-        if (slash < 0 || !value[..slash].Contains(SignedToken.Prefix, StringComparison.Ordinal))
+        if (slash < 0 || !IsToken(ClaimRules.BareToken(value[..slash])))
             return null;
 
         var path = open.Text.Split('?')[0];
@@ -23,4 +26,7 @@ internal static class TreeCopy
         var meant = path.Insert(isUpload ? path.LastIndexOf('/') : path.Length, value[slash..]);
         return Reply.Redirect($"root://{RootHost.Write(here)}/{meant}", WholeUrl, $"authz={value[..slash]}");
     }
+
+    private static bool IsToken(string text) =>
+        SignedToken.IsToken(text) || Macaroon.IsOne(text) || IssuerTokens.IsOne(text);
 }

@@ -166,7 +166,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 
         await _dav.MustAsync(403, "COPY", "top", null, To("alias/in/again"));
         Assert.Equal("bytes", await _dav.ReadAsync("top/in/f"));
-        await _dav.MustAsync(501, "COPY", "top/in/f", null, "Destination: http://other.invalid/eos/dev/f");
+        await _dav.MustAsync(501, "MOVE", "top/in/f", null, $"Destination: http://{one.Node.Status.Http}/eos/dev/f");
     }
 
     [Fact]

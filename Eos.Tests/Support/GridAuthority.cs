@@ -69,6 +69,7 @@ internal sealed class GridAuthority
     {
         var key = RSA.Create(2048);
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         foreach (var extension in extensions)
             request.CertificateExtensions.Add(extension);
         var certificate = request.Create(

@@ -140,19 +140,7 @@ public sealed partial class NamespaceInMemory : IClock
     {
         var claim = request.Head.Claim;
         var book = VidBook.Parse(Instance.State.Section(VidBook.Section));
-        var who = Mapping
-            .Map(
-                new Credentials(Proof.ClusterKey, claim.Uid, claim.Gid, claim.Name, claim.Host, claim.App)
-                {
-                    RoleUid = claim.RoleUid,
-                    RoleGid = claim.RoleGid,
-                    Token = claim.Token,
-                },
-                book,
-                Users,
-                text => SignedToken.Open(text, [], TokenRules.GenerationOf(View.Configuration), Now)
-            )
-            .Who;
+        var who = ClaimRules.Identify(claim, book, Users, Facts.SigningKeys()!, Facts).Who;
         return Routes.FindOperation(request, who, Facts with { PublicAccessLevel = book.PublicAccessLevel })!;
     }
 

@@ -35,10 +35,15 @@ internal static class DavHeaders
     public static string Destination(HttpRequest request)
     {
         var text = request.Headers["Destination"].ToString();
-        if (request.Headers.ContainsKey("Source") || (!text.StartsWith('/') && !IsHere(text, request)))
-            throw new EosException(Errno.NotSupported, "copies from or to another server are made by root:// only");
+        if (text.Length == 0)
+            throw Invalid("Destination must be a URL or an absolute path");
+        if (IsForOtherServer(request))
+            throw new EosException(Errno.NotSupported, "nothing is moved to another server: copy it, and delete it");
         return NamespaceCall.Bare(RequestPath.Of(text) ?? throw Invalid($"Destination: {RequestPath.Rule}"));
     }
+
+    public static bool IsForOtherServer(HttpRequest request) =>
+        request.Headers["Destination"].ToString() is [not '/', ..] text && !IsHere(text, request);
 
     /// <summary>For how long a lock is granted.</summary>
     public static int Seconds(HttpRequest request)

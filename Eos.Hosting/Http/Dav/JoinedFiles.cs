@@ -17,56 +17,13 @@ internal static class JoinedFiles
     )
     {
         if (expected.Count > 0)
-            await PassAsync(call, sources, bytes => CompareAsync(bytes, expected, call.Cancel));
+            await BytePipe.PassAsync(ReadAsync, bytes => CompareAsync(bytes, expected, call.Cancel), call.Cancel);
+        await BytePipe.StoreAsync(call.Client, to, options, ReadAsync, call.Cancel);
 
-        // An upload of a known size counts with its last byte, before the download has compared its checksum.
-        var room = options.Query.SetItem("eos.bookingsize", $"{options.Size}");
-        var unsized = options with { Size = null, Query = room };
-        await PassAsync(call, sources, bytes =>
-            call.Client.PutAsync(to, bytes.AsStream(leaveOpen: true), unsized, cancel: call.Cancel)
-        );
-    }
-
-    private static async Task PassAsync(NamespaceCall call, IReadOnlyList<string> sources, Func<PipeReader, Task> take)
-    {
-        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 1 << 20, minimumSegmentSize: 64 << 10));
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(call.Cancel);
-        var reading = ReadAsync(call.Client, sources, pipe.Writer, ended.Token);
-        try
-        {
-            await take(pipe.Reader);
-        }
-        catch (Exception) when (reading is { IsCompletedSuccessfully: true, Result: { } ofSource })
-        {
-            throw ofSource;
-        }
-        finally
-        {
-            await ended.CancelAsync();
-            await pipe.Reader.CompleteAsync();
-            await reading;
-        }
-    }
-
-    /// <returns>The refusal of a source, with which the pipe ends too.</returns>
-    private static async Task<EosException?> ReadAsync(
-        EosClient client,
-        IReadOnlyList<string> sources,
-        PipeWriter to,
-        CancellationToken cancel
-    )
-    {
-        try
+        async Task ReadAsync(PipeWriter bytes, CancellationToken cancel)
         {
             foreach (var source in sources)
-                await client.GetAsync(source, to.AsStream(leaveOpen: true), cancel: cancel);
-            await to.CompleteAsync();
-            return null;
-        }
-        catch (Exception failure)
-        {
-            await to.CompleteAsync(failure);
-            return failure as EosException;
+                await call.Client.GetAsync(source, bytes.AsStream(leaveOpen: true), cancel: cancel);
         }
     }
 

@@ -21,6 +21,7 @@ public sealed class RightsTableTests
     /// <summary>Commands that everybody may give, and that say more or less depending on who asks.</summary>
     private static readonly Dictionary<string, string> ForEverybody = new()
     {
+        ["macaroon"] = "[by HTTPS](grid.md#macaroons), after a login; not root, not with a token",
         ["map ls"] = "",
         ["member"] = "",
         ["motd"] = "",
@@ -28,6 +29,9 @@ public sealed class RightsTableTests
         ["ns compact status"] = "",
         ["ns mutex"] = "does nothing",
         ["ns stat"] = "`--reset`: root",
+        ["password ls"] = "one's own, after a login; root all",
+        ["password new"] = "the same",
+        ["password rm"] = "the same",
         ["quota"] = "one's own and the project's",
         ["quota ls"] = "one's own and the project's; administrators all",
         ["recycle"] = "how full the bin is",
@@ -39,6 +43,16 @@ public sealed class RightsTableTests
         ["who"] = "",
         ["whoami"] = "",
     };
+
+    /// <summary>What owners may do, and no activity or scope allows.</summary>
+    private static readonly string[] ClosedToScopes =
+    [
+        "touch -l F",
+        "touch -u F",
+        "file rename_with_symlink F T",
+        "file versions F VERSION",
+        "file purge F",
+    ];
 
     public static TheoryData<string> Commands => [.. Operations.All.Select(o => o.Command)];
 
@@ -146,6 +160,34 @@ public sealed class RightsTableTests
             Try(operation, false, new RightsWorld(mode: 0x1ff), w =>
                 w.Bearer(Without(missing), true, D + "/", T + "/")
             );
+    }
+
+    [Theory]
+    [MemberData(nameof(Commands))]
+    public void Each_way_of_login_has_the_rights_of_its_user(string command)
+    {
+        var operation = Named(command);
+        foreach (var way in Logins.Whole)
+        {
+            Try(operation, operation.Owner, new RightsWorld(), w => Logins.By(way, w, Owner));
+            Try(operation, operation.IsOpen, new RightsWorld(), w => Logins.By(way, w, Stranger));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Commands))]
+    public void Macaroons_and_tokens_of_issuers_narrow_the_rights_of_their_user(string command)
+    {
+        var operation = Named(command);
+        var isScoped = operation.Owner && !ClosedToScopes.Contains(command);
+        const Errno closed = Errno.AccessDenied;
+        foreach (var bearer in new[] { Logins.WithMacaroon, Logins.WithIssuersToken })
+        {
+            var refused = operation with { Refused = Errno.NotPermitted, Also = operation.Also ?? closed };
+            Try(refused, isScoped, new RightsWorld(), w => bearer(w, Owner, "/eos/dev"), closed);
+            Try(refused, operation.IsOpen, new RightsWorld(), w => bearer(w, Stranger, "/eos/dev"), closed);
+            Try(refused, operation.IsOpen, new RightsWorld(), w => bearer(w, Owner, D + "/sub/deep"), closed);
+        }
     }
 
     [Fact]

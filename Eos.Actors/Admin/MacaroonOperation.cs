@@ -1,0 +1,70 @@
+using System.Globalization;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// `macaroon PATH CAVEAT… --seconds N`: issues one that stands for the caller at a path. The path need not exist, and
+/// no right is checked now: the caller's rights are judged at each use.
+/// </summary>
+internal sealed class MacaroonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
+    : Operation(request.Head, who, facts)
+{
+    private const ulong MostSeconds = 7 * 86_400;
+
+    public static readonly AdminVerb[] Verbs =
+    [
+        new("macaroon", "", AdminRight.Everybody, f =>
+            AdminVerdict.Run(facts => new MacaroonOperation(f.Request, f.Who, facts))
+        ),
+    ];
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var generation = TokenRules.GenerationOf(Facts.View().Configuration);
+        if (generation == 0 || Facts.SigningKeys() is not { } keys)
+            return Refuse(Errno.AccessDenied, "tokens are switched off: space.token.generation is 0");
+        if (Caller.Token is not null)
+            return Refuse(Errno.NotPermitted, "a token does not issue another one");
+        if (Who.Uid is 0 or VirtualIdentity.NobodyId)
+            return Refuse(Errno.NotPermitted, "macaroons are for users who have logged in, and not for root");
+        if (!ulong.TryParse(request.Options.GetValueOrDefault("seconds"), CultureInfo.InvariantCulture, out var wanted))
+            return Refuse(Errno.Invalid, "the macaroon needs a lifetime in seconds");
+        var (path, refused) = await ParseAsync(request.Arguments.FirstOrDefault(""));
+        if (refused is not null)
+            return refused;
+
+        var seconds = Math.Min(wanted, MostSeconds);
+        var origin = new MacaroonOrigin(generation, Who.Uid, Who.Gid, $"{path}", $"{await FindRealAsync(path)}");
+        var text = request
+            .Arguments.Skip(1)
+            .Prepend(MacaroonRules.Before(Facts.Now + TimeSpan.FromSeconds(seconds)))
+            .Aggregate(
+                Macaroon.Create($"eos{Facts.Settings.Instance}", origin.Write(), MacaroonRules.KeyOf(keys.Current)),
+                (macaroon, caveat) => macaroon.With(caveat)
+            )
+            .Write();
+        return MacaroonRules.Open(text, keys, generation, Facts.Now).Refusal is { } useless
+            ? Refuse(
+                Errno.Invalid,
+                useless.Why == Errno.Invalid ? "the caveats are too many or too long" : useless.Text
+            )
+            : new Report(Op, [AdminRecord.Empty.Add("macaroon", text).Add("seconds", seconds)], []);
+    }
+
+    /// <summary>Without the links in the part of the path that exists, and that the caller may enter.</summary>
+    private async Task<EosPath> FindRealAsync(EosPath path)
+    {
+        for (var depth = path.Names.Length; depth > 0; depth--)
+        {
+            var (found, end) = await FindAsync(path.Above(depth), follow: true);
+            if (end is null)
+                return path.Names[depth..].Aggregate(found.Path, (real, name) => real.Child(name));
+        }
+        return path;
+    }
+}

@@ -1,0 +1,94 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`password new|ls|rm`: passwords for HTTPS. Users keep their own, and root those of everybody.</summary>
+internal static class PasswordVerbs
+{
+    private const int MostOfUser = 16;
+    private const int LongestLabel = 64;
+    private const int DigestLength = 64;
+
+    public static readonly AdminVerb[] All =
+    [
+        new("password", "new", AdminRight.Everybody, f => AgainstCaller(f) ?? Create(f)),
+        new("password", "ls", AdminRight.Everybody, f => AgainstCaller(f) ?? List(f)),
+        new("password", "rm", AdminRight.Everybody, f => AgainstCaller(f) ?? Remove(f)),
+    ];
+
+    /// <summary>A token or password that has leaked must not lead to a lasting login.</summary>
+    private static AdminVerdict? AgainstCaller(AdminFacts f) =>
+        f.Who.Uid == VirtualIdentity.NobodyId || f.Who.Caller.Token is not null || f.Who.Proof == Proof.Password
+            ? Refuse(Errno.NotPermitted, "passwords are managed after a login, and not with a token or a password")
+            : null;
+
+    /// <summary>Answers with the name of the user.</summary>
+    private static AdminVerdict Create(AdminFacts f)
+    {
+        if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
+            return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
+        if (uid != f.Who.Uid && !f.Who.IsRoot)
+            return Refuse(Errno.NotPermitted, "only root makes passwords for others");
+        if (uid is 0 or VirtualIdentity.NobodyId)
+            return Refuse(Errno.Invalid, "root and nobody have no passwords: name a user with --user");
+        var label = f.Word(0);
+        if (label.Length is 0 or > LongestLabel || label.Any(char.IsControl))
+            return Refuse(Errno.Invalid, $"a label has 1 to {LongestLabel} characters in one line");
+
+        var id = f.Option("id");
+        var digest = f.Option("digest");
+        if (
+            id.Length != Passwords.IdLength
+            || digest.Length != DigestLength
+            || !(id + digest).All(char.IsAsciiHexDigit)
+        )
+            return Refuse(Errno.Invalid, "the request has no id and digest of a password");
+
+        var name = f.Users.User(uid);
+        var gid = uid == f.Who.Uid ? f.Who.Gid : f.Users.Find(name)?.Gid ?? VirtualIdentity.NobodyId;
+        return Change(now => Add(now, id, new PasswordRow(uid, gid, digest, f.Now.Seconds, label)), name);
+    }
+
+    private static Revision Add(InstanceState now, string id, PasswordRow row)
+    {
+        if (now[PasswordRow.Section, id] is not null)
+            return Revision.Refuse(Errno.Exists, $"there is a password with the id {id}");
+        return RowsOf(now).Count(other => other.Row.Uid == row.Uid) >= MostOfUser
+            ? Revision.Refuse(Errno.QuotaExceeded, $"a user has {MostOfUser} passwords at most: remove one")
+            : Revision.Set(PasswordRow.Section, id, row.Write());
+    }
+
+    private static AdminVerdict List(AdminFacts f) =>
+        Rows(
+            from one in RowsOf(f.Instance)
+            where IsOf(f.Who, one.Row)
+            let made = Instant.Epoch + TimeSpan.FromSeconds(one.Row.Made)
+            select AdminRecord
+                .Empty.Add("id", one.Id)
+                .Add("user", f.Users.User(one.Row.Uid))
+                .Add("made", InstanceRows.Date(made, "yyyy-MM-dd"))
+                .Add("label", one.Row.Label)
+        );
+
+    private static AdminVerdict Remove(AdminFacts f) =>
+        Change(
+            now =>
+                RowsOf(now).Any(one => one.Id == f.Word(0) && IsOf(f.Who, one.Row))
+                    ? Revision.Remove(PasswordRow.Section, f.Word(0))
+                    : Revision.Refuse(Errno.NoEntry, $"you have no password with the id '{f.Word(0)}'"),
+            $"success: removed password {f.Word(0)}"
+        );
+
+    private static bool IsOf(VirtualIdentity who, PasswordRow row) => who.IsRoot || who.Uid == row.Uid;
+
+    private static IEnumerable<(string Id, PasswordRow Row)> RowsOf(InstanceState state) =>
+        from pair in state.Section(PasswordRow.Section)
+        let row = PasswordRow.Parse(pair.Value)
+        where row is not null
+        select (pair.Key, row);
+}

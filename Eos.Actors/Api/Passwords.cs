@@ -1,0 +1,23 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Eos.Api;
+
+/// <summary>
+/// Passwords as text: `eos-ID-SECRET`. The client makes one, and the instance gets its id and digest. The secret has
+/// 160 random bits, so a plain digest protects it.
+/// </summary>
+internal static class Passwords
+{
+    public const string Prefix = "eos-";
+    public const int IdLength = 12;
+
+    public static string Create() =>
+        $"{Prefix}{RandomNumberGenerator.GetHexString(IdLength, true)}-{RandomNumberGenerator.GetHexString(40, true)}";
+
+    /// <summary>Empty: it is no password of this form.</summary>
+    public static string IdOf(string password) => password.Split('-') is [_, var id, _] ? id : "";
+
+    public static string DigestOf(string password) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
+}

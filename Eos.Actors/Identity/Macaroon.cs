@@ -1,0 +1,101 @@
+using System.Buffers.Text;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Eos.Identity;
+
+/// <summary>The user whom a macaroon stands for, and what its caveats leave of his rights.</summary>
+internal sealed record MacaroonBearer(uint Uid, uint Gid, Scopes Scopes);
+
+/// <summary>
+/// A macaroon in the first format of libmacaroons. Each caveat signs with the signature before it, so that everybody
+/// can add caveats and nobody can take one away.
+/// </summary>
+internal sealed record Macaroon(string Location, string Identifier, ImmutableArray<string> Caveats, byte[] Signature)
+{
+    public const int MostCaveats = 64;
+    public const int MaxText = 16 * 1024;
+
+    /// <summary>A packet begins with its whole length in so many hexadecimal digits.</summary>
+    private const int Digits = 4;
+
+    public static Macaroon Create(string location, string identifier, byte[] key) =>
+        new(location, identifier, [], Sign(key, identifier));
+
+    /// <summary>Whether a text begins as macaroons do: with the packet `location`.</summary>
+    public static bool IsOne(string text)
+    {
+        const int head = 16;
+        return text.Length >= head
+            && Base64Url.IsValid(text.AsSpan(0, head), out var length)
+            && length > Digits
+            && Base64Url.DecodeFromChars(text.AsSpan(0, head)).AsSpan(Digits).SequenceEqual("location"u8);
+    }
+
+    /// <summary>Null: it is malformed, too large, or has a caveat for a third party.</summary>
+    public static Macaroon? Parse(string text)
+    {
+        if (text.Length > MaxText || !Ascii.IsValid(text) || !Base64Url.IsValid(text))
+            return null;
+        var packets = ReadPackets(Base64Url.DecodeFromChars(text));
+        if (packets is not [("location", var location), ("identifier", var id), .. var caveats, ("signature", var mac)])
+            return null;
+        return caveats.Count <= MostCaveats && caveats.All(caveat => caveat.Name == "cid")
+            ? new Macaroon(TextOf(location), TextOf(id), [.. caveats.Select(caveat => TextOf(caveat.Value))], mac)
+            : null;
+    }
+
+    public Macaroon With(string caveat) =>
+        this with
+        {
+            Caveats = Caveats.Add(caveat),
+            Signature = Sign(Signature, caveat),
+        };
+
+    public bool IsSignedBy(byte[] key) =>
+        CryptographicOperations.FixedTimeEquals(Caveats.Aggregate(Sign(key, Identifier), Sign), Signature);
+
+    public string Write()
+    {
+        byte[] bytes =
+        [
+            .. Packet("location", Encoding.UTF8.GetBytes(Location)),
+            .. Packet("identifier", Encoding.UTF8.GetBytes(Identifier)),
+            .. Caveats.SelectMany(caveat => Packet("cid", Encoding.UTF8.GetBytes(caveat))),
+            .. Packet("signature", Signature),
+        ];
+        return Base64Url.EncodeToString(bytes);
+    }
+
+    private static byte[] Sign(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
+
+    private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(bytes);
+
+    private static byte[] Packet(string name, byte[] value) =>
+        [.. Encoding.ASCII.GetBytes($"{Digits + name.Length + value.Length + 2:x4}{name} "), .. value, (byte)'\n'];
+
+    private static List<(string Name, byte[] Value)>? ReadPackets(ReadOnlySpan<byte> rest)
+    {
+        var packets = new List<(string, byte[])>();
+        while (!rest.IsEmpty)
+        {
+            if (
+                rest.Length < Digits
+                || !int.TryParse(rest[..Digits], NumberStyles.AllowHexSpecifier, null, out var length)
+                || length <= Digits
+                || length > rest.Length
+                || rest[length - 1] != '\n'
+            )
+                return null;
+            var packet = rest[Digits..(length - 1)];
+            var blank = packet.IndexOf((byte)' ');
+            if (blank < 0)
+                return null;
+            packets.Add((Encoding.ASCII.GetString(packet[..blank]), packet[(blank + 1)..].ToArray()));
+            rest = rest[length..];
+        }
+        return packets;
+    }
+}

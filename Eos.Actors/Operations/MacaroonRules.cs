@@ -1,0 +1,121 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>A macaroon that was opened and counts, or why it does not.</summary>
+internal readonly record struct MacaroonCheck(MacaroonBearer? Bearer, Refusal? Refusal);
+
+/// <summary>What the identifier of a macaroon says. No bearer can change it.</summary>
+/// <param name="Generation">Of tokens, when it was issued.</param>
+/// <param name="Path">What it was asked for.</param>
+/// <param name="RealPath">The same without symbolic links, as they were then.</param>
+internal sealed record MacaroonOrigin(ulong Generation, uint Uid, uint Gid, string Path, string RealPath)
+{
+    public string Write() => $"{Generation} {Uid} {Gid} {HttpUrl.Escape(Path)} {HttpUrl.Escape(RealPath)}";
+
+    /// <param name="identifier">Genuine, as <see cref="Write"/> has made it.</param>
+    public static MacaroonOrigin Read(string identifier)
+    {
+        var words = identifier.Split(' ');
+        return new MacaroonOrigin(
+            ulong.Parse(words[0], CultureInfo.InvariantCulture),
+            uint.Parse(words[1], CultureInfo.InvariantCulture),
+            uint.Parse(words[2], CultureInfo.InvariantCulture),
+            Uri.UnescapeDataString(words[3]),
+            Uri.UnescapeDataString(words[4])
+        );
+    }
+}
+
+/// <summary>What caveats mean: `activity:DOWNLOAD,LIST`, `path:/eos/d` and `before:TIME`. Each narrows.</summary>
+internal static class MacaroonRules
+{
+    private static readonly Dictionary<string, Activities> Names = new()
+    {
+        ["DOWNLOAD"] = Activities.Download,
+        ["UPLOAD"] = Activities.Upload,
+        ["LIST"] = Activities.List,
+        ["DELETE"] = Activities.Delete,
+        ["MANAGE"] = Activities.Manage,
+        ["READ_METADATA"] = Activities.ReadMetadata,
+        ["UPDATE_METADATA"] = Activities.UpdateMetadata,
+        ["STAGE"] = Activities.Stage,
+    };
+
+    /// <summary>A secret of its own that follows from the one that signs capabilities.</summary>
+    public static byte[] KeyOf(CapabilityKey key) => HMACSHA256.HashData(key.Secret.AsSpan(), "eos macaroon"u8);
+
+    public static string Before(Instant end) =>
+        "before:" + end.ToDateTimeOffset().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>EINVAL: not readable. EPERM: a bad signature. EKEYEXPIRED. EACCES for all else.</summary>
+    /// <param name="generation">Of the instance's tokens; 0: they are switched off.</param>
+    public static MacaroonCheck Open(string text, CapabilityKeys keys, ulong generation, Instant now)
+    {
+        if (Macaroon.Parse(text) is not { } macaroon)
+            return No(Errno.Invalid, "the macaroon can't be decoded");
+        if (!macaroon.IsSignedBy(KeyOf(keys.Current)) && !(keys.Previous is { } old && macaroon.IsSignedBy(KeyOf(old))))
+            return No(Errno.NotPermitted, "the macaroon has a bad signature");
+        var origin = MacaroonOrigin.Read(macaroon.Identifier);
+        if (origin.Generation != generation)
+            return No(Errno.AccessDenied, $"the macaroon is of generation {origin.Generation}, not of {generation}");
+
+        var scope = new Scope(Activities.All, origin.Path);
+        foreach (var caveat in macaroon.Caveats)
+        {
+            (scope, var refusal) = Narrow(scope, caveat, now);
+            if (refusal is not null)
+                return new MacaroonCheck(null, refusal);
+        }
+        var below = origin.Path == "/" ? scope.Path[1..] : scope.Path[origin.Path.Length..];
+        var real = scope with { Path = origin.RealPath + below };
+        return new MacaroonCheck(new MacaroonBearer(origin.Uid, origin.Gid, new Scopes([scope, real])), null);
+    }
+
+    private static (Scope, Refusal?) Narrow(Scope scope, string caveat, Instant now)
+    {
+        switch (caveat.Split(':', 2))
+        {
+            case ["activity", var list] when ReadActivities(list) is { } activities:
+                return (scope with { Activities = scope.Activities & activities }, null);
+            case ["path", var text] when EosPath.Parse(text).Path?.ToString() is { } path:
+                if (Scopes.IsWithin(path, scope.Path))
+                    return (scope with { Path = path }, null);
+                return (scope, Scopes.IsWithin(scope.Path, path) ? null : Denied($"{path} is not in {scope.Path}"));
+            case ["before", var text] when ReadTime(text) is { } end:
+                var hasEnded = end <= now.ToDateTimeOffset();
+                return (scope, hasEnded ? new Refusal(Errno.KeyExpired, "the macaroon has expired") : null);
+            default:
+                return (scope, Denied($"'{caveat}' is not understood: activity, path and before are"));
+        }
+
+        static Refusal Denied(string why) => new(Errno.AccessDenied, $"a caveat of the macaroon: {why}");
+    }
+
+    /// <summary>Who may do anything with a file may look at it. Null: a name is not known.</summary>
+    private static Activities? ReadActivities(string list)
+    {
+        var names = list.Split(',', StringSplitOptions.TrimEntries);
+        return names.All(Names.ContainsKey)
+            ? names.Aggregate(Activities.ReadMetadata, (all, name) => all | Names[name])
+            : null;
+    }
+
+    private static DateTimeOffset? ReadTime(string text) =>
+        DateTimeOffset.TryParseExact(
+            text,
+            "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK",
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out var time
+        )
+            ? time
+            : null;
+
+    private static MacaroonCheck No(Errno why, string text) => new(null, new Refusal(why, text));
+}

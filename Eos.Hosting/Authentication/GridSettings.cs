@@ -1,0 +1,49 @@
+using Akka.Configuration;
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Host.Authentication;
+
+/// <summary>Whose tokens count, and where the paths of their scopes begin.</summary>
+/// <param name="Url">As tokens have it in `iss`.</param>
+internal sealed record TokenIssuerSetting(string Url, string Directory);
+
+/// <summary>`eos.grid`: who vouches for users of the grid.</summary>
+/// <param name="Audiences">A token must be meant for one of them.</param>
+/// <param name="KeyRefresh">How often the keys of an issuer are fetched.</param>
+/// <param name="KeyLife">How long keys count while their issuer does not answer.</param>
+/// <param name="VomsFolder">Has a folder for each organisation, with the `.lsc` files of its servers.</param>
+internal sealed record GridSettings(
+    IReadOnlyList<TokenIssuerSetting> Issuers,
+    IReadOnlyList<string> Audiences,
+    TimeSpan KeyRefresh,
+    TimeSpan KeyLife,
+    string VomsFolder
+)
+{
+    public static GridSettings From(Settings s)
+    {
+        var settings = new GridSettings(
+            [.. s.Texts("issuers").Select(ReadIssuer)],
+            s.Texts("audiences"),
+            s.Duration("key-refresh"),
+            s.Duration("key-life"),
+            s.Text("voms-folder")
+        );
+        if (settings.Issuers.DistinctBy(issuer => issuer.Url).Count() < settings.Issuers.Count)
+            throw new ConfigurationException("eos.grid.issuers names an issuer twice");
+        if (settings.Issuers.Count > 0 && settings.Audiences.Count == 0)
+            throw new ConfigurationException("eos.grid.audiences is empty, so that no token would count");
+        if (settings.KeyRefresh < TimeSpan.FromMinutes(1) || settings.KeyLife < settings.KeyRefresh)
+            throw new ConfigurationException($"eos.grid.key-refresh is {settings.KeyRefresh}: 1m .. key-life");
+        return settings;
+    }
+
+    private static TokenIssuerSetting ReadIssuer(string line) =>
+        line.Split(' ', 2, StringSplitOptions.TrimEntries) is [var url, var directory]
+        && Uri.TryCreate(url, UriKind.Absolute, out var parsed)
+        && parsed is { Scheme: "https", Query: "", Fragment: "" }
+        && EosPath.Parse(directory).Path is { IsRoot: false } path
+            ? new TokenIssuerSetting(url, $"{path}")
+            : throw new ConfigurationException($"eos.grid.issuers: '{line}' is not 'https://HOST/… /eos/DIRECTORY'");
+}

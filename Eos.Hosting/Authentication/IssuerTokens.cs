@@ -1,0 +1,119 @@
+using System.Net.Security;
+using Eos.Identity;
+using Eos.Kernel;
+using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Eos.Host.Authentication;
+
+/// <summary>
+/// Verifies tokens of the WLCG's profile and SciTokens. Only issuers of the settings are asked for their keys. What
+/// the claims allow is the gateway's to say.
+/// </summary>
+internal sealed class IssuerTokens : IDisposable
+{
+    private const int LongestToken = 8192;
+    private const int LargestAnswer = 1 << 20;
+
+    private static readonly TimeSpan FetchLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
+    private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512"];
+
+    private readonly JsonWebTokenHandler _handler = new();
+    private readonly Dictionary<string, (string Directory, IssuerKeys Keys)> _issuers;
+    private readonly IReadOnlyList<string> _audiences;
+    private readonly HttpClient _http;
+    private readonly IClock _clock;
+
+    /// <param name="trust">Judges the certificates of the issuers' servers.</param>
+    public IssuerTokens(GridSettings settings, RemoteCertificateValidationCallback trust, IClock clock, ILogger log)
+    {
+        var handler = DirectHttp.Handler(FetchLimit);
+        handler.SslOptions.RemoteCertificateValidationCallback = trust;
+        _http = new HttpClient(handler) { Timeout = FetchLimit, MaxResponseContentBufferSize = LargestAnswer };
+        _clock = clock;
+        _audiences = settings.Audiences;
+        _issuers = settings.Issuers.ToDictionary(
+            issuer => issuer.Url,
+            issuer => (issuer.Directory, new IssuerKeys(issuer.Url, settings, _http, clock, log))
+        );
+    }
+
+    /// <summary>Whether a text begins as a JSON Web Token does: with `{"` in base64.</summary>
+    public static bool IsOne(string text) => text.StartsWith("ey", StringComparison.Ordinal) && text.Contains('.');
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>Whether it says that it is of an issuer of the settings.</summary>
+    public bool KnowsIssuerOf(string text) => Parse(text) is { } token && _issuers.ContainsKey(token.Issuer);
+
+    /// <exception cref="EosException">EINVAL, EACCES, EKEYEXPIRED; EAGAIN without the issuer's keys.</exception>
+    public async Task<ClientIdentity> VerifyAsync(string text, CancellationToken cancel)
+    {
+        var token = Parse(text) ?? throw new EosException(Errno.Invalid, "the token can't be decoded");
+        if (!_issuers.TryGetValue(token.Issuer, out var issuer))
+            throw Denied("its issuer is not in eos.grid.issuers");
+        var signed = new TokenValidationParameters
+        {
+            ValidIssuer = token.Issuer,
+            ValidAudiences = _audiences,
+            ValidAlgorithms = Algorithms,
+            IssuerSigningKeys = await issuer.Keys.GetAsync(token.Kid, cancel),
+            LifetimeValidator = (start, end, _, _) => IsValidNow(start, end),
+        };
+        var result = await _handler.ValidateTokenAsync(token, signed);
+        if (!result.IsValid)
+            throw Explain(result.Exception);
+        if (!IsKnownVersion(token))
+            throw Denied("its version is not known here");
+
+        var groups = token.Claims.Where(claim => claim.Type == "wlcg.groups").Select(claim => claim.Value);
+        var scopes = token.Claims.Where(claim => claim.Type == "scope").Select(claim => claim.Value);
+        return new ClientIdentity(Proof.Issuer, token.Subject)
+        {
+            Endorsement = new Endorsement(string.Join('\n', groups.Where(group => !group.Contains('\n'))))
+            {
+                Issuer = token.Issuer,
+                Directory = issuer.Directory,
+                Scope = string.Join(' ', scopes),
+            },
+        };
+    }
+
+    private bool IsValidNow(DateTime? start, DateTime? end)
+    {
+        var now = _clock.Now.ToDateTimeOffset().UtcDateTime;
+        return now < end && !(now + ClockSkew < start);
+    }
+
+    private static bool IsKnownVersion(JsonWebToken token) =>
+        token.TryGetClaim("wlcg.ver", out var version)
+            ? version.Value.StartsWith("1.", StringComparison.Ordinal)
+            : !token.TryGetClaim("ver", out version) || version.Value is "scitoken:2.0" or "scitokens:2.0";
+
+    private static JsonWebToken? Parse(string text)
+    {
+        try
+        {
+            return text.Length <= LongestToken && new JsonWebToken(text) is { IsEncrypted: false } token ? token : null;
+        }
+        catch (Exception e) when (e is ArgumentException or FormatException or SecurityTokenException)
+        {
+            return null;
+        }
+    }
+
+    private static EosException Explain(Exception failure) =>
+        failure switch
+        {
+            SecurityTokenInvalidLifetimeException => new(
+                Errno.KeyExpired,
+                "the token has expired, or is not valid yet"
+            ),
+            SecurityTokenInvalidAudienceException => Denied("its audience is not in eos.grid.audiences"),
+            _ => Denied("no key of its issuer has signed it"),
+        };
+
+    private static EosException Denied(string why) => new(Errno.AccessDenied, $"the token does not count: {why}");
+}

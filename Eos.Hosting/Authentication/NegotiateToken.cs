@@ -1,0 +1,48 @@
+using System.Formats.Asn1;
+
+namespace Eos.Host.Authentication;
+
+/// <summary>What follows `Authorization: Negotiate`: a first token of Kerberos, bare or in SPNEGO (RFC 4178).</summary>
+internal static class NegotiateToken
+{
+    private const string Spnego = "1.3.6.1.5.5.2";
+    private const string Kerberos = "1.2.840.113554.1.2.2";
+
+    /// <summary>The AP-REQ in it (RFC 4121, 4.1).</summary>
+    /// <exception cref="ProofException">There is none.</exception>
+    public static byte[] ReadRequest(string text)
+    {
+        try
+        {
+            var (mechanism, token) = Unwrap(Convert.FromBase64String(text));
+            if (mechanism == Spnego)
+                (mechanism, token) = Unwrap(FirstTokenOf(token));
+            if (mechanism == Kerberos && token is [1, 0, .. var request])
+                return request;
+        }
+        catch (Exception e) when (e is FormatException or AsnContentException)
+        {
+            // refused below
+        }
+        throw new ProofException("the header Authorization has no ticket of Kerberos");
+    }
+
+    private static (string Mechanism, byte[] Token) Unwrap(byte[] wrapped)
+    {
+        AsnDecoder.ReadEncodedValue(wrapped, AsnEncodingRules.BER, out var start, out var length, out _);
+        var inner = wrapped.AsSpan(start, length);
+        var mechanism = AsnDecoder.ReadObjectIdentifier(inner, AsnEncodingRules.BER, out var used);
+        return (mechanism, inner[used..].ToArray());
+    }
+
+    /// <summary>The field `mechToken` of `NegTokenInit`.</summary>
+    private static byte[] FirstTokenOf(byte[] offer)
+    {
+        var fields = new AsnReader(offer, AsnEncodingRules.BER).ReadSequence(Field(0)).ReadSequence();
+        while (fields.PeekTag() != Field(2))
+            fields.ReadEncodedValue();
+        return fields.ReadSequence(Field(2)).ReadOctetString();
+    }
+
+    private static Asn1Tag Field(int number) => new(TagClass.ContextSpecific, number, isConstructed: true);
+}

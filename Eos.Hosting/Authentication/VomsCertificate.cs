@@ -1,0 +1,124 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Eos.Host.Authentication;
+
+/// <summary>An attribute certificate (RFC 5755) as a VOMS server makes it. Nothing in it is verified yet.</summary>
+/// <param name="Signed">The bytes that the signature is of.</param>
+/// <param name="HolderName">With <paramref name="HolderSerial"/>: the user's certificate.</param>
+/// <param name="Attributes">As `/atlas/Role=production/Capability=NULL`.</param>
+/// <param name="Signers">The server's certificate, and perhaps those above it.</param>
+internal sealed record VomsCertificate(
+    ReadOnlyMemory<byte> Signed,
+    string Algorithm,
+    byte[] Signature,
+    ReadOnlyMemory<byte> HolderName,
+    ReadOnlyMemory<byte> HolderSerial,
+    (DateTimeOffset Start, DateTimeOffset End) Validity,
+    IReadOnlyList<string> Attributes,
+    X509Certificate2Collection Signers
+)
+{
+    /// <summary>The extension of a proxy that has them.</summary>
+    public const string Extension = "1.3.6.1.4.1.8005.100.100.5";
+
+    private const string AttributeType = "1.3.6.1.4.1.8005.100.100.4";
+    private const string SignersExtension = "1.3.6.1.4.1.8005.100.100.10";
+    private const int MostCertificates = 8;
+    private const int MostAttributeBytes = 1024;
+
+    /// <exception cref="ProofException">They are malformed, too large, or have a condition.</exception>
+    public static IReadOnlyList<VomsCertificate> ReadAll(ReadOnlyMemory<byte> extension)
+    {
+        try
+        {
+            var all = Items(Open(extension).ReadSequence().ReadSequence()).Take(MostCertificates + 1).ToList();
+            return all.Count <= MostCertificates
+                ? [.. all.Select(Read)]
+                : throw new ProofException("they are too many");
+        }
+        catch (Exception e) when (e is AsnContentException or CryptographicException)
+        {
+            throw new ProofException("they can't be read");
+        }
+    }
+
+    private static VomsCertificate Read(AsnReader whole)
+    {
+        var signed = whole.PeekEncodedValue();
+        var info = whole.ReadSequence();
+        var algorithm = whole.ReadSequence().ReadObjectIdentifier();
+        var signature = whole.ReadBitString(out _);
+
+        info.ReadInteger(); // version
+        var holder = info.ReadSequence().ReadSequence(Tag(0));
+        var holderName = holder.ReadSequence().ReadSequence(Tag(4)).ReadEncodedValue();
+        var holderSerial = holder.ReadIntegerBytes();
+        info.ReadEncodedValue(); // the issuer, whom the signature shows
+        info.ReadSequence(); // the algorithm again
+        info.ReadEncodedValue(); // serial number
+        var period = info.ReadSequence();
+        var validity = (period.ReadGeneralizedTime(), period.ReadGeneralizedTime());
+        var attributes = ReadAttributes(info.ReadSequence());
+        var signers = ReadSigners(info.ReadSequence());
+        return new VomsCertificate(
+            signed,
+            algorithm,
+            signature,
+            holderName,
+            holderSerial,
+            validity,
+            attributes,
+            signers
+        );
+    }
+
+    private static List<string> ReadAttributes(AsnReader list)
+    {
+        var attributes = new List<string>();
+        foreach (var attribute in Items(list).Where(one => one.ReadObjectIdentifier() == AttributeType))
+        {
+            var syntax = attribute.ReadSetOf().ReadSequence();
+            syntax.ReadSequence(Tag(0)); // the server's address
+            for (var values = syntax.ReadSequence(); values.HasData; )
+                attributes.Add(Encoding.UTF8.GetString(values.ReadOctetString()));
+        }
+
+        // rules go by the first that they name, and a ticket has little room
+        var room = MostAttributeBytes;
+        return [.. attributes.TakeWhile(one => (room -= Encoding.UTF8.GetByteCount(one) + 1) >= 0)];
+    }
+
+    private static X509Certificate2Collection ReadSigners(AsnReader extensions)
+    {
+        var signers = new X509Certificate2Collection();
+        foreach (var extension in Items(extensions))
+        {
+            var id = extension.ReadObjectIdentifier();
+            var isCritical = extension.PeekTag() == Asn1Tag.Boolean && extension.ReadBoolean();
+            if (id == SignersExtension)
+            {
+                var list = Open(extension.ReadOctetString()).ReadSequence().ReadSequence();
+                while (list.HasData && signers.Count < MostCertificates)
+                    signers.Add(X509CertificateLoader.LoadCertificate(list.ReadEncodedValue().Span));
+            }
+            else if (isCritical)
+            {
+                throw new ProofException($"they have the condition {id}, which is not known here");
+            }
+        }
+        return signers;
+    }
+
+    private static IEnumerable<AsnReader> Items(AsnReader list)
+    {
+        while (list.HasData)
+            yield return list.ReadSequence();
+    }
+
+    private static AsnReader Open(ReadOnlyMemory<byte> bytes) => new(bytes, AsnEncodingRules.BER);
+
+    private static Asn1Tag Tag(int number) => new(TagClass.ContextSpecific, number, isConstructed: true);
+}

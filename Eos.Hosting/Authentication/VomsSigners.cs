@@ -1,0 +1,109 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Eos.Kernel;
+using Microsoft.Extensions.Logging;
+
+namespace Eos.Host.Authentication;
+
+/// <summary>
+/// The VOMS servers that may say who is in an organisation. `FOLDER/ORGANISATION/*.lsc` names each by two lines: the
+/// subject of its certificate, and that of its authority. The files are read for each login.
+/// </summary>
+internal sealed class VomsSigners(string folder, ClientAuthorities authorities, IClock clock, ILogger log)
+{
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(10);
+
+    private static readonly Dictionary<string, HashAlgorithmName> Hashes = new()
+    {
+        ["1.2.840.113549.1.1.5"] = HashAlgorithmName.SHA1,
+        ["1.2.840.113549.1.1.11"] = HashAlgorithmName.SHA256,
+        ["1.2.840.113549.1.1.12"] = HashAlgorithmName.SHA384,
+        ["1.2.840.113549.1.1.13"] = HashAlgorithmName.SHA512,
+    };
+
+    /// <param name="proxies">Verified, the last first. The first with attributes counts.</param>
+    public IReadOnlyList<string> AttributesOf(X509Certificate2 user, IEnumerable<X509Certificate2> proxies) =>
+        proxies.Select(proxy => proxy.Extensions[VomsCertificate.Extension]).OfType<X509Extension>().FirstOrDefault()
+            is { } found
+            ? AttributesOf(user, found)
+            : [];
+
+    /// <summary>The attributes that count. Of others the log tells: their user still has his subject.</summary>
+    public IReadOnlyList<string> AttributesOf(X509Certificate2 user, X509Extension found)
+    {
+        if (!Directory.Exists(folder))
+            return [];
+        try
+        {
+            return [.. VomsCertificate.ReadAll(found.RawData).SelectMany(certificate => Verify(certificate, user))];
+        }
+        catch (Exception e)
+            when (e is ProofException or IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            var subject = CertificateSubject.Format(user.SubjectName);
+            log.LogWarning("the VOMS attributes of {Subject} do not count: {Text}", subject, e.Message);
+            return [];
+        }
+    }
+
+    /// <summary>None for an organisation that has no folder.</summary>
+    private IReadOnlyList<string> Verify(VomsCertificate certificate, X509Certificate2 user)
+    {
+        var organisation = certificate.Attributes.Select(OrganisationOf).FirstOrDefault();
+        if (
+            Directory.GetDirectories(folder).FirstOrDefault(one => Path.GetFileName(one) == organisation) is not { } own
+        )
+            return [];
+        if (certificate.Attributes.Any(one => OrganisationOf(one) != organisation || one.Any(char.IsControl)))
+            throw new ProofException($"not all are of {organisation}");
+        if (certificate.Signers is not [var signer, ..] || !IsListed(signer, own))
+            throw new ProofException($"no .lsc file in {own} names their server");
+        if (!authorities.BelieveServer(signer, certificate.Signers))
+            throw new ProofException("no authority has signed their server's certificate, or it has expired");
+        if (!IsSigned(certificate, signer))
+            throw new ProofException("their server has not signed them");
+        if (!IsFor(certificate, user))
+            throw new ProofException("they are for another certificate");
+
+        var now = clock.Now.ToDateTimeOffset();
+        return now + ClockSkew >= certificate.Validity.Start && now < certificate.Validity.End
+            ? certificate.Attributes
+            : throw new ProofException("they have expired, or are not valid yet");
+    }
+
+    private static string OrganisationOf(string attribute) => attribute.Split('/') is ["", var name, ..] ? name : "";
+
+    /// <summary>A file may have several chains, with a line of dashes between.</summary>
+    private static bool IsListed(X509Certificate2 signer, string folder)
+    {
+        var names = (CertificateSubject.Format(signer.SubjectName), CertificateSubject.Format(signer.IssuerName));
+        return Directory
+            .GetFiles(folder, "*.lsc")
+            .Select(file => File.ReadLines(file).Select(line => line.Trim()).Where(line => line.Length > 0).ToList())
+            .Any(lines =>
+                Enumerable
+                    .Range(0, Math.Max(0, lines.Count - 1))
+                    .Any(at => (at == 0 || lines[at - 1][0] != '/') && (lines[at], lines[at + 1]) == names)
+            );
+    }
+
+    private static bool IsSigned(VomsCertificate certificate, X509Certificate2 signer)
+    {
+        using var key = signer.GetRSAPublicKey();
+        return key is not null
+            && Hashes.TryGetValue(certificate.Algorithm, out var hash)
+            && key.VerifyData(certificate.Signed.Span, certificate.Signature, hash, RSASignaturePadding.Pkcs1);
+    }
+
+    /// <summary>The standard names the holder by his authority, and older servers by his own subject.</summary>
+    private static bool IsFor(VomsCertificate certificate, X509Certificate2 user)
+    {
+        var name = CertificateSubject.Format(new X500DistinguishedName(certificate.HolderName.Span));
+        return certificate.HolderSerial.Span.SequenceEqual(user.SerialNumberBytes.Span)
+            && name.Length > 0
+            && (
+                name == CertificateSubject.Format(user.IssuerName)
+                || name == CertificateSubject.Format(user.SubjectName)
+            );
+    }
+}

@@ -1,0 +1,58 @@
+using System.Globalization;
+using System.Net;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>How far a third-party copy is. The transfer writes it, and one watcher reads it.</summary>
+internal sealed class CopyProgress(CopySettings settings, Instant start) : IProgress<long>
+{
+    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private (Instant At, long Bytes) _lastChange = (start, 0);
+    private (Instant At, long Bytes) _lastJudged = (start, 0);
+    private long _bytes;
+    private volatile bool _isStoring;
+
+    /// <summary>Ends when both sides have agreed to the copy.</summary>
+    public Task Begun => _begun.Task;
+
+    public long Bytes => Interlocked.Read(ref _bytes);
+
+    public void Report(long value)
+    {
+        Interlocked.Exchange(ref _bytes, value);
+        _begun.TrySetResult();
+    }
+
+    /// <summary>All bytes have come. The commit has a time limit of its own.</summary>
+    public void Stores() => _isStoring = true;
+
+    /// <summary>Why the copy is given up; null: it goes on. The rate is judged over twice the timeout.</summary>
+    public string? Judge(Instant now)
+    {
+        var bytes = Bytes;
+        if (_isStoring)
+            return null;
+        if (bytes != _lastChange.Bytes)
+            _lastChange = (now, bytes);
+        if (now - _lastChange.At >= settings.Timeout)
+            return $"no byte has moved for {settings.Timeout.TotalSeconds:0} s";
+
+        var time = now - _lastJudged.At;
+        if (time < 2 * settings.Timeout)
+            return null;
+        var moved = Math.Abs(bytes - _lastJudged.Bytes); // a redirection starts a push again
+        _lastJudged = (now, bytes);
+        return moved < settings.MinRate * time.TotalSeconds
+            ? $"less than {settings.MinRate} bytes a second have moved for {time.TotalSeconds:0} s"
+            : null;
+    }
+
+    /// <summary>The lines that FTS and davix read.</summary>
+    public string Marker(Instant now, IPEndPoint? remote) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"Perf Marker\nTimestamp: {now.Seconds}\nStripe Index: 0\nStripe Bytes Transferred: {Bytes}\n"
+                + $"Total Stripe Count: 1\n{(remote is null ? "" : $"RemoteConnections: tcp:{remote}\n")}End\n"
+        );
+}

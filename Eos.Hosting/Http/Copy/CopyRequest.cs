@@ -1,0 +1,112 @@
+using System.Collections.Frozen;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>The headers of a COPY from or to another server.</summary>
+/// <param name="IsPull">The other server is the source.</param>
+/// <param name="Remote">Its query may have a token: it is not for logs or error texts.</param>
+/// <param name="Delegated">Each `TransferHeaderName` as `Name`: for that server, and for no other.</param>
+/// <param name="Sums">What the client says of the file.</param>
+/// <param name="NeedsSum">The copy fails if the other server tells no checksum.</param>
+internal sealed record CopyRequest(
+    bool IsPull,
+    Uri Remote,
+    IReadOnlyList<(string Name, string Value)> Delegated,
+    bool Overwrites,
+    IReadOnlyList<Checksum> Sums,
+    bool NeedsSum
+)
+{
+    private const string Prefix = "TransferHeader";
+    private const int MostDelegated = 32;
+
+    /// <summary>They would change what a request is, or whom it is for.</summary>
+    private static readonly FrozenSet<string> NotDelegated = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase,
+        "",
+        "Connection",
+        "Content-Length",
+        "Content-Range",
+        "Expect",
+        "Host",
+        "Range",
+        "TE",
+        "Transfer-Encoding",
+        "Upgrade"
+    );
+
+    /// <summary>Programs of the grid expect markers also where both files are at this server.</summary>
+    public static bool IsOne(HttpRequest request) =>
+        request.Headers.Keys.Any(name => IsDelegated(name) || Is(name, "Source") || Is(name, "Credential"))
+        || DavHeaders.IsForOtherServer(request);
+
+    /// <exception cref="EosException">EINVAL.</exception>
+    public static CopyRequest Read(HttpRequest request)
+    {
+        var headers = request.Headers;
+        var isPull = headers.ContainsKey("Source");
+        if (isPull == headers.ContainsKey("Destination"))
+            throw Invalid("COPY has either Source or Destination");
+        if (headers["Credential"].ToString() is not ("" or "none"))
+            throw Invalid("Credential must be 'none': give the other server's token in TransferHeaderAuthorization");
+        var name = isPull ? "Source" : "Destination";
+        var remote = ReadUrl(headers[name].ToString())
+            ?? throw Invalid($"{name} must be a URL with http, https, dav or davs, and without a password");
+        var needsSum = headers["RequireChecksumVerification"].ToString().ToLowerInvariant() switch
+        {
+            "true" => true,
+            "" or "false" => false,
+            _ => throw Invalid("RequireChecksumVerification is true or false"),
+        };
+        var overwrites = DavHeaders.Overwrites(request);
+        return new CopyRequest(
+            isPull,
+            remote,
+            ReadDelegated(headers),
+            overwrites,
+            UploadHeaders.FileSums(request),
+            needsSum
+        );
+    }
+
+    public static bool IsHttp(Uri url) => url is { Scheme: "http" or "https", UserInfo: "" };
+
+    private static Uri? ReadUrl(string text)
+    {
+        if (text.Split("://", 2) is not [var scheme, var rest])
+            return null;
+        var meant = scheme.ToLowerInvariant() switch
+        {
+            "dav" or "s3" => "http",
+            "davs" or "s3s" => "https",
+            var other => other,
+        };
+        return Uri.TryCreate($"{meant}://{rest}", UriKind.Absolute, out var url) && IsHttp(url) ? url : null;
+    }
+
+    private static List<(string Name, string Value)> ReadDelegated(IHeaderDictionary headers)
+    {
+        var all = (
+            from header in headers
+            where IsDelegated(header.Key)
+            from value in header.Value
+            select (Name: header.Key[Prefix.Length..], Value: value ?? "")
+        ).ToList();
+        if (all.Count > MostDelegated)
+            throw Invalid($"more than {MostDelegated} headers begin with {Prefix}");
+        foreach (var (name, value) in all)
+        {
+            if (NotDelegated.Contains(name) || value.Any(sign => sign is < ' ' or > '~'))
+                throw Invalid($"{Prefix}{name} can't be sent to another server");
+        }
+        return all;
+    }
+
+    private static bool IsDelegated(string name) => name.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
+
+    private static bool Is(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
+
+    private static EosException Invalid(string text) => new(Errno.Invalid, text);
+}

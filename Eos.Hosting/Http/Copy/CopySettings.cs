@@ -1,0 +1,31 @@
+using Akka.Configuration;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>`eos.grid.copy`: third-party copies by HTTP.</summary>
+/// <param name="MaxRunning">At this node at once; 0: there are none.</param>
+/// <param name="MarkerInterval">How often the client hears of the progress.</param>
+/// <param name="Timeout">How long a copy may move no byte, or stay below <paramref name="MinRate"/>.</param>
+/// <param name="MinRate">Bytes a second.</param>
+internal sealed record CopySettings(int MaxRunning, TimeSpan MarkerInterval, TimeSpan Timeout, long MinRate)
+{
+    public static CopySettings From(Settings s)
+    {
+        var settings = new CopySettings(
+            s.Int("max-running"),
+            s.Duration("marker-interval"),
+            s.Duration("timeout"),
+            s.Bytes("min-rate")
+        );
+        if (settings.MaxRunning < 0)
+            throw new ConfigurationException($"eos.grid.copy.max-running is {settings.MaxRunning}: 0 ..");
+        if (settings.Timeout < TimeSpan.FromSeconds(1) || settings.Timeout > TimeSpan.FromDays(1))
+            throw new ConfigurationException($"eos.grid.copy.timeout is {settings.Timeout}: 1s .. 1d");
+        if (settings.MarkerInterval < TimeSpan.FromMilliseconds(10) || settings.MarkerInterval > settings.Timeout)
+            throw new ConfigurationException(
+                $"eos.grid.copy.marker-interval is {settings.MarkerInterval}: 10ms .. timeout"
+            );
+        return settings;
+    }
+}

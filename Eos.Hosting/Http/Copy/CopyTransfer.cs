@@ -1,0 +1,189 @@
+using System.IO.Pipelines;
+using System.Net;
+using Eos.Client;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// Moves the bytes of one third-party copy through this node. The caller's rights here are judged before the other
+/// server is asked anything.
+/// </summary>
+internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, RemoteServer remote, CopyProgress progress)
+{
+    private const int BlockSize = 256 << 10;
+
+    public Task RunAsync(CancellationToken cancel) => order.IsPull ? PullAsync(cancel) : PushAsync(cancel);
+
+    private async Task PullAsync(CancellationToken cancel)
+    {
+        await RequireWritableAsync(cancel);
+        var wanted = order.Sums.Select(sum => sum.Type).DefaultIfEmpty(ChecksumType.Adler32).First();
+        using var source = await remote.SendAsync(HttpMethod.Get, request => Want(request, wanted), cancel);
+        if (source.StatusCode != HttpStatusCode.OK)
+            throw remote.Refusal(source);
+        var told = SumsOf(source);
+        if (told.Count == 0 && order.NeedsSum)
+            told = await AskSumsAsync(wanted, cancel);
+        RequireSame(order.Sums, told, remote.Name);
+        if (told.Count == 0 && order.Sums.Count == 0 && order.NeedsSum)
+            throw Mismatch($"{remote.Name} tells no checksum");
+
+        var options = new PutOptions((ulong?)source.Content.Headers.ContentLength, order.Overwrites)
+        {
+            Query = ContentsRequests.QueryOf(call.Request),
+        };
+        await BytePipe.StoreAsync(
+            call.Client,
+            call.Path,
+            options,
+            (to, ended) => ReceiveAsync(source.Content, [.. order.Sums.Union(told)], to, ended),
+            cancel
+        );
+    }
+
+    private async Task RequireWritableAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await call.Client.AskAsync<IFinal>(
+                head => new OpenWrite(head, call.Path, null, order.Overwrites, null) { IsTrial = true },
+                cancel
+            );
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry)
+        {
+            throw HttpRefusal.OfParent(missing);
+        }
+        catch (EosException there) when (there.Why == Errno.Exists)
+        {
+            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, there.Why, there.Message);
+        }
+    }
+
+    private async Task ReceiveAsync(HttpContent body, Checksum[] expected, PipeWriter to, CancellationToken cancel)
+    {
+        using var sums = new ChecksumSet(expected);
+        try
+        {
+            await using var bytes = await body.ReadAsStreamAsync(cancel);
+            for (long total = 0; ; )
+            {
+                progress.Report(total);
+                var block = to.GetMemory(BlockSize);
+                var read = await bytes.ReadAsync(block, cancel);
+                if (read == 0)
+                    break;
+                sums.Append(block.Span[..read]);
+                to.Advance(read);
+                await to.FlushAsync(cancel);
+                total += read;
+            }
+        }
+        catch (IOException broken)
+        {
+            throw remote.Fails(broken.Message);
+        }
+        RequireSame(expected, [.. sums.Finish().Values], "what has come");
+        progress.Stores();
+    }
+
+    private async Task PushAsync(CancellationToken cancel)
+    {
+        await call.Client.OpenReadAsync(call.Path, cancel: cancel);
+        var file = await call.Client.StatStoredAsync(call.Path, cancel);
+        Checksum[] own = DigestHeader.Write(file.Checksum).Length > 0 ? [file.Checksum] : [];
+        RequireSame(order.Sums, own, call.Path);
+        if (!order.Overwrites)
+            await RequireAbsentAsync(cancel);
+
+        Checksum[] sums = [.. own.Union(order.Sums)];
+        using (var answer = await remote.SendAsync(HttpMethod.Put, request => Offer(request, file, sums), cancel))
+        {
+            if (!answer.IsSuccessStatusCode)
+                throw remote.Refusal(answer);
+        }
+
+        var told = sums.Length == 0 ? [] : await AskSumsAsync(sums[0].Type, cancel);
+        RequireSame(sums, told, remote.Name);
+        if (order.NeedsSum && !told.Intersect(sums).Any())
+            throw Mismatch($"{remote.Name} tells no checksum that the file has here");
+    }
+
+    /// <summary>Not every server obeys `If-None-Match`.</summary>
+    private async Task RequireAbsentAsync(CancellationToken cancel)
+    {
+        using var there = await remote.SendAsync(HttpMethod.Head, _ => { }, cancel);
+        if (there.IsSuccessStatusCode)
+            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, Errno.Exists, $"{remote.Name} has the file");
+    }
+
+    private void Offer(HttpRequestMessage request, Entry file, Checksum[] sums)
+    {
+        request.Content = new StoredFile(call, (long)file.Size, progress);
+        request.Headers.ExpectContinue = true;
+        if (sums.Length > 0)
+            request.Headers.TryAddWithoutValidation("Digest", string.Join(',', sums.Select(DigestHeader.Write)));
+        if (!order.Overwrites)
+            request.Headers.TryAddWithoutValidation("If-None-Match", "*");
+    }
+
+    /// <summary>None if the server refuses HEAD, as it does for a URL that is signed for another method.</summary>
+    private async Task<IReadOnlyList<Checksum>> AskSumsAsync(ChecksumType wanted, CancellationToken cancel)
+    {
+        using var answer = await remote.SendAsync(HttpMethod.Head, request => Want(request, wanted), cancel);
+        return answer.IsSuccessStatusCode ? SumsOf(answer) : [];
+    }
+
+    private static void Want(HttpRequestMessage request, ChecksumType type) =>
+        request.Headers.TryAddWithoutValidation("Want-Digest", DigestHeader.Name(type));
+
+    private IReadOnlyList<Checksum> SumsOf(HttpResponseMessage answer) =>
+        [
+            .. from name in (string[])["Digest", "Repr-Digest"]
+            where answer.Headers.NonValidated.Contains(name)
+            from sum in DigestHeader.Read($"{answer.Headers.NonValidated[name]}")
+                ?? throw remote.Fails($"its header {name} is malformed")
+            select sum,
+        ];
+
+    /// <summary>Checksums of different types say nothing of each other.</summary>
+    private static void RequireSame(IReadOnlyList<Checksum> expected, IReadOnlyList<Checksum> found, string whose)
+    {
+        foreach (var sum in expected)
+        {
+            if (found.Where(other => other.Type == sum.Type && other != sum).ToList() is [var other, ..])
+                throw Mismatch(
+                    $"checksum mismatch: {whose} has {DigestHeader.Write(other)}, not {DigestHeader.Write(sum)}"
+                );
+        }
+    }
+
+    private static HttpRefusal Mismatch(string text) =>
+        new(StatusCodes.Status412PreconditionFailed, Errno.Invalid, text);
+
+    /// <summary>The file as the body of a request.</summary>
+    private sealed class StoredFile(NamespaceCall call, long size, CopyProgress progress) : HttpContent
+    {
+        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+            SerializeToStreamAsync(stream, context, CancellationToken.None);
+
+        protected override Task SerializeToStreamAsync(
+            Stream stream,
+            TransportContext? context,
+            CancellationToken cancellationToken
+        )
+        {
+            progress.Report(0);
+            return call.Client.GetAsync(call.Path, stream, progress: progress, cancel: cancellationToken);
+        }
+
+        protected override bool TryComputeLength(out long length)
+        {
+            length = size;
+            return true;
+        }
+    }
+}

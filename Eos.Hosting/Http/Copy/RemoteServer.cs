@@ -1,0 +1,148 @@
+using System.Net;
+using System.Net.Sockets;
+using Eos.Host.XRootD;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>The other end of one third-party copy, and the servers that it redirects to.</summary>
+internal sealed class RemoteServer : IDisposable
+{
+    private const int MostRedirects = 16;
+
+    /// <summary>Some servers never answer `Expect: 100-continue`. Others need time to say where the bytes go.</summary>
+    private static readonly TimeSpan ContinuePatience = TimeSpan.FromSeconds(10);
+
+    private readonly CopyRequest _order;
+    private readonly CopySources _addresses;
+    private readonly HttpClient _http;
+
+    public RemoteServer(CopyRequest order, CopySources addresses, SourceAuthorities authorities, TimeSpan patience)
+    {
+        _order = order;
+        _addresses = addresses;
+        var handler = DirectHttp.Handler(patience);
+        handler.UseCookies = false;
+        handler.Expect100ContinueTimeout = patience / 2 < ContinuePatience ? patience / 2 : ContinuePatience;
+        handler.ConnectCallback = (to, cancel) => ConnectAsync(to.DnsEndPoint, cancel);
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            authorities.Trust(certificate, chain, errors);
+        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+
+    /// <summary>No request goes out in the clear.</summary>
+    public bool NeedsTls { get; init; }
+
+    /// <summary>Where the last connection was made to; null: nowhere yet.</summary>
+    public IPEndPoint? Connected { get; private set; }
+
+    public string Name => $"the {(_order.IsPull ? "source" : "destination")} {_order.Remote.Authority}";
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>The answer that is no redirection, whatever its status.</summary>
+    /// <param name="prepare">Gives each request its own headers and body.</param>
+    /// <exception cref="HttpRefusal">There is none.</exception>
+    public async Task<HttpResponseMessage> SendAsync(
+        HttpMethod method,
+        Action<HttpRequestMessage> prepare,
+        CancellationToken cancel
+    )
+    {
+        var url = _order.Remote;
+        for (var redirects = 0; redirects <= MostRedirects; redirects++)
+        {
+            var answer = await SendOnceAsync(new HttpRequestMessage(method, url), prepare, cancel);
+            if ((int)answer.StatusCode is not (301 or 302 or 303 or 307 or 308))
+                return answer;
+            using (answer)
+                url =
+                    Uri.TryCreate(url, answer.Headers.Location, out var next) && CopyRequest.IsHttp(next)
+                        ? next
+                        : throw Fails("it redirects to no URL of HTTP");
+        }
+        throw Fails("it redirects without end");
+    }
+
+    /// <summary>Its refusals keep their status, but for those that would speak of the client's own login.</summary>
+    public HttpRefusal Refusal(HttpResponseMessage answer)
+    {
+        var text = $"{Name} answers {answer.RequestMessage!.Method} with {(int)answer.StatusCode}";
+        return (int)answer.StatusCode switch
+        {
+            401 or 403 or 407 => new HttpRefusal(StatusCodes.Status403Forbidden, Errno.AccessDenied, text),
+            404 => new HttpRefusal(StatusCodes.Status404NotFound, Errno.NoEntry, text),
+            >= 400 and < 500 or 507 => new HttpRefusal((int)answer.StatusCode, Errno.InputOutput, text),
+            _ => new HttpRefusal(StatusCodes.Status502BadGateway, Errno.InputOutput, text),
+        };
+    }
+
+    public HttpRefusal Fails(string why) => new(StatusCodes.Status502BadGateway, Errno.Communication, $"{Name}: {why}");
+
+    private async Task<HttpResponseMessage> SendOnceAsync(
+        HttpRequestMessage request,
+        Action<HttpRequestMessage> prepare,
+        CancellationToken cancel
+    )
+    {
+        var url = request.RequestUri!;
+        if (NeedsTls && url.Scheme != Uri.UriSchemeHttps)
+            throw new EosException(Errno.AccessDenied, "this node moves contents by TLS only");
+        prepare(request);
+        if ((url.Scheme, url.IdnHost, url.Port) == (_order.Remote.Scheme, _order.Remote.IdnHost, _order.Remote.Port))
+            Delegate(request);
+        try
+        {
+            return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+        }
+        catch (HttpRequestException failure)
+        {
+            // what a server that speaks no HTTP has said is not for the client
+            throw failure.GetBaseException() switch
+            {
+                EosException own => own,
+                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("it does not speak HTTP"),
+                var cause => Fails(cause.Message),
+            };
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw Fails("it accepts no connection");
+        }
+    }
+
+    private void Delegate(HttpRequestMessage request)
+    {
+        foreach (var (name, value) in _order.Delegated)
+        {
+            if (!request.Headers.TryAddWithoutValidation(name, value))
+                request.Content?.Headers.TryAddWithoutValidation(name, value);
+        }
+    }
+
+    /// <summary>The address that is judged is the one that is dialled, whatever the name stands for later.</summary>
+    private async ValueTask<Stream> ConnectAsync(DnsEndPoint to, CancellationToken cancel)
+    {
+        var addresses = IPAddress.TryParse(to.Host, out var literal)
+            ? [literal]
+            : await Dns.GetHostAddressesAsync(to.Host, cancel);
+        Exception failure = new EosException(Errno.AccessDenied, $"{to.Host}:{to.Port} is barred for copies");
+        foreach (var place in addresses.Select(one => _addresses.Admit(new(one, to.Port))).OfType<IPEndPoint>())
+        {
+            var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            try
+            {
+                await socket.ConnectAsync(place, cancel);
+                Connected = (IPEndPoint)socket.RemoteEndPoint!; // fails if the server has reset it already
+                return new NetworkStream(socket, ownsSocket: true);
+            }
+            catch (Exception e) when (e is SocketException or OperationCanceledException)
+            {
+                socket.Dispose();
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+}

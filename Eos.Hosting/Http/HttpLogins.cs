@@ -1,0 +1,91 @@
+using System.Buffers.Text;
+using System.Text;
+using Eos.Api;
+using Eos.Gateway;
+using Eos.Host.Authentication;
+using Eos.Host.Callers;
+using Eos.Identity;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>`Authorization: Negotiate` and `Basic`, and the answers that ask clients for them.</summary>
+/// <param name="logins">Null: no ticket of Kerberos counts.</param>
+internal sealed class HttpLogins(Authentications? logins)
+{
+    private const string Negotiate = "Negotiate";
+    private const string Basic = "Basic";
+
+    private bool TakesKerberos => logins?.TakesKerberos == true;
+
+    /// <summary>
+    /// The caller by all that the request shows. A web front end may pass on the login that it has asked for itself: a
+    /// ticket beside its key, and a password that this instance has not made, are ignored.
+    /// </summary>
+    /// <exception cref="EosException">EACCES.</exception>
+    public async ValueTask<CallerProof> ReadAsync(HttpContext http)
+    {
+        var proof = await HttpCaller.ReadWithFrontEndAsync(http);
+        if (LoginOf(http.Request) is { } login)
+            return http.Request.IsHttps
+                ? proof with
+                {
+                    Login = login,
+                }
+                : throw new EosException(Errno.AccessDenied, "passwords count by TLS only: replace this one");
+        try
+        {
+            return proof.Key.Length == 0 ? await WithTicketAsync(http, proof) : proof;
+        }
+        catch (ProofException refused)
+        {
+            throw new EosException(Errno.AccessDenied, refused.Message);
+        }
+    }
+
+    /// <summary>A certificate counts before a ticket.</summary>
+    /// <exception cref="ProofException">The ticket of Kerberos proves nothing.</exception>
+    public async ValueTask<CallerProof> WithTicketAsync(HttpContext http, CallerProof proof) =>
+        proof.Identity.Proof == Proof.None && ValueOf(http.Request, Negotiate) is { } token && TakesKerberos
+            ? proof with
+            {
+                Identity = await logins!.CheckNegotiateAsync(token),
+            }
+            : proof;
+
+    /// <summary>
+    /// File managers and browsers log in only after 401. The ports that redirect answer anonymous callers with 403, as
+    /// programs of the grid expect it.
+    /// </summary>
+    /// <returns>The values of `WWW-Authenticate`; none: the refusal stays as it is.</returns>
+    public string[] ChallengesFor(HttpContext http, EosException refusal, bool isDav)
+    {
+        var isDenied = refusal.Why is Errno.AccessDenied or Errno.NotPermitted;
+        if (!isDenied || !(refusal.Message == ClaimRules.WrongPassword || (isDav && IsAnonymous(http))))
+            return [];
+        string[] kerberos = TakesKerberos ? [Negotiate] : [];
+        return http.Request.IsHttps ? [.. kerberos, $"{Basic} realm=\"EOS\", charset=\"UTF-8\""] : kerberos;
+    }
+
+    private static bool IsAnonymous(HttpContext http) =>
+        HttpCaller.Read(http) is { Identity.Proof: Proof.None, Token: "" }
+        && LoginOf(http.Request) is null
+        && ValueOf(http.Request, Negotiate) is null
+        && !http.Request.Headers.ContainsKey(HttpCaller.FrontEndHeader);
+
+    /// <summary>`user:password`; null: there is no password of this instance.</summary>
+    private static string? LoginOf(HttpRequest request) =>
+        ValueOf(request, Basic) is { } text
+        && Base64.IsValid(text)
+        && Encoding.UTF8.GetString(Convert.FromBase64String(text)) is var login
+        && login.Contains($":{Passwords.Prefix}", StringComparison.Ordinal)
+            ? login
+            : null;
+
+    private static string? ValueOf(HttpRequest request, string scheme) =>
+        request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries) is [var name, var value]
+        && name.Equals(scheme, StringComparison.OrdinalIgnoreCase)
+            ? value
+            : null;
+}

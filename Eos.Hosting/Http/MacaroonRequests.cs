@@ -1,0 +1,67 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Xml;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>POST of `{"caveats":["activity:DOWNLOAD"],"validity":"PT60M"}` to a path: asks for a macaroon.</summary>
+internal static class MacaroonRequests
+{
+    private const string MediaType = "application/macaroon-request";
+    private const int LargestBody = 8192;
+
+    private static readonly TimeSpan UsualValidity = TimeSpan.FromHours(1);
+
+    public static bool IsOne(HttpRequest request) =>
+        request.ContentType?.Split(';')[0].Trim().Equals(MediaType, StringComparison.OrdinalIgnoreCase) == true;
+
+    public static async Task AnswerAsync(NamespaceCall call)
+    {
+        if (!call.Request.IsHttps)
+            throw new EosException(Errno.AccessDenied, "macaroons are issued by TLS only");
+        var body = new byte[LargestBody + 1];
+        var length = await call.Request.Body.ReadAtLeastAsync(body, body.Length, false, call.Cancel);
+        if (length > LargestBody)
+            throw new EosException(Errno.FileTooLarge, $"a request for a macaroon has {LargestBody} bytes at most");
+
+        var (caveats, validity) = Parse(body.AsSpan(0, length));
+        KeyValuePair<string, string>[] options = [new("seconds", $"{(long)validity.TotalSeconds}")];
+        var report = await call.Client.AdministerAsync("macaroon", "", [call.Name, .. caveats], options, call.Cancel);
+        var issued = report.Records[0].Pairs.ToDictionary(pair => pair.Key, pair => pair.Value);
+        var answer = new JsonObject
+        {
+            ["macaroon"] = issued["macaroon"],
+            ["expires_in"] = JsonNode.Parse(issued["seconds"]),
+        };
+        var text = answer.ToJsonString() + "\n";
+        call.Response.ContentType = "application/json";
+        call.Response.ContentLength = text.Length;
+        call.Response.Headers.CacheControl = "no-store";
+        await call.Response.WriteAsync(text, call.Cancel);
+    }
+
+    /// <exception cref="EosException">EINVAL.</exception>
+    public static (string[] Caveats, TimeSpan Validity) Parse(ReadOnlySpan<byte> body)
+    {
+        try
+        {
+            var wish = body.IsEmpty ? null : JsonSerializer.Deserialize<Wish>(body, JsonSerializerOptions.Web);
+            var validity = wish?.Validity is { } text ? XmlConvert.ToTimeSpan(text) : UsualValidity;
+            var caveats = wish?.Caveats ?? [];
+            if (validity >= TimeSpan.FromSeconds(1) && caveats.All(caveat => caveat is not null))
+                return (caveats, validity);
+        }
+        catch (Exception e) when (e is JsonException or FormatException or OverflowException)
+        {
+            // refused below
+        }
+        throw new EosException(
+            Errno.Invalid,
+            """the body is not like {"caveats":["activity:LIST"],"validity":"PT5M"}"""
+        );
+    }
+
+    private sealed record Wish(string[]? Caveats, string? Validity);
+}

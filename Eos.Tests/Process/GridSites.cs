@@ -1,0 +1,150 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>
+/// Two instances of one node, set up for the grid as the manual says, with an issuer, a realm and a web server. The
+/// far one redirects nothing.
+/// </summary>
+public sealed class GridSites : IAsyncLifetime
+{
+    public const string Name = "grid";
+
+    private int[] _ports = [];
+
+    internal GridFiles Files { get; private set; } = null!;
+
+    internal KerberosRealm Realm { get; private set; } = null!;
+
+    internal WebServer Web { get; private set; } = null!;
+
+    internal WebServer SecureWeb { get; private set; } = null!;
+
+    internal MockIssuer Issuer { get; private set; } = null!;
+
+    internal EosProcess Here { get; private set; } = null!;
+
+    internal EosProcess Far { get; } = new();
+
+    public async Task InitializeAsync()
+    {
+        if (GridFiles.Missing is not null)
+            return;
+        Files = new GridFiles();
+        Realm = new KerberosRealm(Files.Folder);
+        Here = new EosProcess { Environment = Realm.Environment };
+        Web = await WebServer.StartAsync();
+        SecureWeb = await WebServer.StartAsync(Files.Server);
+        Issuer = new MockIssuer(SecureWeb, "/atlas");
+        _ports = [.. FreePort.Take(2)];
+        await Realm.StartAsync();
+        await Realm.AddServiceAsync("host/localhost");
+        var keytab = await Realm.AddServiceAsync("HTTP/localhost");
+        await Task.WhenAll(
+            StartAsync(
+                Here,
+                _ports[0],
+                $"eos.root.authentication.krb5-keytab={keytab}",
+                "eos.grid.copy.marker-interval=100ms",
+                "eos.grid.copy.max-running=2"
+            ),
+            StartAsync(Far, _ports[1], "eos.dav.at-http-ports=on"),
+            Files.MakeProxyAsync("proxy", "-fqan /atlas/Role=production/Capability=NULL -fqan /atlas")
+        );
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Far.DisposeAsync();
+        if (GridFiles.Missing is not null)
+            return;
+        await Here.DisposeAsync();
+        await Web.DisposeAsync();
+        await SecureWeb.DisposeAsync();
+        Realm.Dispose();
+        Files.Dispose();
+    }
+
+    /// <summary>The examples below a heading of the manual's page, with the address of this issuer.</summary>
+    internal IEnumerable<string> ExamplesOf(string heading) =>
+        File.ReadLines(RepositoryFile.Path("docs/grid.md"))
+            .SkipWhile(line => line.TrimStart('#', ' ') != heading)
+            .Skip(1)
+            .TakeWhile(line => !line.StartsWith('#'))
+            .Where(line => line.StartsWith("    ", StringComparison.Ordinal))
+            .Select(line => line.Trim().Replace("https://iam.example.org", Issuer.Url));
+
+    /// <summary>
+    /// Runs lines of bash in a folder of their own, as the user with the proxy. `status` and `has` test what curl gets.
+    /// </summary>
+    internal async Task<string> RunAsync(string script, params (string, string?)[] more)
+    {
+        using var folder = new TemporaryFolder();
+        var functions = """
+            status() { got=$(curl -sSL -o body -D head -w '%{http_code}' "${@:2}"); cat body >&2; [ $got = $1 ]; }
+            has() { grep -qi -- "$1" head body; }
+            fails() { ! "$@"; }
+            ask() { status $1 -H 'Content-Type: application/macaroon-request' -d "${@:2}"; }
+            echo grid > f
+            """;
+        var outcome = await Child.RunAsync(
+            "/bin/bash",
+            ["-exo", "pipefail", "-c", $"cd '{folder.Path}'\n{functions}\n{script}"],
+            [.. Variables, ("HOME", folder.Path), .. more]
+        );
+        Assert.True(outcome.Code == 0, $"{outcome}\n{Here.Log}\n{Far.Log}");
+        return outcome.Output;
+    }
+
+    internal static async Task<string> SayAsync(EosProcess node, string line)
+    {
+        var words = Examples.WordsOf($"eos {line}");
+        return (await node.CliAsync([.. words])).MustBe(Errno.None, "").Output.Trim();
+    }
+
+    private (string, string?)[] Variables =>
+        [
+            ("HERE", $"https://localhost:{_ports[0]}/eos/dev/atlas"),
+            ("FAR", $"https://localhost:{_ports[1]}/eos/dev/atlas"),
+            ("PLAIN", $"http://{Here.Status.Http}/eos/dev/atlas"),
+            ("DAVS", $"https://localhost:{Here.Status.Values["davs"].Split(':')[1]}/eos/dev/atlas"),
+            ("ROOTS", $"roots://localhost:{Here.Status.Values["root"].Split(':')[1]}//eos/dev/atlas"),
+            ("WEB", Web.Url),
+            ("SECURE_WEB", SecureWeb.Url),
+            ("TOKEN", Issuer.Sign("storage.read:/ storage.modify:/")),
+            ("X509_USER_PROXY", Files.Of("proxy")),
+            ("X509_CERT_DIR", Files.Authorities),
+            ("CURL_CA_BUNDLE", Directory.GetFiles(Files.Authorities).Single()),
+            ("GFAL_PYTHONBIN", "/usr/bin/python3"),
+            ("BEARER_TOKEN", null),
+            ("no_proxy", "*"),
+            ("http_proxy", null),
+            ("https_proxy", null),
+            .. Realm.Environment,
+        ];
+
+    private async Task StartAsync(EosProcess node, int port, params string[] more)
+    {
+        string[] settings =
+        [
+            "eos.http.enable-ssl=on",
+            $"eos.http.ssl.port={port}",
+            "eos.dav.ssl-port=0",
+            $"eos.http.ssl.certificate.path={Files.Of("server.p12")}",
+            "eos.http.ssl.certificate.password=word",
+            $"eos.http.ssl.authorities={Files.Authorities}",
+            $"eos.grid.voms-folder={Files.VomsFolder}",
+            $"eos.grid.issuers=[\"{Issuer.Url} /eos/dev/atlas\"]",
+            "eos.root.authentication.order=[ztn, krb5, gsi, host]",
+            .. more,
+        ];
+        await node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", setting })]);
+        var setup = ExamplesOf("Set up a site").Concat(ExamplesOf("Tokens of issuers"));
+        foreach (var line in setup.Where(line => line.StartsWith("eos ", StringComparison.Ordinal)))
+            await SayAsync(node, line["eos ".Length..]);
+    }
+}
+
+[CollectionDefinition(GridSites.Name)]
+public sealed class GridCollection : ICollectionFixture<GridSites>;

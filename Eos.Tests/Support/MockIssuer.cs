@@ -1,0 +1,66 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+
+namespace Eos.Tests.Support;
+
+/// <summary>An issuer of tokens, whose configuration and keys a <see cref="WebServer"/> has below a path.</summary>
+internal sealed class MockIssuer
+{
+    private readonly WebServer _server;
+    private readonly string _path;
+    private ECDsa _key = null!;
+    private int _keyNumber;
+
+    public MockIssuer(WebServer server, string path)
+    {
+        _server = server;
+        _path = path;
+        server.Files[$"{path}/.well-known/openid-configuration"] = Json(new { issuer = Url, jwks_uri = $"{Url}/keys" });
+        ChangeKey();
+    }
+
+    public string Url => _server.Url + _path;
+
+    /// <summary>The issuer has only a new key from now on.</summary>
+    public void ChangeKey()
+    {
+        _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var point = _key.ExportParameters(includePrivateParameters: false).Q;
+        var key = new
+        {
+            kty = "EC",
+            crv = "P-256",
+            kid = $"key{++_keyNumber}",
+            x = Base64Url.EncodeToString(point.X),
+            y = Base64Url.EncodeToString(point.Y),
+        };
+        _server.Files[$"{_path}/keys"] = Json(new { keys = new[] { key } });
+    }
+
+    /// <summary>A token of the WLCG's profile for an hour.</summary>
+    /// <param name="changes">Other claims; null takes one away.</param>
+    public string Sign(string scope, params (string Name, object? Value)[] changes)
+    {
+        var claims = new Dictionary<string, object?>
+        {
+            ["iss"] = Url,
+            ["sub"] = "ann",
+            ["aud"] = "https://wlcg.cern.ch/jwt/v1/any",
+            ["exp"] = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds(),
+            ["wlcg.ver"] = "1.0",
+            ["scope"] = scope,
+        };
+        foreach (var (name, value) in changes)
+            claims[name] = value;
+        var head = Part(new { alg = "ES256", kid = $"key{_keyNumber}" });
+        var signed = $"{head}.{Part(claims.Where(claim => claim.Value is not null).ToDictionary())}";
+        var signature = _key.SignData(Encoding.ASCII.GetBytes(signed), HashAlgorithmName.SHA256);
+        return $"{signed}.{Base64Url.EncodeToString(signature)}";
+    }
+
+    public static string Part(object value) => Base64Url.EncodeToString(Json(value));
+
+    private static byte[] Json(object value) => JsonSerializer.SerializeToUtf8Bytes(value);
+}

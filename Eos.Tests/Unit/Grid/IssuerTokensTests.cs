@@ -1,0 +1,133 @@
+using System.Buffers.Text;
+using Eos.Host.Authentication;
+using Eos.Host.XRootD;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Eos.Tests.Unit.Grid;
+
+/// <summary>Tokens of an issuer that a web server of the test stands for.</summary>
+public sealed class IssuerTokensTests : IAsyncLifetime, IClock
+{
+    private readonly TemporaryFolder _folder = new();
+    private WebServer _server = null!;
+    private MockIssuer _issuer = null!;
+    private IssuerTokens _tokens = null!;
+
+    public Instant Now { get; private set; } = SystemClock.Instance.Now;
+
+    public async Task InitializeAsync()
+    {
+        _server = await WebServer.StartAsync(new GridAuthority(_folder.Path).Sign("localhost"));
+        _issuer = new MockIssuer(_server, "/known");
+        _tokens = TokensTrusting(_folder.Path);
+    }
+
+    public async Task DisposeAsync()
+    {
+        _tokens.Dispose();
+        await _server.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_token_counts_only_if_all_its_claims_do()
+    {
+        var token = _issuer.Sign("storage.read:/", ("wlcg.groups", new List<string> { "/a", "/b" }));
+        var parts = token.Split('.');
+        var wider = _issuer.Sign("storage.modify:/").Split('.')[1];
+
+        var identity = await _tokens.VerifyAsync(token, default);
+
+        var expected = new Endorsement("/a\n/b")
+        {
+            Issuer = _issuer.Url,
+            Directory = "/eos/d",
+            Scope = "storage.read:/",
+        };
+        Assert.Equal((Proof.Issuer, "ann", expected), (identity.Proof, identity.Name, identity.Endorsement));
+        await RefusedAsync(Errno.AccessDenied, $"{parts[0]}.{wider}.{parts[2]}");
+        await RefusedAsync(Errno.AccessDenied, $"{MockIssuer.Part(new { alg = "none" })}.{parts[1]}.");
+        await RefusedAsync(Errno.AccessDenied, _issuer.Sign("", ("aud", "another site")));
+        await RefusedAsync(Errno.AccessDenied, _issuer.Sign("", ("aud", null)));
+        await RefusedAsync(Errno.AccessDenied, _issuer.Sign("", ("wlcg.ver", "2.0")));
+        await RefusedAsync(Errno.AccessDenied, new MockIssuer(_server, "/other").Sign(""));
+        await RefusedAsync(Errno.KeyExpired, _issuer.Sign("", ("exp", Now.Seconds)));
+        await RefusedAsync(Errno.KeyExpired, _issuer.Sign("", ("exp", null)));
+        await RefusedAsync(Errno.KeyExpired, _issuer.Sign("", ("nbf", Now.Seconds + 600)));
+        await RefusedAsync(Errno.Invalid, _issuer.Sign(new string('x', 8192)));
+        Assert.Equal(
+            ["/known/.well-known/openid-configuration", "/known/keys"],
+            _server.Requests.Select(one => one.Path)
+        );
+    }
+
+    [Fact]
+    public async Task A_new_key_is_found_and_known_keys_outlast_an_outage_for_their_life()
+    {
+        var year = ("exp", (object?)(Now.Seconds + 365 * 86_400));
+        var old = _issuer.Sign("", year);
+        await _tokens.VerifyAsync(old, default);
+        _issuer.ChangeKey();
+        var fresh = _issuer.Sign("", year);
+
+        await RefusedAsync(Errno.AccessDenied, fresh);
+        Now += TimeSpan.FromSeconds(10);
+        await _tokens.VerifyAsync(fresh, default);
+        await RefusedAsync(Errno.AccessDenied, old);
+
+        _server.Files["/known/keys"] = "<html>down</html>"u8.ToArray();
+        Now += TimeSpan.FromDays(3);
+        await _tokens.VerifyAsync(fresh, default);
+        Now += TimeSpan.FromDays(1);
+        await RefusedAsync(Errno.TryAgain, fresh);
+    }
+
+    [Fact]
+    public async Task No_keys_are_taken_from_a_server_that_no_authority_knows()
+    {
+        _tokens.Dispose();
+        _tokens = TokensTrusting("");
+
+        await RefusedAsync(Errno.TryAgain, _issuer.Sign(""));
+    }
+
+    [Fact]
+    public async Task Damaged_tokens_are_refused()
+    {
+        var token = _issuer.Sign("storage.read:/", ("nbf", 1), ("wlcg.groups", new List<string> { "/a" }));
+        var parts = token.Split('.');
+        var chance = new Random(1);
+        for (var round = 0; round < 2000; round++)
+        {
+            var at = chance.Next(2);
+            var json = System.Text.Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[at]));
+            var damaged = parts.ToArray();
+            damaged[at] =
+                round % 4 == 0
+                    ? Fuzz.Damage(parts[at], chance)
+                    : Base64Url.EncodeToString(System.Text.Encoding.UTF8.GetBytes(Fuzz.Damage(json, chance)));
+            if (damaged[at] != parts[at])
+                await Assert.ThrowsAsync<EosException>(() => _tokens.VerifyAsync(string.Join('.', damaged), default));
+        }
+    }
+
+    private IssuerTokens TokensTrusting(string authorities)
+    {
+        var usual = GridSettings.From(new Settings(Settings.Reference, "eos.grid"));
+        return new IssuerTokens(
+            usual with
+            {
+                Issuers = [new(_issuer.Url, "/eos/d")],
+            },
+            (_, shown, sent, errors) => new SourceAuthorities(authorities).Trust(shown, sent, errors),
+            this,
+            NullLogger.Instance
+        );
+    }
+
+    private async Task RefusedAsync(Errno why, string token) =>
+        Assert.Equal(why, (await Assert.ThrowsAsync<EosException>(() => _tokens.VerifyAsync(token, default))).Why);
+}

@@ -1,0 +1,74 @@
+using System.Security.Cryptography.X509Certificates;
+using Eos.Host.Authentication;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Eos.Tests.Unit.Grid;
+
+/// <summary>Attributes in proxies that the programs of VOMS have made.</summary>
+public sealed class VomsTests : IDisposable, IClock
+{
+    private readonly GridFiles _files = new();
+
+    public Instant Now => SystemClock.Instance.Now + Ahead;
+
+    private TimeSpan Ahead { get; set; }
+
+    public void Dispose() => _files.Dispose();
+
+    [GridFact]
+    public async Task Attributes_count_only_from_a_listed_server_for_their_holder_and_their_time()
+    {
+        using var elsewhere = new TemporaryFolder();
+        _files.Write("forged", new GridAuthority(elsewhere.Path).Sign("voms"));
+        var genuine = await ProxyAsync("-fqan /atlas/Role=pilot -fqan /atlas -vomslife 1");
+
+        Assert.Equal(["/atlas/Role=pilot", "/atlas"], Read(genuine));
+        Assert.Empty(Read(await ProxyAsync("-fqan /atlas", signer: "ann")));
+        Assert.Empty(Read(await ProxyAsync("-fqan /atlas", signer: "forged")));
+        Assert.Empty(Read(await ProxyAsync("-fqan /atlas -fqan /cms")));
+        Assert.Empty(Read(await ProxyAsync("-fqan /atlas -target elsewhere")));
+        Assert.Empty(Signers.AttributesOf(_files.Authority.Sign("Ann Lee").Certificate, genuine));
+        Ahead = TimeSpan.FromMinutes(61);
+        Assert.Empty(Read(genuine));
+    }
+
+    [GridFact]
+    public async Task Damaged_attributes_are_the_genuine_ones_or_none()
+    {
+        var proxy = await ProxyAsync("-fqan /atlas");
+        var genuine = proxy[0].Extensions[VomsCertificate.Extension]!.RawData;
+        var signers = Signers;
+        var chance = new Random(1);
+        var refused = 0;
+        for (var round = 0; round < 500; round++)
+        {
+            var damaged = new X509Extension(VomsCertificate.Extension, Fuzz.Damage(genuine, chance), false);
+            var attributes = signers.AttributesOf(proxy[1], damaged);
+
+            Assert.True(attributes is [] or ["/atlas"], $"round {round}");
+            refused += attributes is [] ? 1 : 0;
+        }
+        Assert.InRange(refused, 450, 500);
+    }
+
+    [Theory]
+    [InlineData("/atlas/Role=pilot/Capability=NULL\n/atlas/de", "/atlas:pilot /atlas: /atlas /atlas/de: /atlas/de")]
+    [InlineData("/atlas/de/Role=NULL/Capability=NULL", "/atlas/de: /atlas/de")]
+    public void Rules_are_tried_in_the_order_of_the_attributes(string attributes, string patterns) =>
+        Assert.Equal(patterns.Split(' '), new Endorsement(attributes).RulesFor("/CN=Ann").Select(rule => rule.Pattern));
+
+    private VomsSigners Signers =>
+        new(_files.VomsFolder, new ClientAuthorities(_files.Authorities, this), this, NullLogger.Instance);
+
+    private IReadOnlyList<string> Read(X509Certificate2Collection proxy) => Signers.AttributesOf(proxy[1], proxy);
+
+    private async Task<X509Certificate2Collection> ProxyAsync(string options, string signer = "voms")
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPemFile(await _files.MakeProxyAsync("proxy", options, signer));
+        return all;
+    }
+}

@@ -1,0 +1,88 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Rights;
+
+/// <summary>Requests as the ports send them for each way of login, with the rules that make a user of it.</summary>
+internal static class Logins
+{
+    private const string Issuer = "https://issuer.example.org";
+    private const uint Group = 77;
+
+    /// <summary>The ways that give all rights of their user.</summary>
+    public static readonly string[] Whole = ["https", "gsi", "voms", "krb5", "password"];
+
+    public static Head By(string way, RightsWorld world, uint uid) =>
+        way switch
+        {
+            "https" => Mapped(world, uid, "https", "/CN=Ann", Proof.Certificate, "/CN=Ann", null),
+            "gsi" => Mapped(world, uid, "gsi", "/CN=Ann", Proof.Proxy, "/CN=Ann", null),
+            "voms" => Mapped(world, uid, "voms", "/vo:", Proof.Certificate, "/CN=Ann", new("/vo/Role=NULL")),
+            "krb5" => Mapped(world, uid, "krb5", "ann", Proof.Kerberos, "ann", null),
+            _ => WithPassword(world, uid),
+        };
+
+    /// <summary>With all activities.</summary>
+    public static Head WithMacaroon(RightsWorld world, uint uid, string path) =>
+        AtDoor(world, Claim.Nobody with { Token = Macaroon(world, uid, path) });
+
+    /// <summary>With all scopes.</summary>
+    public static Head WithIssuersToken(RightsWorld world, uint uid, string path) =>
+        WithScopes(world, uid, $"storage.read:{path["/eos".Length..]} storage.modify:{path["/eos".Length..]}");
+
+    /// <param name="scope">Its paths begin at `/eos`.</param>
+    public static Head WithScopes(RightsWorld world, uint uid, string scope)
+    {
+        var token = new Endorsement("")
+        {
+            Issuer = Issuer,
+            Directory = "/eos",
+            Scope = scope,
+        };
+        return Mapped(world, uid, "oauth2", Issuer, Proof.Issuer, "ann", token);
+    }
+
+    public static string Macaroon(RightsWorld world, uint uid, string path, params string[] caveats)
+    {
+        var seconds = NoOptions.Add("seconds", "60");
+        var answer = world.Eos.Do(h => new Administer(h, "macaroon", "", [path, .. caveats], seconds), uid);
+        return Assert.IsType<Report>(answer).Records[0].Pairs[0].Value;
+    }
+
+    public static Head AtDoor(RightsWorld world, Claim claim) =>
+        world.Eos.Head() with
+        {
+            Claim = claim with { Door = "https" },
+        };
+
+    private static Head WithPassword(RightsWorld world, uint uid)
+    {
+        var password = Passwords.Create();
+        var options = NoOptions.Add("id", Passwords.IdOf(password)).Add("digest", Passwords.DigestOf(password));
+        Assert.IsType<Report>(world.Eos.Do(h => new Administer(h, "password", "new", ["label"], options), uid));
+        return AtDoor(world, Claim.Nobody with { Login = $"{uid}:{password}" });
+    }
+
+    private static Head Mapped(
+        RightsWorld world,
+        uint uid,
+        string protocol,
+        string pattern,
+        Proof proof,
+        string name,
+        Endorsement? endorsement
+    )
+    {
+        var eos = world.Eos;
+        eos.Instance.Set(VidBook.Section, $"{protocol}:\"{pattern}\":uid", $"{uid}");
+        eos.Instance.Set(VidBook.Section, $"{protocol}:\"{pattern}\":gid", $"{Group}");
+        var ticket = new Ticket(proof, 99, 99, name, "h", eos.Now + TimeSpan.FromMinutes(1))
+        {
+            Endorsement = endorsement,
+        };
+        var signed = SignedTicket.Sign(ticket, SignedTicket.KeyOf(eos.Facts.SigningKeys()!.Current));
+        return AtDoor(world, Claim.Nobody with { Ticket = signed });
+    }
+}
