@@ -4,11 +4,18 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Who may vouch for the source of a third-party copy: authorities of the system and of the grid.</summary>
+/// <summary>Who may vouch for another server: authorities of the system and of the grid.</summary>
 /// <param name="configured">The node's own file or folder of authorities; empty: none.</param>
 internal sealed class SourceAuthorities(string configured)
 {
     private const string UsualFolder = "/etc/grid-security/certificates";
+
+    /// <summary>A folder of the grid has a thousand files: they are not read for each copy.</summary>
+    private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _reading = new();
+    private X509Certificate2Collection _known = [];
+    private long _until;
 
     /// <summary>Whether the certificate has the server's name, is valid now, and comes from an authority.</summary>
     public bool Trust(X509Certificate? certificate, X509Chain? sent, SslPolicyErrors errors)
@@ -18,10 +25,25 @@ internal sealed class SourceAuthorities(string configured)
         using var chain = new X509Chain();
         chain.ChainPolicy = sent?.ChainPolicy.Clone() ?? chain.ChainPolicy;
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        string[] places = [configured, Environment.GetEnvironmentVariable("X509_CERT_DIR") ?? UsualFolder];
-        foreach (var file in places.SelectMany(place => Directory.Exists(place) ? Directory.GetFiles(place) : [place]))
-            Import(file, chain.ChainPolicy.CustomTrustStore);
+        chain.ChainPolicy.CustomTrustStore.AddRange(Newest());
         return chain.Build(shown);
+    }
+
+    private X509Certificate2Collection Newest()
+    {
+        lock (_reading)
+        {
+            if (Environment.TickCount64 < _until)
+                return _known;
+            _known = [];
+            string[] places = [configured, Environment.GetEnvironmentVariable("X509_CERT_DIR") ?? UsualFolder];
+            foreach (
+                var file in places.SelectMany(place => Directory.Exists(place) ? Directory.GetFiles(place) : [place])
+            )
+                Import(file, _known);
+            _until = Environment.TickCount64 + (long)Life.TotalMilliseconds;
+            return _known;
+        }
     }
 
     private static void Import(string file, X509Certificate2Collection into)

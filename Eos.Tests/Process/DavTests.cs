@@ -170,6 +170,59 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
+    public async Task A_move_that_is_refused_late_leaves_the_tree_at_its_destination_and_its_source()
+    {
+        foreach (var path in (string[])["late", "late/node", "late/plain", "late/old", "late/old/in"])
+            await _dav.MustAsync(201, "MKCOL", path);
+        await _dav.MustAsync(201, "PUT", "late/old/in/f", "old");
+        await MustAsync("quota set -u 99 -v 1G -p /eos/dev/late/node");
+
+        await _dav.MustAsync(403, "MOVE", "late/node", null, To("late/old"));
+        await MustAsync("chmod 555 /eos/dev/late/old/in");
+        await _dav.MustAsync(403, "MOVE", "late/plain", null, To("late/old"));
+
+        Assert.Equal("old", await _dav.ReadAsync("late/old/in/f"));
+        Assert.Equal(["node/", "old/", "plain/"], await _dav.ListAsync("late"));
+        await MustAsync("chmod 777 /eos/dev/late/old/in");
+        await _dav.MustAsync(204, "MOVE", "late/plain", null, To("late/old"));
+        Assert.Equal(["node/", "old/"], await _dav.ListAsync("late"));
+        Assert.Empty(await _dav.ListAsync("late/old"));
+    }
+
+    [Fact]
+    public async Task A_copy_that_may_not_overwrite_changes_nothing_and_a_list_has_neither_versions_nor_parts()
+    {
+        await _dav.MustAsync(201, "MKCOL", "shown");
+        await MustAsync("attr set sys.versioning=2 /eos/dev/shown");
+        foreach (var (name, text) in new[] { ("f", "first"), ("f", "second"), ("g", "other") })
+            await _dav.MustAsync(201, "PUT", $"shown/{name}", text);
+        await _dav.MustAsync(201, "PUT", "shown/h-chunking-1-2-0", "part", "OC-Chunked: 1");
+
+        await _http.MustAsync(412, "COPY", "shown/g", null, To("shown/f"), "Overwrite: F");
+
+        Assert.Equal("second", await _dav.ReadAsync("shown/f"));
+        Assert.Matches(@"(?s)\.sys\.a#.*\.sys\.v#", (await CliAsync("ls -a /eos/dev/shown")).Output);
+        Assert.Equal(["f", "g"], await _http.ListAsync("shown"));
+    }
+
+    [XRootDFact]
+    public async Task A_lock_holds_against_clients_of_root()
+    {
+        var tools = new XRootDTools(one.Node.Status.Values["root"]);
+        await _dav.MustAsync(201, "PUT", "held", "first");
+        var held = await _dav.LockAsync(200, "held");
+        string[] upload = ["-f", RepositoryFile.Path("README.md"), tools.Url("/eos/dev/held")];
+
+        Assert.Contains("locked by a WebDAV client", (await tools.TryCopyAsync(upload)).Error);
+        Assert.StartsWith("[3", await tools.AskAsync("rm", "/eos/dev/held"));
+        Assert.StartsWith("[3", await tools.AskAsync("mv", "/eos/dev/held", "/eos/dev/taken"));
+        Assert.Equal("first", await tools.AskAsync("cat", "/eos/dev/held"));
+
+        await UnlockAsync("held", held);
+        await tools.CopyAsync(upload);
+    }
+
+    [Fact]
     public async Task The_port_that_redirects_removes_a_tree_only_when_it_is_asked_to()
     {
         await _http.MustAsync(201, "MKCOL", "tree");

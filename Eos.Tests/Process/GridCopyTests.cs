@@ -44,6 +44,18 @@ public sealed class GridCopyTests(GridSites grid)
         );
 
     [GridFact]
+    public Task Gfal2_manages_names_with_a_proxy() =>
+        RunAsync(
+            """
+            gfal-mkdir -p $HERE/names/a/b; gfal-copy f $HERE/names/a/b/f
+            gfal-rename $HERE/names/a/b/f $HERE/names/g
+            [ "$(gfal-ls $HERE/names | xargs)" = "a g" ]; gfal-stat $HERE/names/g | grep 'Size: 5'
+            gfal-copy -r $HERE/names tree; cmp f tree/g
+            gfal-rm -r $HERE/names; own 404 $HERE/names
+            """
+        );
+
+    [GridFact]
     public Task The_port_of_WebDAV_with_TLS_redirects_nothing_nor_does_a_port_of_HTTPS_that_is_set_so() =>
         RunAsync(
             """
@@ -98,8 +110,16 @@ public sealed class GridCopyTests(GridSites grid)
                 ? http.Request.Body.CopyToAsync(Stream.Null)
                 : AnswerAsync(http, "adler32=00000002");
 
+        grid.Web.Pages["/leaves"] = async http =>
+        {
+            await http.Request.Body.ReadExactlyAsync(new byte[1]);
+            http.Abort();
+        };
+
         return RunAsync(
             """
+            head -c 20000000 /dev/zero > large; own 201 -T large $HERE/large
+            copy 202 -H "Destination: $WEB/leaves" $HERE/large; ends 'failure: the destination'
             own 412 -T f -H 'Repr-Digest: adler32=:AAAAAQ==:' $HERE/kept; own 404 $HERE/kept
             own 201 -T f -H 'Repr-Digest: adler32=:Bd0BsQ==:' $HERE/kept
             copy 202 -H "Source: $WEB/damaged" $HERE/kept; ends 'failure: checksum mismatch'

@@ -33,10 +33,11 @@ internal sealed class GridFiles : IDisposable
 
     public static string? Missing =>
         Child.Missing(
-            "needs the programs of gfal2, VOMS, XRootD and Kerberos that .ci/run installs",
+            "needs the programs of gfal2, VOMS, XRootD, rclone and Kerberos that .ci/run installs",
             "gfal-copy",
             "voms-proxy-fake",
             "xrdcp",
+            "rclone",
             KerberosRealm.Server
         );
 

@@ -103,11 +103,34 @@ internal static class DavTrees
         {
             await call.Client.RenameOverAsync(call.Name, to, call.Cancel);
         }
-        catch (EosException inTheWay)
-            when (inTheWay.Why is Errno.IsADirectory or Errno.NotADirectory or Errno.NotEmpty or Errno.Exists)
+        catch (EosException inTheWay) when (inTheWay.Why == Errno.NotEmpty)
+        {
+            await MoveOverTreeAsync(call, to);
+        }
+        catch (EosException inTheWay) when (inTheWay.Why is Errno.IsADirectory or Errno.NotADirectory or Errno.Exists)
         {
             await RemoveAsync(call, to);
             await call.Client.RenameAsync(call.Name, to, overwrite: false, call.Cancel);
+        }
+    }
+
+    /// <summary>
+    /// Only a move shows whether a directory can be moved. So it goes beside the tree before that is removed, and back
+    /// if the tree stays. Neither rename is given up for a client that has left.
+    /// </summary>
+    private static async Task MoveOverTreeAsync(NamespaceCall call, string to)
+    {
+        var beside = NamespaceCall.Join(NamespaceCall.ParentOf(to), $"moving-{Guid.NewGuid():n}");
+        var next = call.Name;
+        await call.Client.RenameAsync(call.Name, beside, overwrite: false, CancellationToken.None);
+        try
+        {
+            await RemoveAsync(call, to);
+            next = to;
+        }
+        finally
+        {
+            await call.Client.RenameAsync(beside, next, overwrite: false, CancellationToken.None);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text;
 using Eos.Host.Authentication;
 using Eos.Host.XRootD;
 using Eos.Identity;
@@ -103,15 +104,46 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
         for (var round = 0; round < 2000; round++)
         {
             var at = chance.Next(2);
-            var json = System.Text.Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[at]));
+            var json = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[at]));
             var damaged = parts.ToArray();
             damaged[at] =
                 round % 4 == 0
                     ? Fuzz.Damage(parts[at], chance)
-                    : Base64Url.EncodeToString(System.Text.Encoding.UTF8.GetBytes(Fuzz.Damage(json, chance)));
+                    : Base64Url.EncodeToString(Encoding.UTF8.GetBytes(Fuzz.Damage(json, chance)));
             if (damaged[at] != parts[at])
                 await Assert.ThrowsAsync<EosException>(() => _tokens.VerifyAsync(string.Join('.', damaged), default));
         }
+    }
+
+    [Fact]
+    public async Task Damaged_keys_of_an_issuer_serve_or_give_a_refusal()
+    {
+        var token = _issuer.Sign("", ("exp", Now.Seconds + 10_000 * 86_400));
+        var chance = new Random(1);
+        var keys = Encoding.UTF8.GetString(_server.Files["/known/keys"]);
+        for (var round = 0; round < 300; round++)
+        {
+            _server.Files["/known/keys"] = Encoding.UTF8.GetBytes(Fuzz.Damage(keys, chance));
+            Now += TimeSpan.FromDays(5);
+
+            var failure = await Record.ExceptionAsync(() => _tokens.VerifyAsync(token, default));
+
+            Assert.True(failure is null or EosException, $"{failure}");
+        }
+    }
+
+    [Theory]
+    [InlineData("null")]
+    [InlineData("[]")]
+    [InlineData("""{"issuer":"another","jwks_uri":"URL/keys"}""")]
+    [InlineData("""{"issuer":"URL","jwks_uri":7}""")]
+    public async Task A_configuration_that_is_not_the_issuers_gives_no_keys(string page)
+    {
+        _server.Files["/known/.well-known/openid-configuration"] = Encoding.UTF8.GetBytes(
+            page.Replace("URL", _issuer.Url)
+        );
+
+        await RefusedAsync(Errno.TryAgain, _issuer.Sign(""));
     }
 
     private IssuerTokens TokensTrusting(string authorities)

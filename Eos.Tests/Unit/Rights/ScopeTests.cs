@@ -26,6 +26,7 @@ public sealed class ScopeTests
         ["rename"] = h => new Rename(h, $"{D}/two", $"{D}/new", true),
         ["displace"] = h => new Rename(h, $"{D}/two", $"{D}/f", true),
         ["remove"] = h => new RemoveFile(h, $"{D}/two"),
+        ["stage"] = h => new WorkflowProtocol.Prepare(h, $"{D}/two", TapeStep.Stage, "request"),
         ["chmod"] = h => new ChangeMode(h, $"{D}/two", 0x180),
     };
 
@@ -39,6 +40,7 @@ public sealed class ScopeTests
     [InlineData("DELETE", "stat remove")]
     [InlineData("MANAGE", "stat mkdir rename")]
     [InlineData("UPDATE_METADATA", "stat chmod")]
+    [InlineData("STAGE", "stat stage")]
     [InlineData("UPLOAD,DELETE", "stat create replace update truncate mkdir remove")]
     [InlineData("MANAGE,DELETE", "stat mkdir rename displace remove")]
     public void An_activity_allows_its_requests_and_no_others(string activities, string allowed) =>
@@ -46,6 +48,7 @@ public sealed class ScopeTests
 
     [Theory]
     [InlineData("storage.read:/dev/d", "stat list read")]
+    [InlineData("storage.stage:/dev/d", "stat stage")]
     [InlineData("read:/", "stat list read")]
     [InlineData("storage.create:/dev/d", "stat create mkdir rename")]
     [InlineData("storage.modify:/dev", "stat create replace update truncate mkdir rename displace remove chmod")]
@@ -169,10 +172,17 @@ public sealed class ScopeTests
         string.Join(
             ' ',
             from request in Requests
-            let world = new RightsWorld()
+            let world = WithRightToStage()
             where world.Eos.Do(request.Value(bearer(world))) is not Refused
             select request.Key
         );
+
+    private static RightsWorld WithRightToStage()
+    {
+        var world = new RightsWorld();
+        world.Eos.Must(h => new EditAcl(h, D, $"u:{Owner}=p", false, null));
+        return world;
+    }
 
     private static Head Bearer(RightsWorld world, string text) =>
         Logins.AtDoor(world, Claim.Nobody with { Token = text });
