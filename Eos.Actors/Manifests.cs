@@ -29,6 +29,7 @@ public static class Manifests
         .. GhostWire.Manifests,
         ChangeTape.Manifest,
         TakeVersion.Manifest,
+        .. KeyCommands.Manifests,
         .. QuotaStore.Manifests,
         .. MoveWire.Manifests,
         .. DetachedWire.Manifests,

@@ -11,6 +11,7 @@ public static class AdminTable
     {
         ConfigVerbs.All,
         MapVerbs.All,
+        AccessKeyVerbs.All,
         QuotaVerbs.All,
         RouteVerbs.All,
         VidVerbs.All,

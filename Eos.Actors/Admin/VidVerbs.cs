@@ -23,6 +23,7 @@ internal static class VidVerbs
         "https",
         "sss",
         "unix",
+        "s3",
         "tident",
         "voms",
         "grpc",

@@ -11,6 +11,7 @@ public static class ClientMessages
         .. GatewayWire.Manifests,
         .. GatewayEntryWire.Manifests,
         .. HandleProtocol.Manifests,
+        .. KeyWire.Manifests,
         .. WorkflowProtocol.Manifests,
         .. GatewayOwnershipWire.Manifests,
         .. AdminWire.Manifests,

@@ -84,6 +84,9 @@ public static partial class GatewayProtocol
         /// <summary>Only asks whether the caller may: answered <see cref="Done"/>, and nothing is opened.</summary>
         internal bool IsTrial { get; init; }
 
+        /// <summary>Filesystems to prefer. A join takes no others: EXDEV.</summary>
+        internal ImmutableArray<FsId> Beside { get; init; } = [];
+
         string IRequest.Command => "OpenWrite";
     }
 
@@ -108,6 +111,9 @@ public static partial class GatewayProtocol
 
         /// <summary>The same, but only what the client itself syncs or closes is kept.</summary>
         HandleAllOrNothing = 2,
+
+        /// <summary>One transfer that names files, whose bytes each place puts together on its own disk.</summary>
+        Join = 3,
     }
 
     // queries

@@ -71,6 +71,7 @@ public static partial class GatewayWire
                     w.Optional(8, m.Replaces?.Value);
                     w.Optional(9, m.Mode);
                     w.UInt(10, (ulong)m.Opening);
+                    w.Filesystems(21, m.Beside);
                     w.Flag(20, m.IsTrial);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
@@ -80,6 +81,7 @@ public static partial class GatewayWire
                     Replaces = FileOf(r, 8),
                     Mode = (uint?)r.Optional(9),
                     Opening = (Opening)r.UInt(10),
+                    Beside = r.Filesystems(21),
                     IsTrial = r.Flag(20),
                 }
             ),

@@ -163,6 +163,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                 Replaces = options.Replaces,
                 Mode = options.Mode,
                 Opening = options.Opening,
+                Beside = options.Beside,
             },
             cancel
         );
@@ -199,7 +200,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     )
     {
         var wanted = options ?? new PutOptions();
-        var again = new ReplayStream(source, link.Transfer.Replay);
+        var again = new ReplayStream(source, wanted.Replay ?? link.Transfer.Replay);
         if (wanted.Size is null && again.Left is { } left)
             wanted = wanted with { Size = (ulong)left };
         return await new Upload(this, _transfer.Value, _suspects.Value, link.Transfer).RunAsync(
@@ -348,6 +349,12 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     internal uint? Mode { get; init; }
 
     internal Opening Opening { get; init; }
+
+    /// <inheritdoc cref="OpenWrite.Beside"/>
+    internal ImmutableArray<FsId> Beside { get; init; } = [];
+
+    /// <summary>Bytes that are kept to be sent again; null: as the settings say.</summary>
+    internal long? Replay { get; init; }
 
     /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
     public FileId? Replaces { get; init; }

@@ -45,7 +45,8 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             try
             {
                 _tried.Add(redirect.File);
-                return await transfer.PutAsync(redirect, source, wanted.Size, progress, cancel);
+                var length = wanted.Opening == Opening.Join ? null : wanted.Size; // a join sends the names of its parts
+                return await transfer.PutAsync(redirect, source, length, progress, cancel);
             }
             catch (TransferFault fault)
             {

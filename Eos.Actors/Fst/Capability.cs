@@ -56,6 +56,9 @@ public sealed record Capability(
     /// <summary>A write: its bearer may not read the file.</summary>
     internal bool IsWriteOnly { get; init; }
 
+    /// <summary>A write: what comes are capabilities to read files, a line each. Each place has their bytes.</summary>
+    internal bool IsJoin { get; init; }
+
     /// <summary>No user waits for the bytes: a service moves them, and yields to users.</summary>
     internal bool IsBackground { get; init; }
 
@@ -111,6 +114,7 @@ public sealed record Capability(
         && IsConversion == other.IsConversion
         && Converts == other.Converts
         && IsWriteOnly == other.IsWriteOnly
+        && IsJoin == other.IsJoin
         && IsBackground == other.IsBackground
         && Allowed == other.Allowed
         && Handle == other.Handle

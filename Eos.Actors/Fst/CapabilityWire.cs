@@ -121,6 +121,7 @@ internal static class CapabilityWire
             w.Optional(16, c.Allowed);
             w.Part(17, Handle, c.Handle);
             w.Flag(30, c.IsBackground);
+            w.Flag(31, c.IsJoin);
             w.Part(24, Client, c.Client);
         },
         r => new Capability(
@@ -144,6 +145,7 @@ internal static class CapabilityWire
             Allowed = r.Optional(16),
             Handle = r.OptionalPart(17, Handle),
             IsBackground = r.Flag(30),
+            IsJoin = r.Flag(31),
             Client = r.OptionalPart(24, Client),
         }
     );

@@ -126,6 +126,12 @@ public interface IResumableUpload : IUpload
 {
     UploadProgress Progress { get; }
 
+    /// <summary>
+    /// The next bytes are those of a replica on this disk. Where its file system can, both share them: the writes that
+    /// follow then only sum them.
+    /// </summary>
+    internal void Share(IStoredBytes next) { }
+
     /// <summary>Writes down <see cref="Progress"/>, without a sync: it survives the process, not a power cut.</summary>
     void NoteProgress();
 

@@ -23,6 +23,7 @@ internal sealed class FolderUpload : IResumableUpload
     private long _reserved;
     private long _written;
     private long _writtenBack;
+    private long _shared;
     private DiskFault? _failure;
     private ProgressNote? _note;
     private bool _stays;
@@ -64,7 +65,8 @@ internal sealed class FolderUpload : IResumableUpload
             var end = offset + bytes.Length;
             if (end > _reserved)
                 ReserveAhead(end);
-            _handle.Write(bytes, offset);
+            if (end > _shared)
+                _handle.Write(bytes, offset);
             if (offset != _written)
                 throw new InvalidOperationException($"byte {_written} comes next, not {offset}");
             _summer.Append(bytes);
@@ -79,6 +81,13 @@ internal sealed class FolderUpload : IResumableUpload
             throw _failure = DiskFault.From(failure);
         }
     }
+
+    void IResumableUpload.Share(IStoredBytes next) =>
+        Attempt(() =>
+        {
+            if (next is StoredFile { Whole: { } bytes } && _handle.TryShare(bytes, _written))
+                _reserved = Math.Max(_reserved, _shared = _written + next.Length);
+        });
 
     public void Sync() => Attempt(_handle.Sync);
 

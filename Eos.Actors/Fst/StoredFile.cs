@@ -27,6 +27,9 @@ internal sealed class StoredFile(
 
     public long Length { get; } = handle.Length;
 
+    /// <summary>The one file that has all bytes; null: an update lies over them.</summary>
+    public IVolumeFile? Whole => basis is null ? handle : null;
+
     public int Read(Span<byte> into, long offset)
     {
         if (Head.Blocks is not { } blocks)

@@ -32,6 +32,7 @@ public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, s
             Proof.UnixSocket => "unix",
             Proof.Certificate => "https",
             Proof.Kerberos => "krb5",
+            Proof.AccessKey => "s3",
             Proof.Proxy => "gsi",
             Proof.Issuer => "oauth2",
             Proof.Password => "password",

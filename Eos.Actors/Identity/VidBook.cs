@@ -88,7 +88,7 @@ public sealed record VidBook
             ? ids.Uid is not NotEnabled
             : IsUsual(protocol);
 
-    private static bool IsUsual(string protocol) => protocol is "sss" or "unix" or "password";
+    private static bool IsUsual(string protocol) => protocol is "sss" or "unix" or "password" or "s3";
 
     /// <summary>The value of a row that switches a protocol off which is usually on.</summary>
     public const uint NotEnabled = uint.MaxValue;

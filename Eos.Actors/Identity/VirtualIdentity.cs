@@ -39,6 +39,9 @@ public enum Proof
 
     /// <summary>The bearer of a macaroon that the instance has issued.</summary>
     Macaroon = 12,
+
+    /// <summary>The holder of a key of S3, by a signature.</summary>
+    AccessKey = 13,
 }
 
 /// <summary>Who a request is run as: what permission depends on, and what is shown and logged of it.</summary>

@@ -16,6 +16,7 @@ public sealed class ChecksumJoiner(ChecksumType type)
         ChecksumType.Crc32 => new CrcField(0xedb8_8320, 32),
         ChecksumType.Crc32C => new CrcField(0x82f6_3b78, 32),
         ChecksumType.Crc64 => new CrcField(0xc96c_5795_d787_0f42, 64),
+        ChecksumStream.Crc64Nvme => new CrcField(0x9a6c_9329_ac4b_c9b5, 64),
         _ => default,
     };
 

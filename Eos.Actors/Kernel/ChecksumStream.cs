@@ -15,6 +15,9 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
     /// <summary>SHA-512: digests of HTTP may have it, no layout does, so it is none of the enumeration.</summary>
     public const ChecksumType Sha512 = (ChecksumType)512;
 
+    /// <summary>CRC-64/NVME: the same for objects of S3.</summary>
+    internal const ChecksumType Crc64Nvme = (ChecksumType)513;
+
     /// <summary>The algorithm.</summary>
     public ChecksumType Type { get; } = type;
 
@@ -52,6 +55,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
             ChecksumType.Crc32 => Sum(type, new Crc32(), sum => sum.GetCurrentHashAsUInt32()),
             ChecksumType.Crc32C => Sum(type, new Crc32(Crc32ParameterSet.Crc32C), sum => sum.GetCurrentHashAsUInt32()),
             ChecksumType.Crc64 => Sum(type, new Crc64(), sum => sum.GetCurrentHashAsUInt64()),
+            Crc64Nvme => Sum(type, new Crc64(Crc64ParameterSet.Nvme), sum => sum.GetCurrentHashAsUInt64()),
             ChecksumType.XxHash64 => Sum(type, new XxHash64(), sum => sum.GetCurrentHashAsUInt64()),
             ChecksumType.Blake3 => new TreeHash(),
             ChecksumType.Md5 => new Digest(type, HashAlgorithmName.MD5),
@@ -86,7 +90,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
         {
             ChecksumType.None => 0,
             ChecksumType.Adler32 or ChecksumType.Crc32 or ChecksumType.Crc32C => 4,
-            ChecksumType.Crc64 or ChecksumType.XxHash64 => 8,
+            ChecksumType.Crc64 or ChecksumType.XxHash64 or Crc64Nvme => 8,
             ChecksumType.Md5 => 16,
             ChecksumType.Sha1 => 20,
             ChecksumType.Sha256 or ChecksumType.Blake3 => 32,

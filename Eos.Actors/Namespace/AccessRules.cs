@@ -40,9 +40,11 @@ public static class AccessRules
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, FileRecord file) =>
         Judge(caller, directory, intent, file.Owner, file);
 
-    /// <summary>A file that is open stays so through changes of modes and rules, but for the immutable flag.</summary>
+    /// <summary>A file that is open stays so through changes of modes and rules, but for `i` and a retention.</summary>
     internal static Refusal? CheckHeldOpen(Caller caller, DirectoryRecord directory, FileRecord? file) =>
-        !caller.IsRoot && RightsOf(caller, directory, file).Grants(AclFlags.Immutable) ? Immutable : null;
+        !caller.IsRoot && RightsOf(caller, directory, file).Grants(AclFlags.Immutable)
+            ? Immutable
+            : RetentionRules.Against(caller, Intent.Update, file);
 
     /// <summary>All that the rules say about a caller, in a directory and with one of its files.</summary>
     public static AclRights RightsOf(Caller caller, DirectoryRecord directory, FileRecord? file = null)
@@ -84,7 +86,10 @@ public static class AccessRules
         Intent intent,
         Owner? of,
         FileRecord? file
-    ) => JudgeRights(caller, directory, intent, of, file) ?? DavRules.Against(caller, directory, intent, file);
+    ) =>
+        JudgeRights(caller, directory, intent, of, file)
+        ?? DavRules.Against(caller, directory, intent, file)
+        ?? RetentionRules.Against(caller, intent, file);
 
     private static Refusal? JudgeRights(
         Caller caller,

@@ -173,7 +173,9 @@ public static class AttributeRules
     {
         if ((parent.Mode & Permission.Inherit) == 0)
             return ImmutableSortedDictionary<string, string>.Empty;
-        var attributes = parent.Attributes.RemoveRange(parent.Attributes.Keys.Where(DavRules.IsKey));
+        var attributes = parent.Attributes.RemoveRange(
+            parent.Attributes.Keys.Where(key => DavRules.IsKey(key) || ObjectAttributes.IsKey(key))
+        );
         return HiddenNames.IsHidden(name) ? attributes.RemoveRange(NotOfHidden) : attributes;
     }
 
@@ -213,7 +215,7 @@ public static class AttributeRules
             .Where(a => !OfRecycleBin.Contains(a.Key))
             .Sum(a => (long)Encoding.UTF8.GetByteCount(a.Key) + Encoding.UTF8.GetByteCount(a.Value));
 
-    private static bool IsKey(string key) =>
+    internal static bool IsKey(string key) =>
         key.Length <= MaxKey
         && !key.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter) || letter is '=' or '"')
         && (

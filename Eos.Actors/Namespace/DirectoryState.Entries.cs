@@ -15,7 +15,13 @@ public sealed partial record DirectoryState
         if (!x.Truncated)
             return WithRecord(entry, file);
         var content = file.Content with { Size = 0, Checksum = Checksum.None, Locations = [] };
-        var emptied = (file with { Content = content }).WithDropsOf(file.Content.Locations);
+        var emptied = (
+            file with
+            {
+                Content = content,
+                Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
+            }
+        ).WithDropsOf(file.Content.Locations);
         return WithRecord(entry, emptied).WithUnlinked(file.Id, file.Content.Locations);
     }
 

@@ -96,7 +96,9 @@ public sealed partial record DirectoryState
             new Content(x.Size, x.Checksum, open.Plan.Layout, x.Locations),
             old is null
                 ? ImmutableSortedDictionary<string, string>.Empty
-                : AttributeRules.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
+                : AttributeRules.AfterOverwrite(
+                    ObjectAttributes.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
+                )
         );
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         var unused = open.Plan.WithoutStripes(x.Locations); // they may have a part
@@ -110,6 +112,7 @@ public sealed partial record DirectoryState
         file with
         {
             Open = x.Open,
+            Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
             Times = file.Times with { Changed = x.Stamp.At, Modified = x.Modified },
             Content = file.Content with
             {

@@ -148,7 +148,7 @@ public static class EntryRules
             : Decision.Accept(new PlaceTagged(c.StampAt(facts), c.Name, file.Id, c.Fs, c.Tag), done);
     }
 
-    private static FileRecord EmptyFile(
+    internal static FileRecord EmptyFile(
         DirectoryState s,
         Call call,
         FileId id,

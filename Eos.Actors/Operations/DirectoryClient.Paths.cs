@@ -270,7 +270,7 @@ public partial class DirectoryClient
     /// <summary>
     /// A directory that was reached by a remembered name is gone: nothing on the way there is believed any more.
     /// </summary>
-    private void ForgetWay(EosPath path, int depth)
+    private protected void ForgetWay(EosPath path, int depth)
     {
         var at = DirectoryId.Root;
         for (var i = 0; i < depth; i++)

@@ -151,7 +151,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     /// <summary>A size or a checksum that is announced can only be met by all.</summary>
     private async Task<HandleTerms> AgreeAsync(EosPath path, RequestOptions options)
     {
-        if (request.Opening == Opening.Transfer)
+        if (request.Opening is Opening.Transfer or Opening.Join)
             return HandleHolder.Direct(Who);
         var replaced =
             request.Overwrite && await LookAtAsync(path) is ({ Found.Entry: FileEntry there }, null)
@@ -221,8 +221,30 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Group = choice.Group,
             Policy = choice.Placement,
         };
+        if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
+            return (choice, near, null);
+        if (request.Opening == Opening.Join)
+            return (choice, [], new(Errno.CrossDevice, "the file can't lie where its parts are"));
         var (chosen, full) = UploadPlacement.Choose(wanted, Facts.Candidates, [.. request.Excluded, .. Lost]);
         return (choice, chosen, full);
+    }
+
+    /// <summary>All replicas among the filesystems that the client has named; else none.</summary>
+    private ImmutableArray<FsId> ChooseBeside(LayoutChoice choice, PlacementRequest wanted)
+    {
+        if (request.Beside.IsEmpty || choice.Layout.IsCoded)
+            return [];
+        var usable = request.Beside.Except(request.Excluded).Except(Lost).ToHashSet();
+        var others = Facts.Candidates.Select(one => one.Fs).Where(fs => !usable.Contains(fs));
+        var (near, refusal) = UploadPlacement.Choose(
+            wanted with
+            {
+                Excluded = [.. wanted.Excluded, .. others],
+            },
+            Facts.Candidates,
+            []
+        );
+        return refusal is null && near.Length == choice.Stripes ? near : [];
     }
 
     /// <summary>A checksum that the client says is compared with the file's own: it must be of that type.</summary>
@@ -278,6 +300,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Handle = handle,
             Client = client,
             Allowed = hasDraft ? plan.Limit : null,
+            IsJoin = request.Opening == Opening.Join,
         };
         return new Redirect(
             Op,

@@ -85,6 +85,14 @@ internal sealed class ChainLink : IAsyncDisposable
             await EndedEarlyAsync();
     }
 
+    /// <summary>These are all bytes. The answer is not waited for yet.</summary>
+    public async Task SendAllAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    {
+        Write(bytes.Span);
+        await FlushAsync(cancel);
+        await _pipe.Writer.CompleteAsync();
+    }
+
     /// <summary>There are no more bytes; the answer comes when they are on stable storage there.</summary>
     public async Task<PeerReplica> FinishAsync()
     {

@@ -85,7 +85,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// <summary>Takes the next bytes. Null: it has them, and takes more.</summary>
     /// <param name="at">Files are stored whole: where the bytes before have ended.</param>
     public Task<TransferRefusal?> WriteAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel) =>
-        at == _size
+        at == _size && !_here.Capability.IsJoin
             ? TransferStep.Run(StoreAsync(bytes, cancel))
             : Task.FromResult<TransferRefusal?>(
                 new TransferRefusal(Errno.NotSupported, $"byte {_size} comes next, not {at}: files are stored whole")
@@ -93,7 +93,11 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     /// <summary>Takes all that the source has. Null: it has them.</summary>
     public Task<TransferRefusal?> ReceiveAsync(PipeReader source, CancellationToken cancel) =>
-        TransferStep.Run(ReceiveAllAsync(source, cancel));
+        TransferStep.Run(
+            _here.Capability.IsJoin
+                ? JoinAsync(source, cancel)
+                : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
+        );
 
     /// <summary>
     /// There are no more bytes: they are compared with what was announced and with what the other servers have, and
@@ -140,7 +144,13 @@ public sealed partial class FileWriter : IAsyncDisposable
             _gate.Disk.Keep(capability.File, earlier);
         if (IsHead && _here.Stripe is not null)
             _stripes = await StripeSender.OpenAsync(_parts.Peers, _gate, _here, _checks.Size, _began, _settings);
-        _next = await ChainLink.OpenAsync(_parts.Peers, _here, _checks.Size, _began, _settings);
+        _next = await ChainLink.OpenAsync(
+            _parts.Peers,
+            _here,
+            capability.IsJoin ? null : _checks.Size,
+            _began,
+            _settings
+        );
         var type = SumType;
         if (!ChecksumStream.Knows(type))
             throw new EosException(Errno.NotSupported, $"checksum type {type.Name()} is not computed here");
@@ -151,12 +161,36 @@ public sealed partial class FileWriter : IAsyncDisposable
             _upload = _gate.Disk.Begin(
                 capability.File,
                 capability.Open,
-                Math.Max(_checks.Size ?? 0, _here.Booking),
+                capability.IsJoin ? 0 : Math.Max(_checks.Size ?? 0, _here.Booking),
                 type
             );
     }
 
-    private async Task ReceiveAllAsync(PipeReader source, CancellationToken cancel)
+    /// <summary>The place behind gets the list, and joins its own replicas meanwhile.</summary>
+    private async Task JoinAsync(PipeReader source, CancellationToken cancel)
+    {
+        var list = new ArrayBufferWriter<byte>();
+        await ReceiveAllAsync(source, KeepAsync, cancel);
+        var parts = PartJoin.Parse(list.WrittenSpan, _parts.Keys(), _parts.Clock.Now);
+        if (_next is not null)
+            await _next.SendAllAsync(list.WrittenMemory, cancel);
+        foreach (var part in parts)
+            await PartJoin.AppendAsync(_gate.Disk, _upload!, part, bytes => StoreAsync(new(bytes), cancel));
+
+        Task KeepAsync(ReadOnlySequence<byte> bytes)
+        {
+            if (list.WrittenCount + bytes.Length > PartJoin.MostListBytes)
+                throw new EosException(Errno.TooBig, "the list of parts is too long");
+            list.Write(bytes.ToArray());
+            return Task.CompletedTask;
+        }
+    }
+
+    private async Task ReceiveAllAsync(
+        PipeReader source,
+        Func<ReadOnlySequence<byte>, Task> take,
+        CancellationToken cancel
+    )
     {
         using var bytes = new PatientReader(source, Patience, cancel);
         while (true)
@@ -164,7 +198,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             var read = await bytes.ReadAsync();
             try
             {
-                await StoreAsync(read.Buffer, cancel);
+                await take(read.Buffer);
             }
             finally
             {
@@ -189,11 +223,13 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     private async Task DistributeAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
+        cancel.ThrowIfCancellationRequested();
+        var next = _here.Capability.IsJoin ? null : _next;
         foreach (var piece in bytes)
         {
             if ((ulong)_size + (ulong)piece.Length > _limit)
                 throw TooLarge();
-            _next?.Write(piece.Span);
+            next?.Write(piece.Span);
             foreach (var sum in _sums)
                 sum.Append(piece.Span);
             if (_stripes is not null)
@@ -206,8 +242,8 @@ public sealed partial class FileWriter : IAsyncDisposable
             _size += piece.Length;
         }
 
-        if (_next is not null)
-            await _next.FlushAsync(cancel);
+        if (next is not null)
+            await next.FlushAsync(cancel);
         if (_here.Capability.Pace.SyncsEach)
         {
             _stripes?.Sync();

@@ -49,6 +49,7 @@ internal static class Nouns
         new("quota", QuotaCommand.Build),
         new("config", ConfigCommand.Build),
         new("map", MapCommand.Build),
+        new("s3", S3Command.Build),
         new("route", RouteCommand.Build),
         new("debug", LogCommands.BuildDebug),
         new("rtlog", LogCommands.BuildRealTime),

@@ -8,7 +8,7 @@ namespace Eos.Host.Http;
 internal static class BytePipe
 {
     /// <summary>Stores what is given as a file, or nothing if the giver fails, also after its last byte.</summary>
-    public static Task StoreAsync(
+    public static Task<Stored> StoreAsync(
         EosClient client,
         string path,
         PutOptions options,
@@ -27,9 +27,9 @@ internal static class BytePipe
     }
 
     /// <summary>Where both fail, the giver's refusal is the cause.</summary>
-    public static async Task PassAsync(
+    public static async Task<T> PassAsync<T>(
         Func<PipeWriter, CancellationToken, Task> give,
-        Func<PipeReader, Task> take,
+        Func<PipeReader, Task<T>> take,
         CancellationToken cancel
     )
     {
@@ -39,7 +39,7 @@ internal static class BytePipe
         var giving = GiveAsync();
         try
         {
-            await take(pipe.Reader);
+            return await take(pipe.Reader);
         }
         catch (Exception) when (ofGiver is EosException or HttpRefusal)
         {

@@ -87,6 +87,11 @@ internal interface IVolumeFile : IDisposable
     /// <summary>Gives back the space of bytes that nobody reads any more, where the file system can.</summary>
     void Free(long at, long length);
 
+    /// <summary>
+    /// Has all bytes of another file at an offset, without writing them again. False where the file system cannot.
+    /// </summary>
+    bool TryShare(IVolumeFile source, long at) => false;
+
     /// <summary>Has these bytes written out soon, so that a sync has little left to do.</summary>
     void StartWriteBack(long at, long length);
 }

@@ -101,6 +101,8 @@ internal sealed class LocalVolume : IVolume
 
     private sealed class LocalFile(SafeFileHandle handle, string path) : IVolumeFile
     {
+        private SafeFileHandle Handle => handle;
+
         public long Length => RandomAccess.GetLength(handle);
 
         public int Read(Span<byte> into, long at) => RandomAccess.Read(handle, into, at);
@@ -141,6 +143,9 @@ internal sealed class LocalVolume : IVolume
             if (OperatingSystem.IsLinux())
                 Posix.Free(handle, at, length);
         }
+
+        public bool TryShare(IVolumeFile source, long at) =>
+            OperatingSystem.IsLinux() && source is LocalFile other && Posix.Clone(other.Handle, Handle, at);
 
         public void StartWriteBack(long at, long length)
         {

@@ -14,6 +14,7 @@ internal static partial class Posix
     private const int KeepSize = 1;
     private const int PunchHole = 2;
     private const uint StartWriting = 2;
+    private const nuint CloneRange = 0x4020940d;
 
     /// <summary>Reserves disk space without changing the length. False where the filesystem cannot.</summary>
     public static bool Reserve(SafeFileHandle file, long offset, long length)
@@ -29,6 +30,16 @@ internal static partial class Posix
     /// <summary>Gives the space of these bytes back. Nothing where the filesystem cannot.</summary>
     public static void Free(SafeFileHandle file, long offset, long length) =>
         _ = fallocate(file, KeepSize | PunchHole, offset, length);
+
+    /// <summary>Shares the extents of a whole file, as XFS and Btrfs can at the beginning of a block.</summary>
+    public static unsafe bool Clone(SafeFileHandle source, SafeFileHandle target, long offset)
+    {
+        // struct file_clone_range: the source, its offset, the length (0: all), the target's offset
+        var range = stackalloc long[] { source.DangerousGetHandle(), 0, 0, offset };
+        var isShared = ioctl(target, CloneRange, range) == 0;
+        GC.KeepAlive(source);
+        return isShared;
+    }
 
     /// <summary>
     /// Asks the kernel to write these bytes out soon, so that the final sync has little left to do. Nothing where the
@@ -79,6 +90,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int access(string path, int mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static unsafe partial int ioctl(SafeFileHandle handle, nuint request, long* argument);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fallocate(SafeFileHandle handle, int mode, long offset, long length);

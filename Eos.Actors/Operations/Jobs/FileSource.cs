@@ -34,7 +34,8 @@ internal abstract record FileSource
 
     /// <summary>All files, directory by directory. Directories that sleep are not woken.</summary>
     /// <param name="Attribute">
-    /// Only directories that have an attribute which begins so, each followed by its files. Empty: all files.
+    /// Only directories that have an attribute which begins with one of these words, each followed by its files.
+    /// Empty: all files.
     /// </param>
     public sealed record Walk(string Attribute = "") : FileSource;
 

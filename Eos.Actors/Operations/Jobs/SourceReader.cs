@@ -230,7 +230,11 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             return null;
 
         var attributes = await EffectiveAsync(record);
-        if (!attributes.Keys.Any(key => key.StartsWith(attribute, StringComparison.Ordinal)))
+        if (
+            !attributes.Keys.Any(key =>
+                attribute.Split(' ').Any(start => key.StartsWith(start, StringComparison.Ordinal))
+            )
+        )
             return null;
 
         var path = await AscendAsync(directory, new Stack<string>());

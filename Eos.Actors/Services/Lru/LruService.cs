@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -7,6 +8,7 @@ namespace Eos.Services;
 
 /// <summary>
 /// Removes and converts files, and removes empty directories, by the `sys.lru.*` attributes of directories.
+/// Also follows the lifecycles of buckets.
 /// </summary>
 internal sealed class LruService : IService
 {
@@ -26,7 +28,12 @@ internal sealed class LruService : IService
         var interval = TimeSpan.FromSeconds(facts.Number(LayoutPolicy.DefaultSpace, "lru.interval"));
         return
         [
-            new("walk", new FileSource.Walk(LruRules.Prefix), interval, (item, now, _) => Plan(item, now))
+            new(
+                "walk",
+                new FileSource.Walk($"{LruRules.Prefix} {ObjectAttributes.Lifecycle}"),
+                interval,
+                (item, now, _) => Plan(item, now)
+            )
             {
                 IsRemembered = true,
             },
@@ -46,8 +53,13 @@ internal sealed class LruService : IService
             return null;
         return item.Entry is { } entry
             ? PlanFile(item, entry, policy, facts.Now)
-            : PlanDirectory(directory, policy, facts.Now);
+            : PlanDirectory(directory, policy, facts.Now) ?? PlanBucket(directory);
     }
+
+    private static Job? PlanBucket(WalkedDirectory bucket) =>
+        bucket.Record.Attributes.ContainsKey(ObjectAttributes.Lifecycle)
+            ? new Job($"follow the lifecycle of {bucket.Path}", start => new BucketExpiryJob(bucket, start))
+            : null;
 
     private static Job? PlanDirectory(WalkedDirectory directory, LruPolicy policy, Instant now)
     {

@@ -7,18 +7,13 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Eos.Host.Http;
 
-/// <summary>Reads and writes the bodies of WebDAV. No DTD is read, so there are no entities.</summary>
+/// <summary>Reads and writes the bodies of WebDAV.</summary>
 internal static class DavXml
 {
     public const int MostBytes = 256 << 10;
-    public const int MostDepth = 64;
 
     /// <summary>Elements and attributes. With the length of their names, they bound the text of a body.</summary>
     public const int MostNodes = 4096;
-
-    public const int MostNameLength = 256;
-
-    private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit };
 
     private static readonly XmlWriterSettings Writing = new()
     {
@@ -49,21 +44,7 @@ internal static class DavXml
     }
 
     /// <exception cref="EosException">EINVAL.</exception>
-    public static XElement Parse(byte[] bytes)
-    {
-        try
-        {
-            using (var reader = XmlReader.Create(new MemoryStream(bytes), Reading))
-                CheckLimits(reader);
-
-            using var again = XmlReader.Create(new MemoryStream(bytes), Reading);
-            return XElement.Load(again, LoadOptions.PreserveWhitespace);
-        }
-        catch (Exception bad) when (bad is XmlException or ArgumentException)
-        {
-            throw new EosException(Errno.Invalid, $"the XML is not valid: {bad.Message}");
-        }
-    }
+    public static XElement Parse(byte[] bytes) => LimitedXml.Parse(bytes, MostNodes, Errno.Invalid);
 
     /// <summary>An element from an attribute, which users can set to anything. Null: it is none.</summary>
     public static XElement? ParseStored(string text)
@@ -131,22 +112,6 @@ internal static class DavXml
         if (!call.Response.HasStarted)
             call.Response.ContentLength = last.Length;
         await call.Response.Body.WriteAsync(last, call.Cancel);
-    }
-
-    private static void CheckLimits(XmlReader reader)
-    {
-        for (var nodes = 0; reader.Read(); )
-        {
-            if (reader.Depth > MostDepth)
-                throw new XmlException($"it is nested deeper than {MostDepth}");
-            if (reader.NodeType != XmlNodeType.Element)
-                continue;
-            do
-            {
-                if (++nodes > MostNodes || reader.NamespaceURI.Length + reader.Name.Length > MostNameLength)
-                    throw new XmlException($"more than {MostNodes} names, or one longer than {MostNameLength}");
-            } while (reader.MoveToNextAttribute());
-        }
     }
 
     private static XElement PropertiesWith(int status, IEnumerable<XElement> properties) =>

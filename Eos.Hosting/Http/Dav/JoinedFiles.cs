@@ -16,8 +16,12 @@ internal static class JoinedFiles
         IReadOnlyList<Checksum> expected
     )
     {
-        if (expected.Count > 0)
-            await BytePipe.PassAsync(ReadAsync, bytes => CompareAsync(bytes, expected, call.Cancel), call.Cancel);
+        if (
+            expected.Count > 0
+            && await BytePipe.PassAsync(ReadAsync, bytes => FindWrongAsync(bytes, expected, call.Cancel), call.Cancel)
+                is { } wrong
+        )
+            throw new EosException(Errno.Invalid, $"the parts do not have the checksum {wrong}");
         await BytePipe.StoreAsync(call.Client, to, options, ReadAsync, call.Cancel);
 
         async Task ReadAsync(PipeWriter bytes, CancellationToken cancel)
@@ -27,7 +31,11 @@ internal static class JoinedFiles
         }
     }
 
-    private static async Task CompareAsync(PipeReader bytes, IReadOnlyList<Checksum> expected, CancellationToken cancel)
+    private static async Task<string?> FindWrongAsync(
+        PipeReader bytes,
+        IReadOnlyList<Checksum> expected,
+        CancellationToken cancel
+    )
     {
         using var sums = new ChecksumSet(expected);
         for (var isAtEnd = false; !isAtEnd; )
@@ -39,7 +47,6 @@ internal static class JoinedFiles
             isAtEnd = read.IsCompleted;
         }
 
-        if (expected.Except(sums.Finish().Values).ToList() is [var wrong, ..])
-            throw new EosException(Errno.Invalid, $"the parts do not have the checksum {wrong.Hex}");
+        return expected.Except(sums.Finish().Values).Select(wrong => wrong.Hex).FirstOrDefault();
     }
 }

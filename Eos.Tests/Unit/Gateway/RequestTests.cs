@@ -38,7 +38,7 @@ public class RequestTests
     [Fact]
     public void Requests_keep_the_names_that_EOS_has_for_them()
     {
-        Type[] withSeveral = [typeof(CopyReplica), typeof(ChangeAttributes)];
+        Type[] withSeveral = [typeof(CopyReplica), typeof(ChangeAttributes), typeof(Eos.Api.KeyProtocol.ChangeKey)];
         var names = Requests
             .Except(withSeveral)
             .Select(type => Routes.NameOf((IRequest)Samples.Of(type, new Random(1))))

@@ -12,7 +12,7 @@ internal static class Logins
     private const uint Group = 77;
 
     /// <summary>The ways that give all rights of their user.</summary>
-    public static readonly string[] Whole = ["https", "gsi", "voms", "krb5", "password"];
+    public static readonly string[] Whole = ["https", "gsi", "voms", "krb5", "s3", "password"];
 
     public static Head By(string way, RightsWorld world, uint uid) =>
         way switch
@@ -21,6 +21,7 @@ internal static class Logins
             "gsi" => Mapped(world, uid, "gsi", "/CN=Ann", Proof.Proxy, "/CN=Ann", null),
             "voms" => Mapped(world, uid, "voms", "/vo:", Proof.Certificate, "/CN=Ann", new("/vo/Role=NULL")),
             "krb5" => Mapped(world, uid, "krb5", "ann", Proof.Kerberos, "ann", null),
+            "s3" => Mapped(world, uid, "s3", "ann", Proof.AccessKey, "ann", null),
             _ => WithPassword(world, uid),
         };
 

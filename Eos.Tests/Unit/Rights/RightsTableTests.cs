@@ -39,6 +39,7 @@ public sealed class RightsTableTests
         ["recycle purge"] = "see below",
         ["recycle restore"] = "see below",
         ["route ls"] = "",
+        ["s3 key"] = "one's own, after a login; root all",
         ["token"] = "for what is one's own, or has `t`; not with a token",
         ["who"] = "",
         ["whoami"] = "",

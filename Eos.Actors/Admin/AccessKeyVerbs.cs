@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// `s3 key`: the keys by which users sign requests of S3. They lie beside the configuration, so that neither its dump
+/// nor its log shows a secret.
+/// </summary>
+internal static class AccessKeyVerbs
+{
+    public const int MostOfUser = 100;
+
+    private const string Rows = "s3-key/";
+
+    /// <summary>Whose key it is, and when it was made, in seconds since 1970.</summary>
+    private sealed record AccessKey(string Id, uint Uid, uint Gid, long Made, string Secret)
+    {
+        public string Text => string.Create(CultureInfo.InvariantCulture, $"{Uid} {Gid} {Made} {Secret}");
+
+        public static AccessKey Parse(KeyValuePair<string, string> row)
+        {
+            var words = row.Value.Split(' ');
+            var numbers = words[..3].Select(word => long.Parse(word, CultureInfo.InvariantCulture)).ToList();
+            return new(row.Key[Rows.Length..], (uint)numbers[0], (uint)numbers[1], numbers[2], words[3]);
+        }
+    }
+
+    public static readonly AdminVerb[] All = [new("s3", "key", AdminRight.Everybody, f => f.Who.Uid
+                == VirtualIdentity.NobodyId
+            || f.Who.Caller.Token is not null
+            || f.Who.Proof is Proof.Password or Proof.AccessKey
+                ? Refuse(Errno.NotPermitted, "keys are managed after a login, and not with a token or a password")
+                : f.Word(0) switch
+                {
+                    "add" => Look(Rows, rows => Add(f, [.. rows.Select(AccessKey.Parse)])),
+                    "ls" => Look(Rows, rows => List(f, rows.Select(AccessKey.Parse))),
+                    "show" => WithKey(f, key => Show(f, key)),
+                    "rm" => WithKey(f, Remove),
+                    var other => Refuse(Errno.Invalid, $"s3 key '{other}': add, ls, show and rm are known"),
+                })];
+
+    /// <summary>The client chooses id and secret, so that a repeated request makes the same key.</summary>
+    private static AdminVerdict Add(AdminFacts f, ImmutableArray<AccessKey> known)
+    {
+        var (id, secret) = (f.Option("id"), f.Option("secret"));
+        if (id.Length is < 3 or > 128 || !id.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
+            return Refuse(Errno.Invalid, "the id of a key has 3 to 128 letters, digits, dots, dashes and underscores");
+        if (secret.Length is < 16 or > 128 || !secret.All(c => c is > ' ' and <= '~'))
+            return Refuse(Errno.Invalid, "a secret has 16 to 128 characters of ASCII, without blanks");
+        if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
+            return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
+        var usualGid = uid == f.Who.Uid ? f.Who.Gid : f.Users.Find(f.Users.User(uid))?.Gid ?? VirtualIdentity.NobodyId;
+        if ((f.Has("group") ? f.Users.Gid(f.Option("group")) : usualGid) is not { } gid)
+            return Refuse(Errno.Invalid, $"no such group: '{f.Option("group")}'");
+        if (!f.Who.IsRoot && (uid != f.Who.Uid || !f.Who.Caller.IsIn(gid)))
+            return Refuse(Errno.NotPermitted, "only root makes keys for other users and groups");
+
+        var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret);
+        if (known.FirstOrDefault(other => other.Id == id) is { } there)
+            return there with { Made = key.Made } == key ? Show(f, there) : Refuse(Errno.Exists, $"key {id} exists");
+        if (known.Count(other => other.Uid == uid) >= MostOfUser)
+            return Refuse(Errno.QuotaExceeded, $"a user has at most {MostOfUser} keys");
+        var note = $"add s3 key {id} of uid {uid}";
+        return Change(_ => Revision.None.AndRow(Rows + id, key.Text) with { Note = note }, Lines(key));
+    }
+
+    private static AdminVerdict List(AdminFacts f, IEnumerable<AccessKey> keys)
+    {
+        var seen = keys.Where(key => f.Who.IsRoot || key.Uid == f.Who.Uid).ToList();
+        return AdminVerdict.Rows(
+            seen.Select(key => RecordOf(f, key)),
+            seen.Select(key =>
+                $"{key.Id, -22} {f.Users.User(key.Uid), -12} {DateTimeOffset.FromUnixTimeSeconds(key.Made):u}"
+            )
+        );
+    }
+
+    private static AdminVerdict Show(AdminFacts f, AccessKey key) =>
+        AdminVerdict.Rows([RecordOf(f, key).Add("secret", key.Secret)], Lines(key));
+
+    private static AdminVerdict Remove(AccessKey key) =>
+        Change(
+            _ => Revision.None.AndRow(Rows + key.Id, null) with { Note = $"remove s3 key {key.Id}" },
+            $"success: removed key {key.Id}"
+        );
+
+    /// <summary>The keys of others are not there for a user.</summary>
+    private static AdminVerdict WithKey(AdminFacts f, Func<AccessKey, AdminVerdict> decide) =>
+        Look(Rows + f.Word(1), rows =>
+            rows.Select(AccessKey.Parse).FirstOrDefault(key => key.Id == f.Word(1)) is { } key
+            && (f.Who.IsRoot || key.Uid == f.Who.Uid)
+                ? decide(key)
+                : Refuse(Errno.NoEntry, $"no such key: '{f.Word(1)}'")
+        );
+
+    private static AdminRecord RecordOf(AdminFacts f, AccessKey key) =>
+        AdminRecord
+            .Empty.Add("id", key.Id)
+            .Add("user", f.Users.User(key.Uid))
+            .Add("uid", $"{key.Uid}")
+            .Add("gid", $"{key.Gid}")
+            .Add("made", $"{key.Made}");
+
+    /// <summary>For `export` or `env`.</summary>
+    private static string[] Lines(AccessKey key) =>
+        [$"AWS_ACCESS_KEY_ID={key.Id}", $"AWS_SECRET_ACCESS_KEY={key.Secret}"];
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using System.Xml.Linq;
+using Eos.Kernel;
+
+namespace Eos.Api;
+
+/// <summary>One rule of a bucket's lifecycle: which keys it means, and when they go.</summary>
+internal sealed record ExpiryRule(string Id, string Prefix)
+{
+    public const string Root = "LifecycleConfiguration";
+
+    private const int MostNodes = 8192,
+        MostDays = 36_500;
+
+    public ImmutableArray<(string Key, string Value)> Tags { get; init; } = [];
+
+    public long? LargerThan { get; init; }
+
+    public long? SmallerThan { get; init; }
+
+    /// <summary>Of the current version, from its upload.</summary>
+    public long? Days { get; init; }
+
+    public DateTimeOffset? Date { get; init; }
+
+    /// <summary>A delete marker goes when no version is left below it.</summary>
+    public bool RemovesLoneMarkers { get; init; }
+
+    /// <summary>Of another version, from the upload of the next one.</summary>
+    public long? NoncurrentDays { get; init; }
+
+    /// <summary>So many of the newest other versions stay.</summary>
+    public long NewerVersions { get; init; }
+
+    /// <summary>Of an unfinished upload, from its beginning.</summary>
+    public long? UploadDays { get; init; }
+
+    /// <summary>The rules that are enabled.</summary>
+    /// <exception cref="EosException">EBADMSG: the form is wrong; EINVAL: a value; ENOTSUP: a transition.</exception>
+    public static ImmutableArray<ExpiryRule> ParseAll(string text)
+    {
+        var rules = LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MostNodes, Root).Elements("Rule").ToList();
+        if (rules.Count == 0 || rules.Exists(rule => (string?)rule.Element("Status") is not ("Enabled" or "Disabled")))
+            throw new EosException(Errno.BadMessage, "each of one or more rules has the Status Enabled or Disabled");
+        var all = rules.ConvertAll(Parse);
+        if (all.Exists(rule => rule.Id.Length > 255) || all.DistinctBy(rule => rule.Id).Count() < all.Count)
+            throw new EosException(Errno.Invalid, "the ids of rules differ, and have at most 255 characters");
+        return [.. all.Where((_, index) => (string?)rules[index].Element("Status") == "Enabled")];
+    }
+
+    /// <summary>Days end at midnight of UTC.</summary>
+    public static DateTimeOffset After(Instant start, long days) =>
+        new(start.ToDateTimeOffset().UtcDateTime.Date.AddDays(days + 1), TimeSpan.Zero);
+
+    public bool Means(string key, FileRecord file) =>
+        key.StartsWith(Prefix, StringComparison.Ordinal)
+        && !((long)file.Content.Size <= LargerThan || (long)file.Content.Size >= SmallerThan)
+        && !Tags.Except(ObjectAttributes.ParseTags(file.Attributes.GetValueOrDefault(ObjectAttributes.Tags, ""))).Any();
+
+    /// <summary>When the current version of a key expires; null: not by this rule.</summary>
+    public DateTimeOffset? EndOf(string key, FileRecord file) =>
+        !Means(key, file) ? null : Date ?? (Days is { } days ? After(file.Times.Modified, days) : null);
+
+    private static ExpiryRule Parse(XElement rule)
+    {
+        if (rule.Elements().Any(part => part.Name.LocalName.EndsWith("Transition", StringComparison.Ordinal)))
+            throw new EosException(Errno.NotSupported, "there is one storage class, and no transition");
+        var filter = rule.Element("Filter")?.Element("And") ?? rule.Element("Filter") ?? rule;
+        var (current, others) = (rule.Element("Expiration"), rule.Element("NoncurrentVersionExpiration"));
+        var uploads = rule.Element("AbortIncompleteMultipartUpload");
+        if ((current ?? others ?? uploads) is null || current?.Elements().Count() is 0 or > 1)
+            throw new EosException(Errno.BadMessage, "a rule says what expires, and its Expiration in one way");
+        if (filter != rule && (rule.Element("Prefix") is not null || rule.Element("Filter")!.Elements().Count() > 1))
+            throw new EosException(Errno.BadMessage, "a rule has one filter; several conditions stand in And");
+        return new ExpiryRule((string?)rule.Element("ID") ?? "", (string?)filter.Element("Prefix") ?? "")
+        {
+            Tags =
+            [
+                .. filter
+                    .Elements("Tag")
+                    .Select(tag => ((string?)tag.Element("Key") ?? "", (string?)tag.Element("Value") ?? "")),
+            ],
+            LargerThan = Number(filter, "ObjectSizeGreaterThan", 0, long.MaxValue),
+            SmallerThan = Number(filter, "ObjectSizeLessThan", 0, long.MaxValue),
+            Days = Number(current, "Days", 1, MostDays),
+            Date = current?.Element("Date") is { } date ? Midnight(date.Value) : null,
+            RemovesLoneMarkers = (string?)current?.Element("ExpiredObjectDeleteMarker") == "true",
+            NoncurrentDays = Number(others, "NoncurrentDays", 1, MostDays),
+            NewerVersions = Number(others, "NewerNoncurrentVersions", 1, 100) ?? 0,
+            UploadDays = Number(uploads, "DaysAfterInitiation", 1, MostDays),
+        };
+    }
+
+    private static long? Number(XElement? parent, string name, long least, long most)
+    {
+        if (parent?.Element(name) is not { } element)
+            return null;
+        return
+            long.TryParse(element.Value, CultureInfo.InvariantCulture, out var number)
+            && number >= least
+            && number <= most
+            ? number
+            : throw new EosException(Errno.Invalid, $"{name} is a number from {least} to {most}");
+    }
+
+    private static DateTimeOffset Midnight(string text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date)
+        && date.UtcDateTime.TimeOfDay == TimeSpan.Zero
+            ? date
+            : throw new EosException(Errno.Invalid, "Date is a midnight of UTC");
+}

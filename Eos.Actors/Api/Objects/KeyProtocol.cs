@@ -1,0 +1,140 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Api;
+
+/// <summary>What a gateway is asked about keys of S3. Symbolic links below a bucket are not followed.</summary>
+internal static class KeyProtocol
+{
+    public interface IKeyRequest : IRequest
+    {
+        KeyAddress At { get; }
+
+        ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", $"{At.Bucket}/{At.Key}")];
+    }
+
+    /// <summary>Answered <see cref="KeyFound"/>. It takes the right to read.</summary>
+    /// <param name="Version">Empty: the latest, which may be a delete marker.</param>
+    public sealed record FindKey(Head Head, KeyAddress At, string Version) : IKeyRequest, ILook
+    {
+        string IRequest.Command => "Stat";
+    }
+
+    /// <summary>
+    /// Makes the directories above a key, or that for the parts of an upload of it. Answered <see cref="KeyFound"/>
+    /// with the directory's path.
+    /// </summary>
+    public sealed record PrepareKey(Head Head, KeyAddress At) : IKeyRequest
+    {
+        string IRequest.Command => "Mkdir";
+    }
+
+    /// <summary>Answered <see cref="KeyFound"/> with the version that was removed, or the new marker.</summary>
+    public sealed record ChangeKey(Head Head, KeyAddress At, KeyChange Change) : IKeyRequest
+    {
+        string IRequest.Command =>
+            Change.Action switch
+            {
+                KeyAction.Publish => "Rename",
+                KeyAction.Describe => "AttrSet",
+                _ => "Rm",
+            };
+    }
+
+    /// <summary>
+    /// Keys that begin with that of <paramref name="At"/>, in the order of their bytes. Answered
+    /// <see cref="KeyListing"/>.
+    /// </summary>
+    /// <param name="Delimiter">Keys that have it after the prefix are one row. Empty: none.</param>
+    public sealed record ListKeys(Head Head, KeyAddress At, string Delimiter, KeyRange Range) : IKeyRequest, ILook
+    {
+        string IRequest.Command => "Ls";
+    }
+
+    /// <summary>The unfinished uploads of a bucket, after an id. Answered <see cref="UploadListing"/>.</summary>
+    public sealed record ListUploads(Head Head, KeyAddress At, string After) : IKeyRequest, ILook
+    {
+        string IRequest.Command => "Ls";
+    }
+
+    /// <summary>Removes the parts of an upload for good. ENOENT: there is no such upload.</summary>
+    public sealed record DropUpload(Head Head, KeyAddress At) : IKeyRequest
+    {
+        string IRequest.Command => "Rm";
+    }
+
+    /// <param name="File">Null: there is none.</param>
+    public sealed record KeyFound(OpId Op, string Path, FileRecord? File) : IFinal;
+
+    /// <param name="Next">What is left, also where there are fewer rows than were asked for; null: nothing.</param>
+    public sealed record KeyListing(OpId Op, ImmutableArray<KeyRow> Rows, KeyRange? Next) : IFinal;
+
+    public sealed record UploadListing(OpId Op, ImmutableArray<UploadRow> Rows, bool More) : IFinal;
+}
+
+/// <summary>Where a key is.</summary>
+/// <param name="Bucket">The path of a directory.</param>
+/// <param name="BucketId">The directory that the path must lead to, else ESTALE.</param>
+internal sealed record KeyAddress(string Bucket, DirectoryId BucketId, string Key)
+{
+    /// <summary>The key is that of a part of this upload. Empty: of an object.</summary>
+    public string Upload { get; init; } = "";
+}
+
+/// <summary>Which rows of a listing are wanted.</summary>
+/// <param name="From">The least key.</param>
+/// <param name="AfterVersion">That key begins after this version; with its latest, if it has no such one.</param>
+internal sealed record KeyRange(string From, string AfterVersion, int Limit, bool WithVersions)
+{
+    /// <summary>The least text after a key.</summary>
+    public static string After(string key) => key + '\0';
+
+    /// <summary>A text after the keys that begin so.</summary>
+    public static string Past(string prefix) => prefix + "\U0010FFFF\U0010FFFF";
+}
+
+/// <param name="File">Null: the key is a prefix of others.</param>
+internal sealed record KeyRow(string Key, FileRecord? File, bool IsLatest)
+{
+    /// <summary>In the answer of a directory: the sub-directory that has those others.</summary>
+    public DirectoryId Folder { get; init; }
+}
+
+internal sealed record UploadRow(string Id, string Key, Owner Owner, Instant Began);
+
+/// <summary>Append only.</summary>
+internal enum KeyAction
+{
+    /// <summary>An unpublished upload becomes the latest version, with the attributes.</summary>
+    Publish = 1,
+
+    /// <summary>An unpublished upload is removed.</summary>
+    Discard = 2,
+
+    /// <summary>Removes a version. If none is named and the bucket keeps them, a delete marker is made.</summary>
+    Remove = 3,
+
+    /// <summary>A version gets the attributes; an empty value removes one.</summary>
+    Describe = 4,
+}
+
+/// <summary>What becomes of a key, in one step.</summary>
+internal sealed record KeyChange(KeyAction Action, BucketVersioning Versioning)
+{
+    /// <summary>The name of the unpublished upload, in the key's directory.</summary>
+    public string Source { get; init; } = "";
+
+    /// <summary>Empty: the latest.</summary>
+    public string Version { get; init; } = "";
+
+    /// <summary>
+    /// The open whose bytes the key or version must have, else ESTALE. Its default: it must have none. Null: any.
+    /// </summary>
+    public OpenId? Expects { get; init; }
+
+    public ImmutableSortedDictionary<string, string> Attributes { get; init; } = NoOptions;
+
+    /// <summary>Counts for root and for the owner of the directory.</summary>
+    public bool BypassesGovernance { get; init; }
+}

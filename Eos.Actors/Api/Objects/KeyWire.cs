@@ -1,0 +1,144 @@
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Api.GatewayWire;
+using static Eos.Api.KeyProtocol;
+
+namespace Eos.Api;
+
+/// <summary>The bytes of <see cref="KeyProtocol"/>.</summary>
+internal static class KeyWire
+{
+    public static readonly Shape<KeyRange> Range = new(
+        "key-range",
+        (v, w) =>
+        {
+            w.Text(1, v.From);
+            w.Text(2, v.AfterVersion);
+            w.UInt(3, (uint)v.Limit);
+            w.Flag(4, v.WithVersions);
+        },
+        r => new KeyRange(r.Text(1), r.Text(2), (int)r.UInt32(3), r.Flag(4))
+    );
+
+    public static readonly Shape<KeyRow> Row = new(
+        "key-row",
+        (v, w) =>
+        {
+            w.Text(1, v.Key);
+            w.Part(2, RecordShapes.File, v.File);
+            w.Flag(3, v.IsLatest);
+            w.UInt(4, v.Folder.Value);
+        },
+        r => new KeyRow(r.Text(1), r.OptionalPart(2, RecordShapes.File), r.Flag(3)) { Folder = new(r.UInt(4)) }
+    );
+
+    public static readonly Shape<KeyChange> Change = new(
+        "key-change",
+        (v, w) =>
+        {
+            w.UInt(1, (ulong)v.Action);
+            w.UInt(2, (ulong)v.Versioning);
+            w.Text(3, v.Source);
+            w.Text(4, v.Version);
+            w.Flag(5, v.Expects is not null);
+            w.Value(6, KernelShapes.Open, v.Expects.GetValueOrDefault());
+            w.Map(7, v.Attributes);
+            w.Flag(8, v.BypassesGovernance);
+        },
+        r => new KeyChange((KeyAction)r.UInt(1), (BucketVersioning)r.UInt(2))
+        {
+            Source = r.Text(3),
+            Version = r.Text(4),
+            Expects = (r.Flag(5), r.Part(6, KernelShapes.Open)) is (true, var open) ? open : null,
+            Attributes = r.Map(7),
+            BypassesGovernance = r.Flag(8),
+        }
+    );
+
+    private static readonly Shape<KeyAddress> Address = new(
+        "key-address",
+        (v, w) =>
+        {
+            w.Text(1, v.Bucket);
+            w.UInt(2, v.BucketId.Value);
+            w.Text(3, v.Key);
+            w.Text(4, v.Upload);
+        },
+        r => new KeyAddress(r.Text(1), new DirectoryId(r.UInt(2)), r.Text(3)) { Upload = r.Text(4) }
+    );
+
+    private static readonly Shape<UploadRow> Upload = new(
+        "upload-row",
+        (v, w) =>
+        {
+            w.Text(1, v.Id);
+            w.Text(2, v.Key);
+            w.Value(3, RecordShapes.Owner, v.Owner);
+            w.At(4, v.Began);
+        },
+        r => new UploadRow(r.Text(1), r.Text(2), r.Part(3, RecordShapes.Owner), r.At(4))
+    );
+
+    public static IEnumerable<Manifest> Manifests =>
+        [
+            About<FindKey>("gw.find-key", (m, w) => w.Text(3, m.Version), r => new(HeadOf(r), At(r), r.Text(3))),
+            About<PrepareKey>("gw.prepare-key", (_, _) => { }, r => new(HeadOf(r), At(r))),
+            About<DropUpload>("gw.drop-upload", (_, _) => { }, r => new(HeadOf(r), At(r))),
+            About<ChangeKey>(
+                "gw.change-key",
+                (m, w) => w.Part(3, Change, m.Change),
+                r => new(HeadOf(r), At(r), r.Part(3, Change))
+            ),
+            About<ListKeys>(
+                "gw.list-keys",
+                (m, w) =>
+                {
+                    w.Text(3, m.Delimiter);
+                    w.Part(4, Range, m.Range);
+                },
+                r => new(HeadOf(r), At(r), r.Text(3), r.Part(4, Range))
+            ),
+            About<ListUploads>("gw.list-uploads", (m, w) => w.Text(3, m.After), r => new(HeadOf(r), At(r), r.Text(3))),
+            Reply<KeyFound>(
+                "gw.key-found",
+                (m, w) =>
+                {
+                    w.Text(2, m.Path);
+                    w.Part(3, RecordShapes.File, m.File);
+                },
+                r => new(OpOf(r), r.Text(2), r.OptionalPart(3, RecordShapes.File))
+            ),
+            Reply<KeyListing>(
+                "gw.key-listing",
+                (m, w) =>
+                {
+                    w.Parts(2, Row, m.Rows);
+                    w.Part(3, Range, m.Next);
+                },
+                r => new(OpOf(r), r.Parts(2, Row), r.OptionalPart(3, Range))
+            ),
+            Reply<UploadListing>(
+                "gw.upload-listing",
+                (m, w) =>
+                {
+                    w.Parts(2, Upload, m.Rows);
+                    w.Flag(3, m.More);
+                },
+                r => new(OpOf(r), r.Parts(2, Upload), r.Flag(3))
+            ),
+        ];
+
+    private static KeyAddress At(FieldReader r) => r.Part(2, Address);
+
+    private static Manifest About<T>(string name, Action<T, FieldWriter> write, Func<FieldReader, T> read)
+        where T : class, IKeyRequest =>
+        Request(
+            name,
+            (m, w) =>
+            {
+                w.Part(2, Address, m.At);
+                write(m, w);
+            },
+            read
+        );
+}

@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Kernel;
+
+namespace Eos.Api;
+
+/// <summary>The attributes in which S3 keeps what it knows of a file or directory.</summary>
+internal static class ObjectAttributes
+{
+    public const string System = "sys.s3.",
+        User = "user.s3.";
+
+    /// <summary>Of the bytes: a write by another protocol removes them.</summary>
+    public const string ETag = System + "etag",
+        Checksum = System + "checksum",
+        Parts = System + "parts",
+        PartChecksums = System + "part-checksums",
+        Upload = System + "upload";
+
+    /// <summary>The file was stored while its bucket kept versions, and its number is its version id.</summary>
+    public const string Versioned = System + "versioned";
+
+    public const string DeleteMarker = System + "delete-marker";
+
+    public const string Grants = System + "grants",
+        Retention = System + "retention",
+        LegalHold = System + "legal-hold";
+
+    public const string Tags = User + "tags";
+
+    /// <summary>Before the name of a header that is sent with the object.</summary>
+    public const string Header = User + "header.";
+
+    /// <summary>Of a directory that S3 has made. It has the key of an upload, or nothing.</summary>
+    public const string Folder = System + "folder";
+
+    /// <summary>Of a bucket.</summary>
+    public const string Lifecycle = User + "lifecycle",
+        Versioning = User + "versioning";
+
+    /// <summary>The id of the one version of a key that was stored while versions were not kept.</summary>
+    public const string NullVersion = "null";
+
+    private static readonly string[] OfBytes = [ETag, Checksum, Parts, PartChecksums, Upload];
+
+    private static readonly string[] Listed = [ETag, Checksum, Versioned, DeleteMarker, Tags];
+
+    public static bool IsKey(string key) =>
+        key.StartsWith(System, StringComparison.Ordinal) || key.StartsWith(User, StringComparison.Ordinal);
+
+    public static bool IsDeleteMarker(this FileRecord file) => file.Attributes.ContainsKey(DeleteMarker);
+
+    public static bool IsNullVersion(this FileRecord file) => !file.Attributes.ContainsKey(Versioned);
+
+    public static string VersionId(this FileRecord file) => file.IsNullVersion() ? NullVersion : IdOf(file.Id);
+
+    public static string IdOf(FileId file) => file.Value.ToString("x16", CultureInfo.InvariantCulture);
+
+    /// <summary>The null version is also known by its number.</summary>
+    public static bool IsVersion(this FileRecord file, string id) => id == file.VersionId() || id == IdOf(file.Id);
+
+    public static BucketVersioning VersioningOf(DirectoryRecord bucket) =>
+        bucket.Attributes.GetValueOrDefault(Versioning) switch
+        {
+            nameof(BucketVersioning.Enabled) => BucketVersioning.Enabled,
+            nameof(BucketVersioning.Suspended) => BucketVersioning.Suspended,
+            _ => BucketVersioning.Off,
+        };
+
+    /// <summary>With the few attributes that a listing needs.</summary>
+    public static FileRecord ForListing(this FileRecord file) =>
+        file.Attributes.Keys.All(Listed.Contains)
+            ? file
+            : file with
+            {
+                Attributes = file.Attributes.RemoveRange(file.Attributes.Keys.Except(Listed)),
+            };
+
+    public static ImmutableSortedDictionary<string, string> AfterUpdate(
+        ImmutableSortedDictionary<string, string> attributes
+    ) => attributes.IsEmpty ? attributes : attributes.RemoveRange(OfBytes);
+
+    /// <summary>What another protocol puts in the place of an object is a version of its own.</summary>
+    public static ImmutableSortedDictionary<string, string> AfterOverwrite(
+        ImmutableSortedDictionary<string, string> attributes
+    ) =>
+        attributes.IsEmpty
+            ? attributes
+            : attributes.RemoveRange(attributes.Keys.Where(k => IsKey(k) && k != Versioned));
+
+    /// <summary>Tags are kept as the query of a URL.</summary>
+    public static IEnumerable<(string Key, string Value)> ParseTags(string text) =>
+        from pair in text.Split('&', StringSplitOptions.RemoveEmptyEntries)
+        let halves = pair.Replace('+', ' ').Split('=', 2)
+        select (Uri.UnescapeDataString(halves[0]), halves is [_, var value] ? Uri.UnescapeDataString(value) : "");
+}
+
+/// <summary>Whether a bucket keeps versions. Append only.</summary>
+internal enum BucketVersioning
+{
+    Off = 0,
+    Enabled = 1,
+
+    /// <summary>The versions stay, and each write replaces the null version.</summary>
+    Suspended = 2,
+}
+
+/// <summary>Until when a version may be neither removed nor changed.</summary>
+/// <param name="IsCompliance">Its owner can't lift it either.</param>
+/// <param name="Until">In milliseconds since 1970.</param>
+internal sealed record Retention(bool IsCompliance, long Until)
+{
+    public const string Compliance = "COMPLIANCE",
+        Governance = "GOVERNANCE";
+
+    public string Mode => IsCompliance ? Compliance : Governance;
+
+    public string Text => string.Create(CultureInfo.InvariantCulture, $"{Mode},{Until}");
+
+    public DateTimeOffset End => DateTimeOffset.FromUnixTimeMilliseconds(Until);
+
+    /// <summary>Null: there is none.</summary>
+    public static Retention? Of(IReadOnlyDictionary<string, string> attributes) =>
+        attributes.GetValueOrDefault(ObjectAttributes.Retention)?.Split(',')
+            is [(Compliance or Governance) and var mode, var end]
+        && long.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out var until)
+        && until <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? new(mode == Compliance, until)
+            : null;
+
+    public bool HoldsAt(long seconds) => Until > seconds * 1000;
+}

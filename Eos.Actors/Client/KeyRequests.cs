@@ -1,0 +1,71 @@
+using Eos.Api;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>The requests of <see cref="KeyProtocol"/>, as methods of a client.</summary>
+internal static class KeyRequests
+{
+    public static Task<KeyFound> FindKeyAsync(
+        this EosClient client,
+        KeyAddress at,
+        string version,
+        CancellationToken cancel
+    ) => client.AskAsync<KeyFound>(head => new FindKey(head, at, version), cancel);
+
+    /// <returns>The path of the key's directory.</returns>
+    public static async Task<string> PrepareKeyAsync(this EosClient client, KeyAddress at, CancellationToken cancel) =>
+        (await client.AskAsync<KeyFound>(head => new PrepareKey(head, at), cancel)).Path;
+
+    public static async Task<FileRecord?> ChangeKeyAsync(
+        this EosClient client,
+        KeyAddress at,
+        KeyChange change,
+        CancellationToken cancel
+    ) => (await client.AskAsync<KeyFound>(head => new ChangeKey(head, at, change), cancel)).File;
+
+    public static Task DropUploadAsync(this EosClient client, KeyAddress at, CancellationToken cancel) =>
+        client.AskAsync<Done>(head => new DropUpload(head, at), cancel);
+
+    /// <summary>As many rows as the range wants, unless there are no more.</summary>
+    public static async Task<List<KeyRow>> ListKeysAsync(
+        this EosClient client,
+        KeyAddress at,
+        string delimiter,
+        KeyRange range,
+        CancellationToken cancel
+    )
+    {
+        var rows = new List<KeyRow>();
+        for (var next = range; next is not null && rows.Count < range.Limit; )
+        {
+            var wanted = next with { Limit = range.Limit - rows.Count };
+            var page = await client.AskAsync<KeyListing>(head => new ListKeys(head, at, delimiter, wanted), cancel);
+            rows.AddRange(page.Rows);
+            next = page.Next;
+        }
+
+        return rows;
+    }
+
+    public static async Task<List<UploadRow>> ListUploadsAsync(
+        this EosClient client,
+        KeyAddress at,
+        CancellationToken cancel
+    )
+    {
+        var rows = new List<UploadRow>();
+        for (var more = true; more; )
+        {
+            var page = await client.AskAsync<UploadListing>(
+                head => new ListUploads(head, at, rows.LastOrDefault()?.Id ?? ""),
+                cancel
+            );
+            rows.AddRange(page.Rows);
+            more = page.More;
+        }
+
+        return rows;
+    }
+}

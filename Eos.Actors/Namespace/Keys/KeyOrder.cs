@@ -1,0 +1,163 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using static Eos.Namespace.KeyCommands;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// The entries of a directory in the order of their keys. That is not the order of names: some have a prefix, and the
+/// key of a sub-directory ends with a slash.
+/// </summary>
+internal static class KeyOrder
+{
+    public const int MostRows = 1001;
+
+    /// <summary>About the bytes of the rows of one answer.</summary>
+    public const int MostWeight = EntryPages.MaxAnswer;
+
+    private const int Step = 64;
+
+    public static KeyPage ReadPage(DirectoryState s, ReadKeys q)
+    {
+        var rows = ImmutableArray.CreateBuilder<KeyRow>();
+        var limit = Math.Clamp(q.Range.Limit, 1, MostRows);
+        var weight = 0;
+        foreach (var row in Rows(s, q.Range))
+        {
+            if (rows.Count == limit || weight > MostWeight)
+                return new KeyPage(q.Directory, q.Op, s.Self!, rows.ToImmutable(), More: true);
+            rows.Add(row);
+            weight += WeightOf(row);
+        }
+
+        return new KeyPage(q.Directory, q.Op, s.Self!, rows.ToImmutable(), More: false);
+    }
+
+    public static int WeightOf(KeyRow row) =>
+        128 + row.Key.Length + (row.File?.Attributes.Sum(one => one.Key.Length + one.Value.Length) ?? 0);
+
+    /// <summary>The entries whose names are a prefix and a rest that is not before <paramref name="from"/>.</summary>
+    public static IEnumerable<(string Name, DirectoryEntry Entry)> Scan(DirectoryState s, string prefix, string from)
+    {
+        var after = prefix + from;
+        if (after.Length > 0 && s.Entries.Find(after) is { } first)
+            yield return (from, first);
+        for (var count = Step; count == Step; )
+        {
+            count = 0;
+            foreach (var entry in s.Entries.After(after, Step))
+            {
+                if (!entry.Name.StartsWith(prefix, StringComparison.Ordinal))
+                    yield break;
+                yield return (entry.Name[prefix.Length..], entry);
+                after = entry.Name;
+                count++;
+            }
+        }
+    }
+
+    private static bool IsBefore(string key, string other) => NameOrder.Instance.Compare(key, other) < 0;
+
+    private static IEnumerable<KeyRow> Rows(DirectoryState s, KeyRange range)
+    {
+        var from = range.From;
+        var plain = WithFolders(s, "", from, PlainEntries(s, from));
+        var escapedFolders = Scan(s, ObjectNames.EscapedFolder, from)
+            .Where(one => one.Entry is ChildEntry && !ObjectNames.IsPlain(one.Name));
+        var escapedFiles =
+            from one in Scan(s, ObjectNames.EscapedFile, @from)
+            where one.Entry is FileEntry { File.IsLink: false } && StoredKey.PlainFile(s, one.Name) is null
+            select RowOf(one.Name, one.Entry);
+        var rows = Merge(Merge(plain, escapedFiles), WithFolders(s, ObjectNames.EscapedFolder, from, escapedFolders));
+        if (!range.WithVersions)
+            return rows;
+
+        rows = MarkLatest(Merge(rows, Versions(s, from)));
+        return range.AfterVersion.Length > 0 && new StoredKey(s, from).Find(range.AfterVersion) is { } last
+            ? rows.SkipWhile(row => row.Key == from && row.File?.Id != last.File.Id).Skip(1)
+            : rows;
+    }
+
+    /// <summary>Leaps over the reserved names.</summary>
+    private static IEnumerable<(string Name, DirectoryEntry Entry)> PlainEntries(DirectoryState s, string from)
+    {
+        const string pastReserved = ".sys/";
+        var before = IsBefore(from, ObjectNames.Reserved)
+            ? Scan(s, "", from).TakeWhile(one => IsBefore(one.Name, ObjectNames.Reserved))
+            : [];
+        return before.Concat(Scan(s, "", IsBefore(from, pastReserved) ? pastReserved : from));
+    }
+
+    /// <summary>The folder `a` waits until `a.txt` has passed, also where the scan begins between them.</summary>
+    private static IEnumerable<KeyRow> WithFolders(
+        DirectoryState s,
+        string prefix,
+        string from,
+        IEnumerable<(string Name, DirectoryEntry Entry)> entries
+    )
+    {
+        var waiting = new Stack<KeyRow>();
+        for (var end = 0; end < Math.Min(from.Length, EosPath.MaxName + 1); end++)
+        {
+            var name = from[..end];
+            var comesLater = from[end] <= '/' && !IsBefore(name + '/', from);
+            if (
+                comesLater
+                && ObjectNames.FolderOf(name) == prefix + name
+                && s.Entries.Find(prefix + name) is ChildEntry child
+            )
+                waiting.Push(RowOf(name, child));
+        }
+
+        foreach (var (name, entry) in entries)
+        {
+            while (waiting.TryPeek(out var folder) && IsBefore(folder.Key, name))
+                yield return waiting.Pop();
+            if (entry is ChildEntry)
+                waiting.Push(RowOf(name, entry));
+            else if (entry is FileEntry { File.IsLink: false })
+                yield return RowOf(name, entry);
+        }
+
+        foreach (var folder in waiting)
+            yield return folder;
+    }
+
+    private static IEnumerable<KeyRow> Versions(DirectoryState s, string from) =>
+        from one in Scan(s, ObjectNames.Version, @from)
+        let name = ObjectNames.ParseVersion(one.Name)?.Name
+        where one.Entry is FileEntry && name is not null && !IsBefore(name, @from)
+        select new KeyRow(name, ((FileEntry)one.Entry).File.ForListing(), IsLatest: false);
+
+    /// <summary>A delete marker is the latest version if nothing of its key comes before it.</summary>
+    private static IEnumerable<KeyRow> MarkLatest(IEnumerable<KeyRow> rows)
+    {
+        string? last = null;
+        foreach (var row in rows)
+        {
+            yield return row.Key != last && row.File?.IsDeleteMarker() == true ? row with { IsLatest = true } : row;
+            last = row.Key;
+        }
+    }
+
+    private static KeyRow RowOf(string name, DirectoryEntry entry) =>
+        entry is ChildEntry child
+            ? new KeyRow(name + '/', null, IsLatest: false) { Folder = child.Id }
+            : new KeyRow(name, ((FileEntry)entry).File.ForListing(), IsLatest: true);
+
+    /// <summary>Of rows with one key, those of the first come first.</summary>
+    private static IEnumerable<KeyRow> Merge(IEnumerable<KeyRow> first, IEnumerable<KeyRow> second)
+    {
+        using var other = second.GetEnumerator();
+        var hasOther = other.MoveNext();
+        foreach (var row in first)
+        {
+            for (; hasOther && IsBefore(other.Current.Key, row.Key); hasOther = other.MoveNext())
+                yield return other.Current;
+            yield return row;
+        }
+
+        for (; hasOther; hasOther = other.MoveNext())
+            yield return other.Current;
+    }
+}

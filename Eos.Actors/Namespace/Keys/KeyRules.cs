@@ -1,0 +1,224 @@
+using System.Collections.Immutable;
+using System.Text;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Namespace.DirectoryProtocol;
+using static Eos.Namespace.KeyCommands;
+
+namespace Eos.Namespace;
+
+/// <summary>How keys of S3 change. Each change is a few ordinary events, which are stored together.</summary>
+internal static class KeyRules
+{
+    /// <summary>Unfinished uploads in parts of one bucket.</summary>
+    public const int MostUploads = 10_000;
+
+    private static readonly string[] OfOwner =
+    [
+        ObjectAttributes.Grants,
+        ObjectAttributes.Retention,
+        ObjectAttributes.LegalHold,
+    ];
+
+    public static Decision Alter(DirectoryState s, AlterKey c, Facts facts)
+    {
+        var change = c.Change;
+        if (change.Action == KeyAction.Discard)
+            return FindUpload(s, c) is { } upload ? Without(Done(c), upload, c, facts) : Done(c);
+        if (AgainstAttributes(change.Attributes) is { } bad)
+            return c.Refuse(bad);
+
+        var key = new StoredKey(s, c.Name);
+        var meant = change.Version.Length > 0 ? key.Find(change.Version) : key.Current;
+        if (change.Expects is { } expected && expected != (meant?.File.Open ?? default))
+            return c.Refuse(Errno.Stale, $"'{c.Name}' has changed meanwhile");
+        return change.Action switch
+        {
+            KeyAction.Publish => Publish(s, c, key, facts),
+            KeyAction.Remove when change.Version.Length == 0 => Hide(s, c, key, facts),
+            KeyAction.Remove => meant is null ? Done(c) : RemoveVersion(s, c, key, meant, facts),
+            KeyAction.Describe when meant is not null => Describe(s, c, meant, facts),
+            KeyAction.Describe => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
+            _ => c.Refuse(Errno.Invalid, "no such change of a key"),
+        };
+    }
+
+    public static Decision MakeFolder(DirectoryState s, MakeFolder c, Facts facts)
+    {
+        var isOfParts = c.Name.StartsWith(ObjectNames.Parts, StringComparison.Ordinal);
+        if (isOfParts && KeyOrder.Scan(s, ObjectNames.Parts, "").Skip(MostUploads - 1).Any())
+            return c.Refuse(Errno.TooBig, $"the bucket has {MostUploads} unfinished uploads");
+
+        var steps = ImmutableArray<IEvent>.Empty;
+        if (StoredKey.PlainFile(s, c.Name) is { } file)
+        {
+            var aside = ObjectNames.EscapedFile + c.Name;
+            if ((AgainstName(s, aside) ?? AgainstMoving(s, c.Call.Caller, Intent.RenameOut, file)) is { } refusal)
+                return c.Refuse(refusal);
+            steps = [new EntryRenamed(c.StampAt(facts), c.Name, aside)];
+            s = s.WithoutEntry(c.Name);
+        }
+
+        var made = ChildRules.MakeChild(s, new MakeChild(c.Directory, c.Call, c.Name, c.Child, Mode: null), facts);
+        if (made.Events is not [ChildAdded added])
+            return made;
+        var seed = added.Seed with { Attributes = added.Seed.Attributes.SetItem(ObjectAttributes.Folder, c.Note) };
+        return new Decision(steps.Add(added with { Seed = seed }), new ChildMade(c.Directory, c.Call.Op, seed), []);
+    }
+
+    private static Decision Publish(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
+    {
+        if (FindUpload(s, c) is not { } upload)
+            return c.Refuse(Errno.NoEntry, "the upload is gone");
+        var (decision, refusal) = MakeRoom(s, c, key, Intent.Update, facts);
+        if ((refusal ?? (key.Current is null ? AgainstName(s, key.Place) : null)) is { } no)
+            return c.Refuse(no);
+
+        var stamp = c.StampAt(facts);
+        var replaced = c.Change.Versioning == BucketVersioning.Off ? key.Current : null;
+        if (replaced is not null && HandoverRules.AgainstDisplacing(s, replaced, c.Displaces) is { } against)
+            return c.Refuse(against);
+        var (leaves, effects) = HandoverRules.Displaced(s, replaced, c.Displaces, c.Call.Op, upload, facts);
+        decision = decision
+            .And(new AttributesChanged(stamp, upload.Name, NewAttributes(c.Change), []))
+            .And(new EntryRenamed(stamp, upload.Name, key.Place) { Leaves = leaves });
+        return decision with { Effects = decision.Effects.AddRange(effects), Until = leaves?.Number };
+    }
+
+    /// <summary>Puts a delete marker on top of the versions.</summary>
+    private static Decision Hide(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
+    {
+        if (c.Change.Versioning == BucketVersioning.Off)
+            return c.Refuse(Errno.Invalid, "a bucket without versions has no delete markers");
+        var (decision, refusal) = MakeRoom(s, c, key, Intent.Delete, facts);
+        if (refusal is not null)
+            return c.Refuse(refusal);
+
+        var marker = EntryRules.EmptyFile(s, c.Call, c.Marker, (uint)facts.Settings.FileMode, default, facts) with
+        {
+            Attributes = NewAttributes(c.Change).SetItem(ObjectAttributes.DeleteMarker, "1"),
+        };
+        return decision.And(new FileMade(c.StampAt(facts), key.NextVersions().Second, marker));
+    }
+
+    /// <summary>The current file becomes an earlier version, and the null version goes if a new one comes.</summary>
+    /// <param name="intent">What the caller does to the current file.</param>
+    private static (Decision Steps, Refusal? Refusal) MakeRoom(
+        DirectoryState s,
+        AlterKey c,
+        StoredKey key,
+        Intent intent,
+        Facts facts
+    )
+    {
+        var (caller, steps) = (c.Call.Caller, Done(c));
+        var refusal = key.Current is { } current
+            ? AgainstMoving(s, caller, intent, current)
+                ?? LockRules.Against(current.File, caller.Uid, caller.App, facts.Now)
+            : AccessRules.Check(caller, s.Self!, Intent.Create);
+        if (c.Change.Versioning == BucketVersioning.Off)
+            return (steps, refusal ?? RetentionRules.Against(caller, intent, key.Current?.File));
+
+        var (first, second) = key.NextVersions();
+        refusal ??= c.Name.Contains(ObjectNames.BeforeRank)
+            ? new Refusal(Errno.Invalid, "a key with U+0001 can't have versions")
+            : AgainstName(s, first) ?? AgainstName(s, second);
+        var goes = c.Change.Versioning == BucketVersioning.Suspended ? key.Find(ObjectAttributes.NullVersion) : null;
+        if (goes is not null)
+        {
+            refusal ??= AccessRules.Check(caller, s.Self!, intent, goes);
+            steps = Without(steps, goes, c, facts);
+        }
+
+        if (key.Current is { } stays && stays.Name != goes?.Name)
+            steps = steps.And(new EntryRenamed(c.StampAt(facts), stays.Name, first));
+        return (steps, refusal);
+    }
+
+    /// <summary>If it was the latest, the one before it is the key's file again.</summary>
+    private static Decision RemoveVersion(DirectoryState s, AlterKey c, StoredKey key, FileEntry version, Facts facts)
+    {
+        var file = RetentionRules.AsJudged(version.File, Bypasses(s, c), facts.Now);
+        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
+            return c.Refuse(denied);
+
+        var steps = Without(Done(c), version, c, facts);
+        var wasLatest = key.Find("")?.Name == version.Name;
+        var before = key.Earlier.FirstOrDefault(other => other.Name != version.Name);
+        var isFree = key.Current is not null || AgainstName(s, key.Place) is null;
+        return wasLatest && isFree && before is not null && !before.File.IsDeleteMarker()
+            ? steps.And(new EntryRenamed(c.StampAt(facts), before.Name, key.Place))
+            : steps;
+    }
+
+    private static Decision Describe(DirectoryState s, AlterKey c, FileEntry version, Facts facts)
+    {
+        var (caller, wanted) = (c.Call.Caller, c.Change.Attributes);
+        if (wanted.Keys.FirstOrDefault(key => key != ObjectAttributes.Tags && !OfOwner.Contains(key)) is { } other)
+            return c.Refuse(Errno.Invalid, $"'{other}' is set with the bytes only");
+        if (AgainstMoving(s, caller, Intent.Update, version) is { } denied)
+            return c.Refuse(denied);
+        if (wanted.Keys.Any(OfOwner.Contains) && !Owns(caller, s.Self!.Owner) && !Owns(caller, version.File.Owner))
+            return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory shares or locks it");
+        var file = RetentionRules.AsJudged(version.File, Bypasses(s, c), facts.Now);
+        if (
+            wanted.ContainsKey(ObjectAttributes.Retention)
+            && RetentionRules.AgainstChange(file, Retention.Of(wanted)) is { } kept
+        )
+            return c.Refuse(kept);
+
+        ImmutableArray<string> removed = [.. wanted.Where(one => one.Value.Length == 0).Select(one => one.Key)];
+        return Done(c).And(new AttributesChanged(c.StampAt(facts), version.Name, wanted.RemoveRange(removed), removed));
+    }
+
+    private static Decision Done(AlterKey c) => Decision.Answer(c.Done());
+
+    private static Decision Without(Decision steps, FileEntry file, AlterKey c, Facts facts) =>
+        DeletionRules
+            .OrdersFor(c.Directory, file.File)
+            .Aggregate(steps.And(new FileRemoved(c.StampAt(facts), file.Name)), (all, order) => all.And(order));
+
+    /// <summary>Only who has stored an upload gives it a key. So he needs no right to rename or remove.</summary>
+    private static FileEntry? FindUpload(DirectoryState s, AlterKey c) =>
+        c.Change.Source.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal)
+        && s.Entries.Find(c.Change.Source) is FileEntry { File.IsLink: false } upload
+        && upload.File.Owner.Uid == OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!).Uid
+        && AccessRules.May(c.Call.Caller, s.Self!, Intent.Create)
+        && RetentionRules.Against(c.Call.Caller, Intent.Delete, upload.File) is null
+            ? upload
+            : null;
+
+    private static ImmutableSortedDictionary<string, string> NewAttributes(KeyChange change) =>
+        change.Versioning == BucketVersioning.Enabled
+            ? change.Attributes.SetItem(ObjectAttributes.Versioned, "1")
+            : change.Attributes;
+
+    private static Refusal? AgainstMoving(DirectoryState s, Caller caller, Intent intent, FileEntry entry) =>
+        AccessRules.Check(caller, s.Self!, intent, RetentionRules.Unlocked(entry.File));
+
+    private static Refusal? AgainstName(DirectoryState s, string name) =>
+        EosPath.CheckName(name)
+        ?? (
+            s.Entries.Find(name) is null && !s.Prepared.ContainsKey(name)
+                ? null
+                : new Refusal(Errno.Exists, $"'{name}' is in the way")
+        );
+
+    private static Refusal? AgainstAttributes(ImmutableSortedDictionary<string, string> attributes)
+    {
+        if (
+            attributes.Keys.FirstOrDefault(key => !ObjectAttributes.IsKey(key) || !AttributeRules.IsKey(key)) is { } bad
+        )
+            return new Refusal(Errno.Invalid, $"'{bad}' is no attribute of an object");
+        return attributes.Sum(one => (long)Encoding.UTF8.GetByteCount(one.Key + one.Value)) > AttributeRules.MaxAll / 2
+            ? new Refusal(Errno.TooBig, $"the attributes have more than {AttributeRules.MaxAll / 2} bytes")
+            : null;
+    }
+
+    private static bool Owns(Caller caller, Owner owner) =>
+        caller.IsRoot || (caller.Token is null && caller.Uid == owner.Uid);
+
+    private static bool Bypasses(DirectoryState s, AlterKey c) =>
+        c.Change.BypassesGovernance && Owns(c.Call.Caller, s.Self!.Owner);
+}

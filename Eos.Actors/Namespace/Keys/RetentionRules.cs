@@ -1,0 +1,50 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+
+namespace Eos.Namespace;
+
+/// <summary>Object lock: a retention or a legal hold keeps a file as it is, against every protocol and root.</summary>
+internal static class RetentionRules
+{
+    private const string Locked = "object lock:";
+
+    /// <summary>Whether the text of a refusal is that of a lock.</summary>
+    public static bool IsLocked(string refusal) => refusal.Contains(Locked, StringComparison.Ordinal);
+
+    public static Refusal? Against(Caller caller, Intent intent, FileRecord? file)
+    {
+        if (file is null || file.Attributes.IsEmpty || caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read)
+            return null;
+        if (file.Attributes.GetValueOrDefault(ObjectAttributes.LegalHold) == "ON")
+            return new Refusal(Errno.NotPermitted, $"{Locked} the file is under a legal hold");
+        return Retention.Of(file.Attributes) is { } kept && kept.HoldsAt(caller.AsksAt)
+            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained until {kept.End:u}")
+            : null;
+    }
+
+    /// <summary>For the rights to steps that keep the bytes.</summary>
+    public static FileRecord Unlocked(FileRecord file) =>
+        file with
+        {
+            Attributes = file.Attributes.RemoveRange([ObjectAttributes.LegalHold, ObjectAttributes.Retention]),
+        };
+
+    /// <summary>The file without a retention that has ended, or that the caller bypasses.</summary>
+    public static FileRecord AsJudged(FileRecord file, bool bypassesGovernance, Instant now) =>
+        Retention.Of(file.Attributes) is { } kept
+        && (kept.End <= now.ToDateTimeOffset() || (bypassesGovernance && !kept.IsCompliance))
+            ? file with
+            {
+                Attributes = file.Attributes.Remove(ObjectAttributes.Retention),
+            }
+            : file;
+
+    /// <summary>A retention can only be extended.</summary>
+    /// <param name="wanted">Null: it is removed.</param>
+    public static Refusal? AgainstChange(FileRecord file, Retention? wanted) =>
+        Retention.Of(file.Attributes) is { } kept
+        && (wanted is null || wanted.Until < kept.Until || wanted.IsCompliance != kept.IsCompliance)
+            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained in mode {kept.Mode} until {kept.End:u}")
+            : null;
+}

@@ -1,0 +1,94 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Removes what the lifecycle of a bucket lets expire, with the rights of the bucket's owner.</summary>
+internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
+    : Operation(start.Head, OwnerOf(bucket.Record, start.Facts), start.Facts)
+{
+    private readonly KeyAddress _top = new($"{bucket.Path}", bucket.Record.Id, "");
+    private Refusal? _failure;
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        ExpiryPlan plan;
+        try
+        {
+            var rules = ExpiryRule.ParseAll(bucket.Record.Attributes[ObjectAttributes.Lifecycle]);
+            plan = new(rules, ObjectAttributes.VersioningOf(bucket.Record), Facts.Now.ToDateTimeOffset());
+        }
+        catch (EosException wrong)
+        {
+            return Refuse(wrong.Why, $"{bucket.Path}: {wrong.Message}");
+        }
+
+        return await RemoveKeysAsync(plan) ?? await RemoveUploadsAsync(plan) ?? new JobResult(Op, _failure);
+    }
+
+    private static VirtualIdentity OwnerOf(DirectoryRecord directory, OperationFacts facts)
+    {
+        var name = facts.Users().User(directory.Owner.Uid);
+        var caller = new Caller(directory.Owner.Uid, directory.Owner.Gid) { Gids = facts.Users().Memberships(name) };
+        return RecycleBin.Keeper with { Caller = caller, Name = name, Uids = [caller.Uid] };
+    }
+
+    /// <returns>Why it could not go on; null: it is through.</returns>
+    private async Task<IFinal?> RemoveKeysAsync(ExpiryPlan plan)
+    {
+        for (KeyRange? range = new("", "", KeyOrder.MostRows, WithVersions: true); range is not null; )
+        {
+            var answer = await new ListKeysOperation(new ListKeys(start.Head, _top, "", range), Who, Facts).RunAsync(
+                Context
+            );
+            if (answer is not KeyListing page)
+                return answer;
+            var rows = page.Next is null ? page.Rows.Append<KeyRow?>(null) : page.Rows.AsEnumerable<KeyRow?>();
+            foreach (var (key, change) in rows.SelectMany(plan.Take))
+                await RunPartAsync(head => new ChangeKeyOperation(
+                    new ChangeKey(head, _top with { Key = key }, change),
+                    Who,
+                    Facts
+                ));
+            range = page.Next is { } next ? next with { Limit = KeyOrder.MostRows } : null;
+        }
+
+        return null;
+    }
+
+    private async Task<IFinal?> RemoveUploadsAsync(ExpiryPlan plan)
+    {
+        for (string? after = ""; after is not null; )
+        {
+            var answer = await new ListUploadsOperation(new ListUploads(start.Head, _top, after), Who, Facts).RunAsync(
+                Context
+            );
+            if (answer is not UploadListing page)
+                return answer;
+            foreach (var upload in page.Rows.Where(plan.HasExpired))
+                await RunPartAsync(head => new DropUploadOperation(
+                    new DropUpload(head, _top with { Upload = upload.Id }),
+                    Who,
+                    Facts
+                ));
+            after = page.More ? page.Rows[^1].Id : null;
+        }
+
+        return null;
+    }
+
+    /// <summary>What was written meanwhile, or is locked, stays without a complaint.</summary>
+    private async Task RunPartAsync(Func<Head, Operation> part)
+    {
+        var answer = await WithOwnIdAsync(call => part(HeadOf(call)).RunAsync(Context));
+        if (
+            answer is not Refused refused
+            || (refused.Why is not (Errno.Stale or Errno.NoEntry) && !RetentionRules.IsLocked(refused.Text))
+        )
+            _failure ??= JobResult.Of(answer).Failure;
+    }
+}

@@ -1,0 +1,141 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Publishes, removes or describes a key, and removes the directories that S3 needs no more.</summary>
+internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who, OperationFacts facts)
+    : KeyOperation(request, who, facts)
+{
+    private const int MostTries = 8;
+
+    private KeyChange Change => request.Change;
+
+    protected override async Task<IFinal> RunInBucketAsync()
+    {
+        var answer = Change switch
+        {
+            { Action: KeyAction.Publish } => await PublishAsync(),
+            { Action: KeyAction.Remove, Version: "", Versioning: not BucketVersioning.Off } => await HideAsync(),
+            { Action: KeyAction.Remove } => await RemoveAsync(),
+            _ => await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory"),
+        };
+        if (Change.Action is KeyAction.Remove or KeyAction.Discard && request.At.Upload.Length == 0)
+            await PruneAsync();
+        return answer;
+    }
+
+    /// <summary>In a bucket without versions of S3, the directory may want those of EOS.</summary>
+    private async Task<IFinal> PublishAsync()
+    {
+        var (folder, end) = await KnowEffectiveAsync(Folder);
+        if (end is not null)
+            return end;
+        DirectoryProtocol.Displacement? displaces = null;
+        if (request.At.Upload.Length == 0 && VersionRules.Wanted(folder.Record.Attributes) is var keep and > 0)
+        {
+            var versions = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
+            displaces = new(new DirectoryProtocol.VersionPlan(versions, keep), null);
+        }
+
+        return await AlterAsync(default, displaces) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
+    }
+
+    private async Task<IFinal> HideAsync()
+    {
+        var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
+        var answer = await AlterAsync(marker, null);
+        for (var left = MostTries; answer is null; left--)
+        {
+            if ((left == 0 ? Refuse(Errno.TryAgain, $"{Folder}: is gone") : await MakeFoldersAsync()) is { } end)
+                return end;
+            answer = await AlterAsync(marker, null);
+        }
+
+        if (answer is not KeyFound)
+            return answer;
+        var version = Change.Versioning == BucketVersioning.Enabled ? ObjectAttributes.IdOf(marker) : "";
+        // an earlier try has given it another number
+        var made = (await LookUpAsync(version)).Value?.Entry ?? (await LookUpAsync("")).Value?.Entry;
+        return new KeyFound(Op, "", made is FileEntry { File: var file } && file.IsDeleteMarker() ? file : null);
+    }
+
+    private async Task<IFinal> RemoveAsync()
+    {
+        var (found, end) = await LookUpAsync(Change.Version);
+        if (end is not null)
+            return end;
+        if (found is not null && AccessRules.Check(Caller, found.Self, Intent.Create) is { } denied)
+            return Refuse(denied, Folder);
+        if (found?.Entry is not FileEntry entry)
+            return new KeyFound(Op, "", null);
+        var answer =
+            Change.Versioning == BucketVersioning.Off ? await RemoveFileAsync(entry) : await AlterAsync(default, null);
+        return answer is null or KeyFound ? new KeyFound(Op, "", entry.File) : answer;
+    }
+
+    /// <summary>As `rm` does, with the recycle bin and events. Null: it is gone.</summary>
+    private async Task<IFinal?> RemoveFileAsync(FileEntry entry)
+    {
+        if (Change.Expects is { } expected && expected != entry.File.Open)
+            return Refuse(Errno.Stale, $"'{Name}' has changed meanwhile");
+        var removal = new RemoveFile(request.Head, $"{Folder.Child(entry.Name)}") { Only = entry.File.Id };
+        return await new RemoveFileOperation(removal, Who, Facts).RunAsync(Context) switch
+        {
+            Done or Refused { Why: Errno.NoEntry } => null,
+            Refused { Why: Errno.Stale or Errno.IsADirectory } when Change.Expects is null => await RemoveAsync(),
+            var other => other,
+        };
+    }
+
+    /// <returns>Null: the directory is not there.</returns>
+    private async Task<IFinal?> AlterAsync(FileId marker, DirectoryProtocol.Displacement? displaces)
+    {
+        var (reply, end) = await AskFolderAsync(Folder, at => new KeyCommands.AlterKey(at, Call, Name, Change, marker)
+        {
+            Displaces = displaces,
+        });
+        if (reply is null)
+            return end;
+        return reply is DirectoryProtocol.Done ? new KeyFound(Op, "", null) : Refuse(reply, Folder.Child(Name));
+    }
+
+    /// <summary>Only what S3 has made goes, and only if nobody has given it attributes of its own.</summary>
+    private async Task PruneAsync()
+    {
+        for (var path = Folder; path.Names.Length > Bucket.Names.Length; path = path.Parent)
+        {
+            var (reply, _) = await AskFolderAsync(path, at => Lookup(at, ""));
+            if (reply is not DirectoryProtocol.Found { Counts: { Files: 0, Directories: 0 }, Self: var folder })
+                return;
+            if (
+                await AskAsync(Lookup(folder.Parent, path.Name))
+                    is not DirectoryProtocol.Found { Entry: ChildEntry child } parent
+                || child.Id != folder.Id
+                || !IsAsMade(folder, parent.Self, child)
+                || await WithOwnIdAsync(call => RemoveDirectoryAsync($"{path}", parent.Self, child, call)) is not null
+            )
+                return;
+            var aside = ObjectNames.EscapedFile + path.Name;
+            if (ObjectNames.IsPlain(path.Name))
+                await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Rename(
+                    parent.Directory,
+                    call,
+                    aside,
+                    path.Name,
+                    Overwrite: false
+                ));
+        }
+    }
+
+    private static bool IsAsMade(DirectoryRecord folder, DirectoryRecord parent, ChildEntry entry) =>
+        folder.Attributes.ContainsKey(ObjectAttributes.Folder)
+        && !folder.IsQuotaNode
+        && folder.Mode == parent.Mode
+        && folder.Attributes.Count == entry.Seed.Attributes.Count
+        && !folder.Attributes.Except(entry.Seed.Attributes).Any();
+}

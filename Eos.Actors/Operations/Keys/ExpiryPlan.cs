@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+
+namespace Eos.Operations;
+
+/// <summary>Says of the rows of a listing with versions, one after the other, which have expired.</summary>
+internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersioning versioning, DateTimeOffset now)
+{
+    private KeyRow? _before;
+    private long _newer;
+
+    /// <param name="row">Null: the listing has ended.</param>
+    public List<(string Key, KeyChange Change)> Take(KeyRow? row)
+    {
+        var changes = new List<(string, KeyChange)>();
+        var before = _before?.Key == row?.Key ? _before?.File : null;
+        if (
+            before is null
+            && _before is { IsLatest: true, File: { } lone }
+            && lone.IsDeleteMarker()
+            && HasExpired(_before.Key, lone)
+        )
+            changes.Add((_before.Key, Removal(lone, ObjectAttributes.IdOf(lone.Id))));
+        _newer = before is null ? 0 : _newer + (_before!.IsLatest ? 0 : 1);
+        _before = row;
+        if (row is not { File: { } file })
+            return changes;
+
+        if (row.IsLatest && !file.IsDeleteMarker() && rules.Any(rule => rule.EndOf(row.Key, file) <= now))
+            changes.Add((row.Key, Removal(file, "")));
+        else if (
+            !row.IsLatest
+            && rules.Any(rule => IsOutdated(rule, row.Key, file, before?.Times.Modified ?? file.Times.Changed))
+        )
+            changes.Add((row.Key, Removal(file, ObjectAttributes.IdOf(file.Id))));
+        return changes;
+    }
+
+    public bool HasExpired(UploadRow upload) =>
+        rules.Any(rule =>
+            rule.UploadDays is { } days
+            && upload.Key.StartsWith(rule.Prefix, StringComparison.Ordinal)
+            && ExpiryRule.After(upload.Began, days) <= now
+        );
+
+    private bool HasExpired(string key, FileRecord marker) =>
+        rules.Any(rule => (rule.RemovesLoneMarkers && rule.Means(key, marker)) || rule.EndOf(key, marker) <= now);
+
+    private bool IsOutdated(ExpiryRule rule, string key, FileRecord file, Instant since) =>
+        rule.NoncurrentDays is { } days
+        && _newer >= rule.NewerVersions
+        && rule.Means(key, file)
+        && ExpiryRule.After(since, days) <= now;
+
+    private KeyChange Removal(FileRecord file, string version) =>
+        new(KeyAction.Remove, versioning) { Version = version, Expects = file.Open };
+}

@@ -1,0 +1,174 @@
+using System.Text;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>From a key of S3 to its directory.</summary>
+internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, OperationFacts facts)
+    : Operation(request.Head, who, facts)
+{
+    /// <summary>How often directories are made again that others remove as empty meanwhile.</summary>
+    private const int MostTries = 16;
+
+    /// <summary>The last part of the key.</summary>
+    protected string Name { get; } = request.At.Key[(request.At.Key.LastIndexOf('/') + 1)..];
+
+    /// <summary>The bucket, without symbolic links. Set before <see cref="RunInBucketAsync"/>.</summary>
+    protected EosPath Bucket { get; private set; } = EosPath.Root;
+
+    /// <summary>The directory of the key or of the parts, whether it is there or not.</summary>
+    protected EosPath Folder { get; private set; } = EosPath.Root;
+
+    protected sealed override async Task<IFinal> RunAsync()
+    {
+        var at = request.At;
+        if (Encoding.UTF8.GetByteCount(at.Key) > ObjectNames.MaxKey)
+            return Refuse(Errno.NameTooLong, $"a key has at most {ObjectNames.MaxKey} bytes");
+        if (at.Key.Contains('\0') || !at.Upload.All(char.IsAsciiLetterOrDigit))
+            return Refuse(Errno.Invalid, "a key has no NUL, and the id of an upload only letters and digits");
+        var (path, refused) = await ParseAsync(at.Bucket);
+        if (refused is not null)
+            return refused;
+        var (bucket, end) = await ResolveAsync(path);
+        if (end is null && bucket.Directory != at.BucketId)
+        {
+            ForgetWay(bucket.Path, bucket.Path.Names.Length);
+            (bucket, end) = await ResolveAsync(path);
+        }
+
+        if (end is not null)
+            return end;
+        if (bucket.Directory != at.BucketId)
+            return Refuse(Errno.Stale, $"{path}: is another directory by now");
+        Bucket = bucket.Path;
+        Folder =
+            at.Upload.Length > 0
+                ? Bucket.Child(ObjectNames.Parts + at.Upload)
+                : at.Key.Split('/')[..^1].Aggregate(Bucket, (above, name) => above.Child(ObjectNames.FolderOf(name)));
+        return await RunInBucketAsync();
+    }
+
+    protected abstract Task<IFinal> RunInBucketAsync();
+
+    /// <summary>Asks a directory that is reached without symbolic links.</summary>
+    /// <returns>Null: there is none.</returns>
+    protected async Task<Result<DirectoryProtocol.IReply?>> AskFolderAsync(
+        EosPath folder,
+        Func<DirectoryId, IForDirectory> message
+    )
+    {
+        var (place, end) = await ResolveAsync(folder);
+        DirectoryProtocol.IReply? reply = null;
+        if (end is null && place.Links == 0)
+            ((_, reply), end) = await AskAtAsync(folder, message);
+        if (end is not (null or Refused { Why: Errno.NoEntry or Errno.NotADirectory or Errno.Loop }))
+            return new(end);
+        return new(reply is DirectoryProtocol.Gone or DirectoryProtocol.Unborn ? null : reply, null);
+    }
+
+    /// <returns>Null: the key's directory is not there.</returns>
+    protected async Task<Result<DirectoryProtocol.Found?>> LookUpAsync(string version)
+    {
+        var (reply, end) = await AskFolderAsync(Folder, at => new KeyCommands.LookupKey(
+            at,
+            Facts.NewOp(),
+            Name,
+            version
+        ));
+        return new(reply as DirectoryProtocol.Found, end);
+    }
+
+    /// <summary>Makes <see cref="Folder"/> and what is missing above it.</summary>
+    /// <returns>Null: it is there.</returns>
+    protected async Task<IFinal?> MakeFoldersAsync()
+    {
+        var (depth, most) = (Folder.Names.Length, MostTries * Folder.Names.Length);
+        for (var steps = 0; depth <= Folder.Names.Length; steps++)
+        {
+            if (depth == Bucket.Names.Length)
+                return steps == 0 ? null : Refuse(Errno.NoEntry, $"{Bucket}: no such directory");
+            if (steps == most)
+                return Refuse(Errno.TryAgain, $"{Folder}: is removed again and again");
+            var (hasParent, end) = await MakeFolderAsync(Folder.Above(depth));
+            if (end is not null)
+                return end;
+            depth += hasParent ? 1 : -1;
+        }
+
+        return null;
+    }
+
+    /// <returns>False: the directory above it is missing.</returns>
+    private async Task<Result<bool>> MakeFolderAsync(EosPath path)
+    {
+        var (reply, end) = await AskFolderAsync(path.Parent, parent => Lookup(parent, path.Name));
+        if (reply is not DirectoryProtocol.Found found)
+            return new(false, end);
+        if (found.Entry is ChildEntry there)
+        {
+            Learn(found.Directory, there);
+            return true;
+        }
+
+        if (found.Entry is FileEntry file && (file.File.IsLink || !ObjectNames.IsPlain(path.Name)))
+            return Refuse(Errno.Exists, $"{path}: is in the way");
+        if (Limits.ChangeDirectory(path) is { } limit)
+            return Refuse(limit);
+        var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
+        var note = request.At.Upload.Length > 0 ? Uri.EscapeDataString(request.At.Key) : "";
+        reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(
+            found.Directory,
+            call,
+            path.Name,
+            child,
+            note
+        ));
+        if (reply is DirectoryProtocol.ChildMade made)
+        {
+            Learn(made.Directory, new ChildEntry(path.Name, made.Seed));
+            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed));
+            return true;
+        }
+
+        if (reply is not DirectoryProtocol.Refused refused)
+            return false;
+        var isMade =
+            await AskAsync(Lookup(found.Directory, path.Name)) is DirectoryProtocol.Found { Entry: ChildEntry };
+        return isMade ? true : Refuse(refused, path); // somebody else may have been faster
+    }
+}
+
+internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, OperationFacts facts)
+    : KeyOperation(request, who, facts)
+{
+    protected override async Task<IFinal> RunInBucketAsync()
+    {
+        var (found, end) = await LookUpAsync(request.Version);
+        if (end is not null)
+            return end;
+        if (found is null)
+            return new KeyFound(Op, "", null);
+        if (AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied)
+            return Refuse(denied, Folder.Child(Name));
+        return found.Entry is FileEntry entry
+            ? new KeyFound(Op, $"{Folder.Child(entry.Name)}", entry.File)
+            : new KeyFound(Op, "", null);
+    }
+}
+
+internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity who, OperationFacts facts)
+    : KeyOperation(request, who, facts)
+{
+    protected override async Task<IFinal> RunInBucketAsync()
+    {
+        var name = ObjectNames.IsPlain(Name) ? Name : ObjectNames.EscapedFile + Name;
+        if ((EosPath.CheckName(name) ?? EosPath.Parse($"{Folder}").Refusal) is { } bad)
+            return Refuse(bad);
+        return await MakeFoldersAsync() ?? new KeyFound(Op, $"{Folder}", null);
+    }
+}

@@ -1,0 +1,178 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Namespace.KeyCommands;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// One page of keys. It walks from the least key that is wanted and leaps over what a common prefix stands for, so its
+/// time grows with the page. A directory without a key, or that the caller may not read, shows nothing.
+/// </summary>
+internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, OperationFacts facts)
+    : KeyOperation(request, who, facts)
+{
+    /// <summary>Questions for one answer, which empty directories could make many.</summary>
+    private const int MostQuestions = 2000;
+
+    /// <summary>Rows that are asked for where few may be needed.</summary>
+    private const int FewRows = 16;
+
+    private const int FoldersAtOnce = 16;
+
+    private readonly ImmutableArray<KeyRow>.Builder _rows = ImmutableArray.CreateBuilder<KeyRow>();
+    private readonly int _limit = Math.Clamp(request.Range.Limit, 1, KeyOrder.MostRows);
+    private string _from = request.Range.From;
+    private string _afterVersion = request.Range.AfterVersion;
+    private int _weight;
+    private int _questions;
+    private bool _isAtEnd;
+
+    private string Prefix => request.At.Key;
+
+    private bool IsFull => _rows.Count >= _limit || _weight > KeyOrder.MostWeight || _questions > MostQuestions;
+
+    protected override async Task<IFinal> RunInBucketAsync()
+    {
+        Reach(Prefix);
+        var top = Prefix[..^Name.Length];
+        var (reply, end) = await AskFolderAsync(Folder, at => Question(at, top, _limit));
+        if (end is not null)
+            return end;
+        if (reply is not KeyPage page)
+            return new KeyListing(Op, [], null);
+        if (await AgainstReadingAsync(Folder, page) is { } denied)
+            return Refuse(denied, Folder);
+
+        await ListAsync(Folder, top, page);
+        var next = request.Range with { From = _from, AfterVersion = _afterVersion, Limit = _limit - _rows.Count };
+        return new KeyListing(Op, _rows.ToImmutable(), IsFull && !_isAtEnd ? next : null);
+    }
+
+    private static bool IsBefore(string key, string other) => NameOrder.Instance.Compare(key, other) < 0;
+
+    /// <summary>Nothing before this key is wanted any more.</summary>
+    private void Reach(string key)
+    {
+        if (IsBefore(_from, key))
+            (_from, _afterVersion) = (key, "");
+    }
+
+    private bool HasPassed(string folder) =>
+        IsBefore(folder, _from) && !_from.StartsWith(folder, StringComparison.Ordinal);
+
+    /// <param name="folder">What the keys in the directory begin with.</param>
+    private ReadKeys Question(DirectoryId directory, string folder, int rows)
+    {
+        _questions++;
+        var rest = _from.StartsWith(folder, StringComparison.Ordinal) ? _from[folder.Length..] : null;
+        var slash = rest?.IndexOf('/') ?? -1;
+        var range = request.Range with
+        {
+            From = (slash < 0 ? rest : rest![..(slash + 1)]) ?? "",
+            AfterVersion = rest is not null && slash < 0 ? _afterVersion : "",
+            Limit = rows,
+        };
+        return new ReadKeys(directory, Facts.NewOp(), range);
+    }
+
+    private async Task<Refusal?> AgainstReadingAsync(EosPath path, KeyPage page)
+    {
+        await LearnLinkAsync(page.Self);
+        return Limits.Open(path) ?? AccessRules.Check(Caller, page.Self, Intent.Read);
+    }
+
+    private async Task ListAsync(EosPath path, string folder, KeyPage page)
+    {
+        while (true)
+        {
+            var used = await TakeAsync(path, folder, page);
+            if (IsFull || _isAtEnd || HasPassed(folder) || !page.More)
+                return;
+            var rows = Math.Min(Math.Max(FewRows, 4 * used), _limit - _rows.Count + FewRows);
+            if (await AskAsync(Question(page.Directory, folder, rows)) is not KeyPage next)
+                return;
+            page = next;
+        }
+    }
+
+    /// <returns>Rows of the page that were not leapt over.</returns>
+    private async Task<int> TakeAsync(EosPath path, string folder, KeyPage page)
+    {
+        var ahead = new Dictionary<DirectoryId, DirectoryProtocol.IReply?>();
+        var used = 0;
+        for (var i = 0; i < page.Rows.Length && !IsFull && !_isAtEnd && !HasPassed(folder); i++)
+        {
+            var row = page.Rows[i];
+            var key = folder + row.Key;
+            if (row.File is null ? HasPassed(key) : IsBefore(key, _from))
+                continue;
+            used++;
+            if (!key.StartsWith(Prefix, StringComparison.Ordinal))
+                _isAtEnd = true;
+            else if (row.File is not null)
+                Add(row with { Key = key });
+            else
+            {
+                if (!ahead.ContainsKey(row.Folder))
+                    await AskAheadAsync(ahead, folder, page.Rows.Skip(i));
+                await DescendAsync(path.Child(ObjectNames.FolderOf(row.Key[..^1])), key, ahead[row.Folder]);
+            }
+        }
+
+        return used;
+    }
+
+    private async Task DescendAsync(EosPath path, string folder, DirectoryProtocol.IReply? reply)
+    {
+        Reach(folder);
+        if (reply is KeyPage page && await AgainstReadingAsync(path, page) is null)
+            await ListAsync(path, folder, page);
+        if (!IsFull)
+            Reach(folder[..^1] + (char)('/' + 1));
+    }
+
+    private async Task AskAheadAsync(
+        Dictionary<DirectoryId, DirectoryProtocol.IReply?> ahead,
+        string folder,
+        IEnumerable<KeyRow> rows
+    )
+    {
+        var next = rows.Where(row =>
+                row.File is null && (folder + row.Key).StartsWith(Prefix, StringComparison.Ordinal)
+            )
+            .Take(Math.Min(FoldersAtOnce, _limit - _rows.Count))
+            .Select(row => Question(row.Folder, folder + row.Key, CommonPrefix(folder + row.Key) is null ? FewRows : 1))
+            .ToList();
+        foreach (var (question, reply) in next.Zip(await AskAllAsync(next)))
+            ahead[question.Directory] = reply;
+    }
+
+    private void Add(KeyRow row)
+    {
+        if (CommonPrefix(row.Key) is { } common)
+        {
+            var isKnown = !IsBefore(row.Key, KeyRange.Past(common));
+            Reach(isKnown ? KeyRange.After(row.Key) : KeyRange.Past(common));
+            if (isKnown)
+                return;
+            row = new KeyRow(common, null, IsLatest: false);
+        }
+        else if (request.Range.WithVersions)
+            (_from, _afterVersion) = (row.Key, ObjectAttributes.IdOf(row.File!.Id));
+        else
+            Reach(KeyRange.After(row.Key));
+        _rows.Add(row);
+        _weight += KeyOrder.WeightOf(row);
+    }
+
+    private string? CommonPrefix(string key) =>
+        request.Delimiter.Length > 0
+        && key.IndexOf(request.Delimiter, Prefix.Length, StringComparison.Ordinal) is >= 0 and var at
+            ? key[..(at + request.Delimiter.Length)]
+            : null;
+}

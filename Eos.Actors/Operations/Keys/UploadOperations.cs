@@ -1,0 +1,66 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>One page of the unfinished uploads of a bucket, by their ids.</summary>
+internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity who, OperationFacts facts)
+    : KeyOperation(request, who, facts)
+{
+    protected override async Task<IFinal> RunInBucketAsync()
+    {
+        var after = ObjectNames.Parts + request.After;
+        var (reply, end) = await AskFolderAsync(Bucket, at => new DirectoryProtocol.ReadPage(
+            at,
+            Facts.NewOp(),
+            after,
+            EntryPages.MaxEntries
+        ));
+        if (reply is not DirectoryProtocol.Page page)
+            return end ?? Refuse(reply, Bucket);
+        if (AccessRules.Check(Caller, page.Self, Intent.Read) is { } denied)
+            return Refuse(denied, Bucket);
+
+        var entries = page.Entries.TakeWhile(one => one.Name.StartsWith(ObjectNames.Parts, StringComparison.Ordinal));
+        var rows =
+            from child in entries.OfType<ChildEntry>()
+            let key = Uri.UnescapeDataString(child.Seed.Attributes.GetValueOrDefault(ObjectAttributes.Folder, ""))
+            select new UploadRow(child.Name[ObjectNames.Parts.Length..], key, child.Seed.Owner, child.Seed.Times.Born);
+        return new UploadListing(Op, [.. rows], page.More && entries.Count() == page.Entries.Length && rows.Any());
+    }
+}
+
+/// <summary>Removes the directory of an upload's parts, past the recycle bin and without events.</summary>
+internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity who, OperationFacts facts)
+    : KeyOperation(request, who, facts)
+{
+    protected override async Task<IFinal> RunInBucketAsync()
+    {
+        var (reply, end) = await AskFolderAsync(Bucket, at => Lookup(at, ObjectNames.Parts + request.At.Upload));
+        if (reply is not DirectoryProtocol.Found { Entry: ChildEntry parts } bucket)
+            return end ?? Refuse(Errno.NoEntry, "no such upload");
+        if (AccessRules.Check(Caller, bucket.Self, Intent.Delete, parts) is { } denied)
+            return Refuse(denied, Bucket);
+
+        Learn(bucket.Directory, parts);
+        while (
+            await AskAsync(new DirectoryProtocol.ReadPage(parts.Id, Facts.NewOp(), "", EntryPages.MaxEntries))
+                is DirectoryProtocol.Page { Entries.IsEmpty: false } page
+        )
+        {
+            var replies = await ChangeEachAsync(page.Entries, (part, call) =>
+                new DirectoryProtocol.RemoveFile(parts.Id, call, part.Name)
+            );
+            if (replies.Select(one => WhyLeft(one, $"{Folder}")).OfType<Refusal>().FirstOrDefault() is { } kept)
+                return Refuse(kept);
+        }
+
+        // a part that is on its way keeps the directory, and removes it when it finds the upload gone
+        var left = await WithOwnIdAsync(call => RemoveDirectoryAsync($"{Folder}", bucket.Self, parts, call));
+        return left is null or { Why: Errno.Busy or Errno.NotEmpty or Errno.NoEntry } ? new Done(Op) : Refuse(left);
+    }
+}

@@ -1,0 +1,72 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`s3 key add|ls|show|rm`: the keys by which users sign requests of S3.</summary>
+internal static class S3Command
+{
+    private const string Capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567",
+        Letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+
+    public static Command Build(Session session) =>
+        new("s3", "Manage access by S3.")
+        {
+            new Command("key", "Manage the keys by which users sign their requests.")
+            {
+                Add(session),
+                Verb(session, new Command("ls", "List your keys; root sees all."), _ => []),
+                Verb(session, new Command("show", "Print a key with its secret.") { IdOfKey() }, _ => []),
+                Verb(session, new Command("rm", "Remove a key.") { IdOfKey() }, _ => []),
+            },
+        };
+
+    private static Argument<string> IdOfKey() => new("id") { Description = "The id of the key." };
+
+    private static Command Add(Session session)
+    {
+        var user = new Option<string>("--user") { Description = "Whose key it is, if not yours. Root only." };
+        var group = new Option<string>("--group") { Description = "The group of what it stores." };
+        var id = new Option<string>("--id") { Description = "Its id, for a key from another server." };
+        var secret = new Option<string>("--secret") { Description = "Its secret, for a key from another server." };
+        var command = new Command("add", "Make a key, and print it as variables for AWS's clients.")
+        {
+            user,
+            group,
+            id,
+            secret,
+        };
+        return Verb(session, command, parsed =>
+            [
+                ("user", parsed.GetValue(user)),
+                ("group", parsed.GetValue(group)),
+                ("id", parsed.GetValue(id) ?? "EOS" + RandomNumberGenerator.GetString(Capitals, 17)),
+                ("secret", parsed.GetValue(secret) ?? RandomNumberGenerator.GetString(Letters, 40)),
+            ]
+        );
+    }
+
+    private static Command Verb(
+        Session session,
+        Command command,
+        Func<ParseResult, (string Key, string? Value)[]> options
+    )
+    {
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var words = command
+                    .Arguments.Select(word => parsed.GetResult(word)!.Tokens[0].Value)
+                    .Prepend(command.Name);
+                var given = options(parsed)
+                    .Where(one => one.Value is not null)
+                    .Select(one => KeyValuePair.Create(one.Key, one.Value!));
+                var report = await session.Client.AdministerAsync("s3", "key", words, given, cancel);
+                Reports.Print(session, printing.Form(parsed, session), report);
+                return 0;
+            }
+        );
+        return command;
+    }
+}

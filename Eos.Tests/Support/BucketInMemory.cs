@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support;
+
+/// <summary>A bucket of a user in a namespace without actors, asked as the ports of S3 ask.</summary>
+internal sealed class BucketInMemory
+{
+    public const string Path = "/eos/dev/b";
+    public const uint Owner = 7;
+
+    private int _uploads;
+    private DirectoryId? _id;
+
+    public BucketInMemory()
+    {
+        Eos.Must(h => new MakeDirectory(h, Path, Parents: true, Mode: 0x1ed));
+        Eos.Must(h => new ChangeOwner(h, Path, $"{Owner}", $"{Owner}", false));
+    }
+
+    public NamespaceInMemory Eos { get; } = new();
+
+    public BucketVersioning Versioning { get; set; }
+
+    public DirectoryRecord Record => Assert.IsType<DirectoryInformation>(Eos.Do(h => new Inform(h, Path))).Directory;
+
+    public KeyAddress At(string key) => new(Path, _id ??= Record.Id, key);
+
+    /// <summary>Stores an object whose size tells it from others.</summary>
+    public IFinal TryPut(string key, ulong size, params (string Key, string Value)[] attributes)
+    {
+        var prepared = Eos.Do(h => new PrepareKey(h, At(key)), Owner);
+        if (prepared is not KeyFound folder)
+            return prepared;
+        var source = $"{ObjectNames.Unpublished}{++_uploads}";
+        Eos.Put($"{folder.Path}/{source}", Owner, size);
+        var given = attributes.ToImmutableSortedDictionary(one => one.Key, one => one.Value, StringComparer.Ordinal);
+        return Change(key, new KeyChange(KeyAction.Publish, Versioning) { Source = source, Attributes = given });
+    }
+
+    public void Put(string key, ulong size = 1, params (string Key, string Value)[] attributes) =>
+        Assert.IsType<KeyFound>(TryPut(key, size, attributes));
+
+    public IFinal Change(string key, KeyChange change, uint uid = Owner) =>
+        Eos.Do(h => new ChangeKey(h, At(key), change), uid);
+
+    public IFinal Remove(string key, string version = "") =>
+        Change(key, new KeyChange(KeyAction.Remove, Versioning) { Version = version });
+
+    public FileRecord? Find(string key, string version = "") =>
+        Assert.IsType<KeyFound>(Eos.Do(h => new FindKey(h, At(key), version), Owner)).File;
+
+    public KeyListing Page(string prefix, string delimiter, KeyRange range, uint uid = Owner) =>
+        Assert.IsType<KeyListing>(Eos.Do(h => new ListKeys(h, At(prefix), delimiter, range), uid));
+
+    public List<KeyRow> List(
+        string prefix = "",
+        string delimiter = "",
+        string from = "",
+        int page = 1000,
+        bool versions = false
+    )
+    {
+        var rows = new List<KeyRow>();
+        for (KeyRange? range = new(from, "", page, versions); range is not null; )
+        {
+            var listing = Page(prefix, delimiter, range with { Limit = page });
+            rows.AddRange(listing.Rows);
+            range = listing.Next;
+        }
+
+        return rows;
+    }
+}

@@ -1,0 +1,223 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>Keys of S3 beside the other protocols.</summary>
+public sealed class KeyTests
+{
+    private const string B = BucketInMemory.Path;
+    private const uint Owner = BucketInMemory.Owner;
+
+    private readonly BucketInMemory _bucket = new();
+
+    private NamespaceInMemory Eos => _bucket.Eos;
+
+    private IEnumerable<string> Keys => _bucket.List().Select(row => row.Key);
+
+    [Fact]
+    public void A_file_steps_aside_for_a_directory_and_comes_back()
+    {
+        _bucket.Put("a");
+        _bucket.Put("a/b");
+
+        Assert.Equal([".sys.k#.a", "a"], Eos.Ls(B));
+        Assert.Equal(["a", "a/b"], Keys);
+        _bucket.Remove("a/b");
+        Assert.Equal(EntryKind.File, Assert.IsType<Status>(Eos.Do(h => new Stat(h, $"{B}/a"))).Entry.Kind);
+    }
+
+    [Fact]
+    public void Directories_that_users_have_made_or_changed_stay_and_are_not_listed()
+    {
+        Eos.Must(h => new MakeDirectory(h, $"{B}/own", false, null), Owner);
+        string[] keys = ["own/f", "changed/f", "plain/deep/f"];
+        foreach (var key in keys)
+            _bucket.Put(key);
+        Eos.Must(h => new ChangeAttributes(h, $"{B}/changed", NoOptions.Add("user.note", "x"), "", false), Owner);
+
+        foreach (var key in keys)
+            _bucket.Remove(key);
+
+        Assert.Equal(["changed", "own"], Eos.Ls(B));
+        Assert.Empty(_bucket.List(delimiter: "/"));
+    }
+
+    [Fact]
+    public void Links_in_a_bucket_lead_nowhere_and_a_bucket_is_the_directory_that_was_judged()
+    {
+        Eos.Must(h => new MakeDirectory(h, "/eos/dev/secret", false, 0x1ff));
+        Eos.Put("/eos/dev/secret/f");
+        Eos.Must(h => new MakeLink(h, $"{B}/out", "/eos/dev/secret", false));
+        Eos.Must(h => new MakeLink(h, $"{B}/file", "/eos/dev/secret/f", false));
+
+        Assert.Empty(Keys);
+        Assert.Null(_bucket.Find("out/f") ?? _bucket.Find("file") ?? _bucket.Find("../secret/f"));
+        Assert.Equal(Errno.Exists, Assert.IsType<Refused>(_bucket.TryPut("out/g", 1)).Why);
+        _bucket.Remove("out/f");
+        Assert.Equal(["f"], Eos.Ls("/eos/dev/secret"));
+        Assert.Equal(
+            Errno.Stale,
+            Eos.Refusal(h => new FindKey(h, _bucket.At("f") with { Bucket = "/eos/dev/secret" }, ""))
+        );
+    }
+
+    [Fact]
+    public void A_page_asks_as_many_directories_in_a_large_bucket_as_in_a_small_one()
+    {
+        int QuestionsWith(int folders)
+        {
+            for (var i = 0; i < folders; i++)
+                _bucket.Put($"d{i:d3}/sub/f");
+            var before = Eos.Told.Count;
+            Assert.Equal(5, _bucket.Page("", "/", new KeyRange("d010", "", 5, false)).Rows.Length);
+            Assert.Equal(5, _bucket.Page("", "", new KeyRange("d010", "", 5, false)).Rows.Length);
+            return Eos.Told.Count - before;
+        }
+
+        Assert.InRange(QuestionsWith(20), QuestionsWith(200), 40);
+    }
+
+    [Fact]
+    public void Others_have_the_rights_of_the_directories()
+    {
+        _bucket.Put("open/f");
+        _bucket.Put("closed/f");
+        Eos.Must(h => new ChangeMode(h, $"{B}/closed", 0x1c0), Owner);
+
+        Assert.Equal(
+            ["open/f"],
+            _bucket.Page("", "", new KeyRange("", "", 9, false), uid: 8).Rows.Select(row => row.Key)
+        );
+        Assert.Equal(Errno.AccessDenied, Eos.Refusal(h => new FindKey(h, _bucket.At("closed/f"), ""), 8));
+        Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new PrepareKey(h, _bucket.At("new/f")), 8));
+        foreach (var versioning in Enum.GetValues<BucketVersioning>())
+            Assert.Equal(
+                Errno.NotPermitted,
+                Why(_bucket.Change("open/f", new KeyChange(KeyAction.Remove, versioning), 8))
+            );
+        Assert.Equal(["closed/f", "open/f"], Keys);
+    }
+
+    [Fact]
+    public void A_change_that_expects_other_bytes_is_refused()
+    {
+        _bucket.Put("f");
+        var first = _bucket.Find("f")!;
+        _bucket.Put("f", 2);
+
+        Assert.Equal(
+            Errno.Stale,
+            Why(_bucket.Change("f", new KeyChange(KeyAction.Remove, default) { Expects = first.Open }))
+        );
+        Eos.Put($"{B}/{ObjectNames.Unpublished}x", Owner);
+        var onlyNew = new KeyChange(KeyAction.Publish, default)
+        {
+            Source = $"{ObjectNames.Unpublished}x",
+            Expects = default(OpenId),
+        };
+        Assert.Equal(Errno.Stale, Why(_bucket.Change("f", onlyNew)));
+        Assert.Equal(2ul, _bucket.Find("f")!.Content.Size);
+    }
+
+    [Fact]
+    public void Another_protocol_that_writes_takes_the_tag_and_the_grants_away()
+    {
+        _bucket.Put("f", 1, (ObjectAttributes.ETag, "abc"), (ObjectAttributes.Grants, "AllUsers:READ"));
+        _bucket.Put("g", 1, (ObjectAttributes.ETag, "abc"));
+
+        Eos.Put($"{B}/f", Owner);
+        Eos.Commit(Assert.IsType<Redirect>(Eos.Do(h => new OpenUpdate(h, $"{B}/g"), Owner)), 1);
+
+        Assert.Empty(_bucket.Find("f")!.Attributes);
+        Assert.Empty(_bucket.Find("g")!.Attributes);
+    }
+
+    [Theory]
+    [InlineData(ObjectAttributes.Retention, "COMPLIANCE,1700000100000", false)]
+    [InlineData(ObjectAttributes.Retention, "GOVERNANCE,1700000100000", true)]
+    [InlineData(ObjectAttributes.LegalHold, "ON", false)]
+    public void A_locked_version_stays_against_every_protocol_and_root(string key, string value, bool isBypassed)
+    {
+        _bucket.Versioning = BucketVersioning.Enabled;
+        _bucket.Put("f", 1, (key, value));
+        var id = _bucket.Find("f")!.VersionId();
+        Func<Head, IRequest>[] attacks =
+        [
+            h => new RemoveFile(h, $"{B}/f"),
+            h => new OpenWrite(h, $"{B}/f", 1, true, null),
+            h => new OpenUpdate(h, $"{B}/f"),
+            h => new TouchFile(h, $"{B}/f", true, Truncate: true),
+            h => new Rename(h, $"{B}/f", $"{B}/g", true),
+            h => new ChangeKey(h, _bucket.At("f"), new KeyChange(KeyAction.Remove, BucketVersioning.Off)),
+            h => new ChangeKey(
+                h,
+                _bucket.At("f"),
+                new KeyChange(KeyAction.Remove, BucketVersioning.Enabled) { Version = id }
+            ),
+        ];
+
+        Assert.All(attacks, attack =>
+            Assert.Equal((Errno.NotPermitted, Errno.NotPermitted), (Eos.Refusal(attack), Eos.Refusal(attack, Owner)))
+        );
+        _bucket.Put("f", 2);
+        Eos.Do(h => new RemoveTree(h, B));
+        Assert.Equal(1ul, _bucket.Find("f", id)!.Content.Size);
+        var bypass = new KeyChange(KeyAction.Remove, BucketVersioning.Enabled)
+        {
+            Version = id,
+            BypassesGovernance = true,
+        };
+        Assert.Equal(isBypassed, _bucket.Change("f", bypass) is KeyFound);
+        Eos.Now += TimeSpan.FromSeconds(101);
+        Assert.Equal(key == ObjectAttributes.Retention, _bucket.Remove("f", id) is KeyFound);
+    }
+
+    [Fact]
+    public void A_lifecycle_removes_keys_versions_markers_and_uploads_when_their_days_are_over()
+    {
+        _bucket.Versioning = BucketVersioning.Enabled;
+        const string rules =
+            "<LifecycleConfiguration><Rule><ID>1</ID><Status>Enabled</Status><Filter><And><Prefix>log/</Prefix>"
+            + "<Tag><Key>k</Key><Value>v</Value></Tag></And></Filter><Expiration><Days>2</Days></Expiration></Rule>"
+            + "<Rule><ID>2</ID><Status>Enabled</Status><Filter/><NoncurrentVersionExpiration><NoncurrentDays>1"
+            + "</NoncurrentDays></NoncurrentVersionExpiration><AbortIncompleteMultipartUpload><DaysAfterInitiation>1"
+            + "</DaysAfterInitiation></AbortIncompleteMultipartUpload><Expiration><ExpiredObjectDeleteMarker>true"
+            + "</ExpiredObjectDeleteMarker></Expiration></Rule></LifecycleConfiguration>";
+        var settings = NoOptions.Add(ObjectAttributes.Lifecycle, rules).Add(ObjectAttributes.Versioning, "Enabled");
+        Eos.Must(h => new ChangeAttributes(h, B, settings, "", false), Owner);
+        _bucket.Put("log/a", 1, (ObjectAttributes.Tags, "k=v"));
+        _bucket.Put("log/b", 2);
+        _bucket.Put("other", 3, (ObjectAttributes.LegalHold, "ON"));
+        _bucket.Put("other", 4);
+        _bucket.Put("other", 5, (ObjectAttributes.Tags, "k=v"));
+        Eos.Do(h => new PrepareKey(h, _bucket.At("big") with { Upload = "1" }), Owner);
+
+        Assert.Equal(("1 2 5 4 3", 1), AfterDays(0.5));
+        Assert.Equal(("1 2 5 3", 0), AfterDays(1));
+        Assert.Equal(("0 1 2 5 3", 0), AfterDays(1));
+        Assert.Equal(("0 2 5 3", 0), AfterDays(2));
+        Assert.Equal(("2 5 3", 0), AfterDays(0));
+    }
+
+    private static Errno Why(IFinal answer) => Assert.IsType<Refused>(answer).Why;
+
+    /// <returns>The sizes of all versions, and the number of uploads.</returns>
+    private (string, int) AfterDays(double days)
+    {
+        Eos.Now += TimeSpan.FromDays(days);
+        var walked = new WalkedDirectory(EosPath.Parse(B).Path!, _bucket.Record, _bucket.Record.Attributes, false);
+        var job = new BucketExpiryJob(walked, new JobStart(Eos.Head(), Eos.Facts, JobTerms.OfCommand));
+        Assert.Null(Assert.IsType<JobResult>(Eos.Do(job.RunAsync)).Failure);
+        var uploads = Assert.IsType<UploadListing>(Eos.Do(h => new ListUploads(h, _bucket.At(""), "")));
+        return (
+            string.Join(' ', _bucket.List(versions: true).Select(row => row.File!.Content.Size)),
+            uploads.Rows.Length
+        );
+    }
+}
