@@ -213,6 +213,10 @@ internal sealed class Incarnation(
             Http with
             {
                 Dav = DavSettings.From(new Settings(system.Settings.Config, "eos.dav")),
+                S3 = S3Settings.From(new Settings(system.Settings.Config, "eos.s3")) with
+                {
+                    Instance = system.Settings.Config.GetString("eos.instance"),
+                },
                 Grid = GridSettings.From(new Settings(system.Settings.Config, "eos.grid")),
                 Copies = CopySettings.From(new Settings(system.Settings.Config, "eos.grid.copy")),
             },
@@ -234,6 +238,8 @@ internal sealed class Incarnation(
             RootFst = _doors.RootFstPort,
             Dav = _doors.DavPorts.Plain,
             SecureDav = _doors.DavPorts.Secure,
+            S3 = _doors.S3Ports.Plain,
+            SecureS3 = _doors.S3Ports.Secure,
             HasRootTls = Http.Tls is not null,
         };
         SayIfMoved(root.Port, Ports.Root);

@@ -26,6 +26,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         (EosNode.Mgm, "eos.root.port", "eos.http.bind"),
         (EosNode.Fst, "eos.root.fst-port", "eos.http.bind"),
         (EosNode.Mgm, "eos.dav.port", "eos.http.bind"),
+        (EosNode.Mgm, "eos.s3.port", "eos.http.bind"),
         (EosNode.Qdb, "eos.resp.port", "eos.resp.bind"),
     ];
 

@@ -15,6 +15,11 @@ public sealed record NodePorts(int Remoting, int Mgm, int Fst, int Redis)
     /// <summary>WebDAV with TLS.</summary>
     public int SecureDav { get; init; }
 
+    public int S3 { get; init; }
+
+    /// <summary>S3 with TLS.</summary>
+    public int SecureS3 { get; init; }
+
     /// <summary>Both also take `roots://`.</summary>
     public bool HasRootTls { get; init; }
 }

@@ -68,6 +68,7 @@ internal static class SettingsCheck
             ("eos.namespace", WakeSettings.From),
             ("eos.namespace.memory", MemorySettings.From),
             ("eos.dav", DavSettings.From),
+            ("eos.s3", S3Settings.From),
             ("eos.views", ViewSettings.From),
             ("eos.services", ServiceSettings.From),
             ("eos.upkeep", UpkeepSettings.From),

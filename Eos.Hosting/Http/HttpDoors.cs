@@ -57,6 +57,9 @@ public sealed class HttpDoors : IAsyncDisposable
     /// <summary>The ports of WebDAV that were bound, without TLS and with it; 0: none.</summary>
     internal (int Plain, int Secure) DavPorts { get; private set; }
 
+    /// <summary>The same for S3.</summary>
+    internal (int Plain, int Secure) S3Ports { get; private set; }
+
     /// <summary>Serves the command line of users at the namespace ports; null until the node has a gateway.</summary>
     internal ClientConversations? Clients { get; set; }
 
@@ -165,6 +168,12 @@ public sealed class HttpDoors : IAsyncDisposable
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
         var door = new NamespaceDoor(client, callers, logins.OfHttp, contents, copies, _meter, server.Logger);
         var users = new ClientDoor(() => Clients, logins.OfHttp, server.Logger, server.Lifetime.ApplicationStopping);
+        if (settings.S3 is { } s3)
+        {
+            var parts = new S3Parts(s3, client, callers, settings.EncryptsContents, SystemClock.Instance);
+            server.MapWhen(ports.IsS3, branch => branch.Run(new S3Door(parts, _meter, server.Logger).RunAsync));
+        }
+
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -191,6 +200,7 @@ public sealed class HttpDoors : IAsyncDisposable
         await StartAsync(server, cancel);
         TlsPort = ports.Secure?.Number ?? 0;
         DavPorts = (ports.Dav?.Number ?? 0, ports.SecureDav?.Number ?? 0);
+        S3Ports = (ports.S3?.Number ?? 0, ports.SecureS3?.Number ?? 0);
         if (root is not null)
             RootPort = Listen(
                 root.PlaceOfNames(settings.Bind),

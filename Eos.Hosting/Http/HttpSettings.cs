@@ -51,6 +51,9 @@ public sealed record HttpSettings(
     /// <summary>Null: there are no third-party copies by HTTP.</summary>
     internal CopySettings? Copies { get; init; }
 
+    /// <summary>Null: there are no ports of S3.</summary>
+    internal S3Settings? S3 { get; init; }
+
     /// <summary>Bytes that a transfer keeps in memory at most.</summary>
     internal long BufferSize => Math.Max(1 << 20, 4L * BlockSize);
 

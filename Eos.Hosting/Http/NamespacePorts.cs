@@ -17,12 +17,14 @@ internal sealed class NamespacePorts
         _dav = settings.Dav;
         Plain = new HttpPort(new IPEndPoint(address, settings.MgmPort));
         Dav = _dav is null ? null : new HttpPort(_dav.Place(address));
+        S3 = settings.S3 is null ? null : new HttpPort(settings.S3.Place(address));
         if (settings.Tls is not { } tls)
             return;
 
         var options = HttpTls.CreateOptions(tls, users);
         Secure = new HttpPort(new IPEndPoint(address, tls.Port), Encrypt);
         SecureDav = _dav is null ? null : new HttpPort(_dav.SecurePlace(address), Encrypt);
+        SecureS3 = settings.S3 is null ? null : new HttpPort(settings.S3.SecurePlace(address), Encrypt);
 
         void Encrypt(ListenOptions listen)
         {
@@ -40,8 +42,14 @@ internal sealed class NamespacePorts
 
     public HttpPort? SecureDav { get; }
 
+    public HttpPort? S3 { get; }
+
+    public HttpPort? SecureS3 { get; }
+
     /// <summary>Those that give way to other programs last, lest they take the number of one that does not.</summary>
-    public IReadOnlyList<HttpPort> All => [.. new[] { Plain, Secure, Dav, SecureDav }.OfType<HttpPort>()];
+    public IReadOnlyList<HttpPort> All => [.. new[] { Plain, Secure, Dav, SecureDav, S3, SecureS3 }.OfType<HttpPort>()];
+
+    public bool IsS3(HttpContext http) => http.Connection.LocalPort == (http.Request.IsHttps ? SecureS3 : S3)?.Number;
 
     /// <summary>Whether a request has come to a port that takes and gives the bytes itself.</summary>
     public bool IsDav(HttpContext http) =>

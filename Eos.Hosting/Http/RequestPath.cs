@@ -29,7 +29,7 @@ internal static class RequestPath
     public static string? Of(string target) => Decode(PathOf(target));
 
     /// <summary>The target without its query and, if it has one, the server's name (RFC 9112, section 3.2.2).</summary>
-    private static string PathOf(string target)
+    public static string PathOf(string target)
     {
         var path = target.Split('?')[0];
         if (path.StartsWith('/'))

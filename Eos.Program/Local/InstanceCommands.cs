@@ -29,6 +29,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         foreach (var node in instance.Nodes)
             output.WriteLine(node.Describe());
         var http = instance.Node(1).Status?["http"];
+        var s3 = instance.Node(1).Status?["s3"];
         output.WriteLine(
             $"""
 
@@ -37,6 +38,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
                 {home.Command} ls -l /eos/dev
                 curl -L http://{http}/eos/dev/readme
                 curl http://{http}/health
+                export $({home.Command} s3 key add) && aws --endpoint-url http://{s3} s3 mb s3://first
                 {home.Command} --help
                 {home.Command} down
             """

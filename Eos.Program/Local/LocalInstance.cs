@@ -33,6 +33,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         ("root", "eos.root.port", 1094),
         ("rootfst", "eos.root.fst-port", 1095),
         ("dav", "eos.dav.port", 8002),
+        ("s3", "eos.s3.port", 8003),
         ("redis", "eos.resp.port", 7777),
     ];
 

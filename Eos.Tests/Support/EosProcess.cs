@@ -73,6 +73,8 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
             "eos.root.fst-port=0",
             "--set",
             "eos.dav.port=0",
+            "--set",
+            "eos.s3.port=0",
         ];
         _process = Child.Start(Program, ["--data", Data, "--name", name, .. more, .. ports], Environment);
         _process.EnableRaisingEvents = true;

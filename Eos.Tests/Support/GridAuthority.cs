@@ -31,6 +31,7 @@ internal sealed class GridAuthority
     {
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName("localhost");
+        names.AddIpAddress(System.Net.IPAddress.Loopback);
         return Create(
             new X500DistinguishedName($"CN={commonName}, DC=example, DC=org"),
             _own,

@@ -6,6 +6,7 @@ internal sealed record NodeStatus(IReadOnlyDictionary<string, string> Values)
     public string Remoting => Values["remoting"];
     public string Http => Values["http"];
     public string Dav => Values["dav"];
+    public string S3 => Values["s3"];
     public string Fst => Values["fst"];
 
     /// <summary>Null until the file says that the node is up.</summary>

@@ -13,6 +13,20 @@ public sealed class FullDiskFactAttribute : FactAttribute
             Skip = "needs root on Linux, to mount a small tmpfs";
     }
 
+    public bool NeedsXfs
+    {
+        get;
+        set
+        {
+            field = value;
+            var hasXfs =
+                File.Exists("/sbin/mkfs.xfs")
+                && File.Exists("/dev/loop-control")
+                && File.ReadAllText("/proc/filesystems").Contains("xfs");
+            Skip ??= hasXfs ? null : "needs loop devices, XFS and the Debian package xfsprogs";
+        }
+    }
+
     public bool NeedsXRootD
     {
         get;
@@ -37,14 +51,14 @@ public sealed class TinyMount : IDisposable
         Kind = "tmpfs";
     }
 
-    private TinyMount(TemporaryFolder image, int megabytes)
+    private TinyMount(TemporaryFolder image, int megabytes, string kind = "ext4")
     {
         _image = image;
-        Kind = "ext4 on a loop device";
+        Kind = $"{kind} on a loop device";
         var file = image.Of("disk");
         using (var disk = File.Create(file))
             disk.SetLength((long)megabytes << 20);
-        Must(Run("mkfs.ext4", "-q", "-m", "0", file));
+        Must(kind == "ext4" ? Run("mkfs.ext4", "-q", "-m", "0", file) : Run($"mkfs.{kind}", "-q", file));
         Must(Run("mount", "-o", "loop", file, _folder.Path));
     }
 
@@ -67,6 +81,8 @@ public sealed class TinyMount : IDisposable
             return new TinyMount(megabytes);
         }
     }
+
+    public static TinyMount Xfs() => new(new TemporaryFolder(), 320, "xfs");
 
     /// <summary>Takes all space; gives the file that has it.</summary>
     public string Fill()

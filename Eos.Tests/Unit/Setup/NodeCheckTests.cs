@@ -19,6 +19,7 @@ public sealed class NodeCheckTests : IDisposable
                 "eos.root.port",
                 "eos.root.fst-port",
                 "eos.dav.port",
+                "eos.s3.port",
                 "eos.resp.port",
                 NodeSetup.PortKey,
             ]

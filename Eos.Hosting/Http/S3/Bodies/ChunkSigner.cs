@@ -1,0 +1,50 @@
+using System.Security.Cryptography;
+
+namespace Eos.Host.Http;
+
+/// <summary>Checks the signatures of a body's chunks, each of which builds on the one before.</summary>
+internal sealed class ChunkSigner(SignatureV4 seed, string secret, bool signsTrailers) : IDisposable
+{
+    private static readonly string OfNothing = SignatureV4.Hash("");
+
+    private readonly byte[] _key = seed.KeyOf(secret);
+    private readonly IncrementalHash _chunk = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    private string _last = seed.Value;
+
+    /// <param name="kind">The value of `x-amz-content-sha256`.</param>
+    /// <returns>Null: the chunks are not signed.</returns>
+    public static ChunkSigner? For(string kind, Signer? signer) =>
+        kind switch
+        {
+            "STREAMING-UNSIGNED-PAYLOAD-TRAILER" => null,
+            "STREAMING-AWS4-HMAC-SHA256-PAYLOAD" or "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER" => signer
+                is { Seed: { } first }
+                ? new(first, signer.Key.Secret, kind.EndsWith("-TRAILER", StringComparison.Ordinal))
+                : throw S3Error.Request("signed chunks need a signature of version 4"),
+            _ => throw S3Error.NotImplemented(kind),
+        };
+
+    public void Append(ReadOnlySpan<byte> bytes) => _chunk.AppendData(bytes);
+
+    public void CheckChunk(string signature) =>
+        Check("PAYLOAD", $"{OfNothing}\n{Convert.ToHexStringLower(_chunk.GetHashAndReset())}", signature);
+
+    public void CheckTrailers(IReadOnlyDictionary<string, string> trailers, string signature)
+    {
+        if (signsTrailers || trailers.Count > 0)
+            Check(
+                "TRAILER",
+                SignatureV4.Hash(string.Concat(trailers.Select(one => $"{one.Key}:{one.Value}\n"))),
+                signature
+            );
+    }
+
+    public void Dispose() => _chunk.Dispose();
+
+    private void Check(string kind, string hashes, string signature)
+    {
+        _last = SignatureV4.Sign(_key, $"{SignatureV4.Algorithm}-{kind}\n{seed.Time}\n{seed.Scope}\n{_last}\n{hashes}");
+        if (!Signer.AreEqual(_last, signature))
+            throw S3Error.Mismatch();
+    }
+}

@@ -1,0 +1,155 @@
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>What is said of some bytes before they come.</summary>
+internal sealed record PayloadTerms
+{
+    /// <summary>Null: it is not known.</summary>
+    public long? Length { get; init; }
+
+    public long LeastBytes { get; init; }
+
+    public long MostBytes { get; init; } = long.MaxValue;
+
+    public byte[]? Md5 { get; init; }
+
+    /// <summary>What the signature covers.</summary>
+    public byte[]? Sha256 { get; init; }
+
+    /// <summary>Is computed, and compared if it has a value.</summary>
+    public ObjectChecksum? Checksum { get; init; }
+
+    /// <summary>The value of the checksum comes after the bytes.</summary>
+    public bool HasTrailer { get; init; }
+
+    public IReadOnlyDictionary<string, string>? Trailers { get; init; }
+
+    /// <param name="hasOwnChecksum">False: a checksum in the headers is of something else.</param>
+    public static PayloadTerms Of(IReadOnlyDictionary<string, string> headers, bool hasOwnChecksum = true)
+    {
+        var md5 = new byte[16];
+        var hasMd5 = headers.TryGetValue("content-md5", out var text);
+        if (hasMd5 && !(Convert.TryFromBase64String(text!, md5, out var length) && length == md5.Length))
+            throw new S3Error(400, "InvalidDigest", "Content-MD5 is not 16 bytes in base64");
+        var terms = new PayloadTerms { Md5 = hasMd5 ? md5 : null };
+        if (!hasOwnChecksum)
+            return terms;
+        if (headers.TryGetValue("x-amz-trailer", out var trailer))
+        {
+            var kind = trailer.Trim().Replace(ObjectChecksum.HeaderPrefix, "", StringComparison.OrdinalIgnoreCase);
+            return terms with { Checksum = ObjectChecksum.Named(kind), HasTrailer = true };
+        }
+
+        var named = headers.GetValueOrDefault("x-amz-sdk-checksum-algorithm")
+            ?? headers.GetValueOrDefault("x-amz-checksum-algorithm");
+        return terms with
+        {
+            Checksum = ObjectChecksum.In(headers) ?? (named is null ? null : ObjectChecksum.Named(named)),
+        };
+    }
+}
+
+/// <summary>
+/// Bytes that are summed while they are read. The last of them are given only when all is as it was said, so wrong ones
+/// are never stored.
+/// </summary>
+internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
+{
+    private readonly Dictionary<ChecksumType, ChecksumStream> _sums = new[]
+    {
+        ChecksumType.Md5,
+        terms.Checksum?.Algorithm,
+        terms.Sha256 is null ? null : ChecksumType.Sha256,
+    }
+        .OfType<ChecksumType>()
+        .Distinct()
+        .ToDictionary(type => type, ChecksumStream.Create);
+
+    private long _count;
+    private S3Error? _failure;
+
+    public long? Announced => terms.Length;
+
+    /// <summary>In hexadecimal digits, once the bytes have ended.</summary>
+    public string? Md5 { get; private set; }
+
+    /// <summary>With its value, once the bytes have ended.</summary>
+    public ObjectChecksum? Checksum { get; private set; }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (Md5 is not null)
+            return 0;
+        try
+        {
+            return _failure is null ? await ReadCheckedAsync(buffer, cancellationToken) : throw _failure;
+        }
+        catch (S3Error failure)
+        {
+            _failure = failure;
+            throw;
+        }
+    }
+
+    /// <summary>Makes sure that the end was seen, which nobody reads of no bytes.</summary>
+    public async Task FinishAsync(CancellationToken cancel)
+    {
+        if (await ReadAsync(new byte[1], cancel) > 0)
+            throw S3Error.Incomplete("the body is longer than was said");
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        foreach (var sum in _sums.Values)
+            sum.Dispose();
+        if (source is AwsChunks)
+            source.Dispose();
+        base.Dispose(disposing);
+    }
+
+    private static S3Error BadDigest(string what) =>
+        new(400, "BadDigest", $"the bytes do not have the {what} that was said");
+
+    private async ValueTask<int> ReadCheckedAsync(Memory<byte> buffer, CancellationToken cancel)
+    {
+        var read = terms.Length > terms.MostBytes ? 0 : await source.ReadAsync(buffer, cancel);
+        _count += read;
+        if (_count > terms.MostBytes || terms.Length > terms.MostBytes)
+            throw new S3Error(400, "EntityTooLarge", $"the body has more than {terms.MostBytes} bytes");
+        if (
+            _count > terms.Length
+            || (read > 0 && _count == terms.Length && await source.ReadAsync(new byte[1], cancel) > 0)
+        )
+            throw S3Error.Incomplete($"the body has more than the {terms.Length} bytes that were said");
+        foreach (var sum in _sums.Values)
+            sum.Append(buffer.Span[..read]);
+        if (read == 0 || _count == terms.Length)
+            Compare();
+        return read;
+    }
+
+    private void Compare()
+    {
+        if (_count < terms.Length)
+            throw S3Error.Incomplete($"{terms.Length} bytes were said, {_count} came");
+        if (_count < terms.LeastBytes)
+            throw new S3Error(400, "EntityTooSmall", $"the body has fewer than {terms.LeastBytes} bytes");
+        var values = _sums.ToDictionary(one => one.Key, one => one.Value.Finish());
+        if (terms.Sha256?.SequenceEqual(values[ChecksumType.Sha256]) == false)
+            throw new S3Error(400, "XAmzContentSHA256Mismatch", "the bytes do not have the hash that was signed");
+        if (terms.Md5?.SequenceEqual(values[ChecksumType.Md5]) == false)
+            throw BadDigest("MD5");
+        if (terms.Checksum is { } wanted)
+        {
+            Checksum = new(wanted.Kind, Convert.ToBase64String(values[wanted.Algorithm]));
+            var said = terms.HasTrailer ? terms.Trailers?.GetValueOrDefault(wanted.Header) : wanted.Value;
+            if (said != Checksum.Value && (terms.HasTrailer || said != ""))
+                throw said is null
+                    ? new S3Error(400, "MalformedTrailerError", $"{wanted.Header} has not come")
+                    : BadDigest(wanted.Kind);
+        }
+
+        Md5 = Convert.ToHexStringLower(values[ChecksumType.Md5]);
+    }
+}

@@ -1,0 +1,176 @@
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Scheduling;
+
+namespace Eos.Host.Http;
+
+/// <summary>The settings of a bucket. Each is an attribute of its directory, which its owner alone changes.</summary>
+internal static class BucketSettings
+{
+    public const string GrantsKey = ObjectAttributes.User + "grants",
+        RegionKey = ObjectAttributes.User + "region";
+
+    /// <param name="Missing">The code of the error where the bucket has none; null: it is then empty.</param>
+    /// <param name="Check">Gives the attribute for a body; null: it can't be changed.</param>
+    private sealed record Setting(string Key, string Root, string? Missing, Func<S3Call, XElement, Task<string>>? Check)
+    {
+        /// <summary>The contents of the root for an attribute; null: that is the XML itself.</summary>
+        public Func<string, object>? Show { get; init; }
+
+        public bool IsRemovable { get; init; }
+    }
+
+    private static readonly Dictionary<string, Setting> All = new()
+    {
+        ["location"] = new(RegionKey, "LocationConstraint", null, null) { Show = region => region },
+        ["versioning"] = new(ObjectAttributes.Versioning, "VersioningConfiguration", null, (call, body) =>
+            Task.FromResult(Versioning(call.Bucket, body))
+        )
+        {
+            Show = status => new XElement("Status", status),
+        },
+        ["tagging"] = new(ObjectAttributes.Tags, "Tagging", "NoSuchTagSet", (_, body) =>
+            Task.FromResult(TagList.Of(body.Element("TagSet"), TagList.MostOfBucket))
+        )
+        {
+            Show = TagList.Xml,
+            IsRemovable = true,
+        },
+        ["cors"] = new(Cors.Key, Cors.Root, "NoSuchCORSConfiguration", (_, body) => Task.FromResult(Cors.Check(body)))
+        {
+            IsRemovable = true,
+        },
+        ["lifecycle"] = new(ObjectAttributes.Lifecycle, ExpiryRule.Root, "NoSuchLifecycleConfiguration", LifecycleAsync)
+        {
+            IsRemovable = true,
+        },
+        ["object-lock"] = new(ObjectLock.Key, ObjectLock.Root, "ObjectLockConfigurationNotFoundError", (call, body) =>
+            Task.FromResult(ObjectLock.Check(call.Bucket, body))
+        )
+        {
+            Show = ObjectLock.Xml,
+        },
+    };
+
+    /// <summary>Settings that no bucket has. Clients ask for them to show a bucket.</summary>
+    private static readonly Dictionary<string, string> Absent = new()
+    {
+        ["policy"] = "NoSuchBucketPolicy",
+        ["encryption"] = "ServerSideEncryptionConfigurationNotFoundError",
+        ["website"] = "NoSuchWebsiteConfiguration",
+        ["replication"] = "ReplicationConfigurationNotFoundError",
+        ["ownershipControls"] = "OwnershipControlsNotFoundError",
+        ["publicAccessBlock"] = "NoSuchPublicAccessBlockConfiguration",
+    };
+
+    /// <summary>Null: there is no such request.</summary>
+    public static Func<S3Call, Task>? Find(string method, string part) =>
+        (method, All.GetValueOrDefault(part)) switch
+        {
+            ("GET", { } setting) => call => GetAsync(call, setting),
+            ("GET", null) when Absent.TryGetValue(part, out var code) => call =>
+                GetAsync(call, new Setting("", part, code, null)),
+            ("PUT", { Check: { } check } setting) => call => PutAsync(call, setting, check),
+            ("DELETE", { IsRemovable: true } setting) => call => DeleteAsync(call, setting),
+            _ => null,
+        };
+
+    public static Task GetGrantsAsync(S3Call call)
+    {
+        var bucket = call.Bucket;
+        return call.Owns(bucket.Owner) || call.IsGranted(bucket, S3Right.READ_ACP)
+            ? bucket.Grants.AnswerAsync(call, bucket.Owner.Uid)
+            : throw S3Error.Denied("no permission to read the grants");
+    }
+
+    public static async Task PutGrantsAsync(S3Call call)
+    {
+        var owner = call.Bucket.Owner.Uid;
+        var grants = await GrantList.ReadAsync(call, owner);
+        await StoreAsync(call, call.ClientFor(S3Right.WRITE_ACP), GrantsKey, grants.TextFor(owner));
+    }
+
+    /// <summary>An element as an attribute.</summary>
+    public static string TextOf(XElement element) => DavXml.TextOf(element);
+
+    private static async Task GetAsync(S3Call call, Setting setting)
+    {
+        await Buckets.RequireReadingAsync(call);
+        if (call.Bucket[setting.Key] is not { } text)
+            await (
+                setting.Missing is { } code
+                    ? throw new S3Error(404, code, $"the bucket has no {setting.Root}")
+                    : call.AnswerAsync(setting.Root)
+            );
+        else
+            await call.AnswerAsync(
+                setting.Root,
+                setting.Show?.Invoke(text) ?? S3Xml.Parse(text, setting.Root).Elements()
+            );
+    }
+
+    private static async Task PutAsync(S3Call call, Setting setting, Func<S3Call, XElement, Task<string>> check)
+    {
+        if (!call.Owns(call.Bucket.Owner))
+            throw S3Error.Denied("only its owner changes the settings of a bucket");
+        await StoreAsync(call, call.Client, setting.Key, await check(call, await S3Xml.ReadAsync(call, setting.Root)));
+    }
+
+    private static async Task DeleteAsync(S3Call call, Setting setting)
+    {
+        await StoreAsync(call, call.Client, setting.Key, "");
+        call.AnswerNoContent();
+    }
+
+    /// <param name="value">Empty: the attribute goes.</param>
+    private static async Task StoreAsync(S3Call call, Client.EosClient client, string key, string value)
+    {
+        try
+        {
+            await (
+                value.Length > 0
+                    ? client.SetAttributesAsync(call.Bucket.Number, [new(key, value)], cancel: call.Cancel)
+                    : client.RemoveAttributeAsync(call.Bucket.Number, key, call.Cancel)
+            );
+        }
+        catch (EosException refusal) when (refusal.Why is Errno.NoData or Errno.NoEntry)
+        {
+            if (refusal.Why == Errno.NoEntry)
+                throw Bucket.Missing();
+        }
+    }
+
+    private static string Versioning(Bucket bucket, XElement body)
+    {
+        if (body.Text("MfaDelete") == "Enabled")
+            throw S3Error.NotImplemented("MfaDelete");
+        return body.Text("Status") switch
+        {
+            nameof(BucketVersioning.Suspended) when bucket[ObjectLock.Key] is not null => throw new S3Error(
+                409,
+                "InvalidBucketState",
+                "a bucket with object lock keeps its versions"
+            ),
+            (nameof(BucketVersioning.Enabled) or nameof(BucketVersioning.Suspended)) and var status => status,
+            _ => throw S3Error.Malformed("Status is Enabled or Suspended"),
+        };
+    }
+
+    /// <summary>Rules that nobody would follow are refused.</summary>
+    private static async Task<string> LifecycleAsync(S3Call call, XElement body)
+    {
+        foreach (var rule in body.Elements("Rule").Where(rule => rule.Element("ID") is null))
+            rule.AddFirst(new XElement("ID", Guid.NewGuid().ToString("n")));
+        var text = TextOf(body);
+        ExpiryRule.ParseAll(text);
+        var spaces = await call.Parts.Own.SpacesAsync(call.Cancel);
+        return spaces.Rows.Any(space =>
+            space.Name == LayoutPolicy.DefaultSpace && space.Keys.GetValueOrDefault("lru") == "on"
+        )
+            ? text
+            : throw S3Error.Request(
+                "nothing expires until an administrator runs 'eos space config default space.lru=on'"
+            );
+    }
+}

@@ -1,0 +1,222 @@
+using System.Net;
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Client;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>Makes, lists and removes buckets: the directories in `/eos/INSTANCE/s3`.</summary>
+internal static class Buckets
+{
+    /// <summary>0700, and 01777.</summary>
+    private const uint OwnersAlone = 0x1c0,
+        SharedAndSticky = 0x3ff;
+
+    private const int MostListed = 10_000;
+
+    public static bool IsName(string name) =>
+        name.Length is >= 3 and <= 63
+        && name.Split('.')
+            .All(label =>
+                label is [not '-', ..] and [.., not '-']
+                && label.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-')
+            )
+        && !(name.Count(c => c == '.') == 3 && IPAddress.TryParse(name, out _));
+
+    /// <summary>The caller's own, and the links that root has made.</summary>
+    public static async Task ListAsync(S3Call call)
+    {
+        var (prefix, after) = (call.Request.Query("prefix") ?? "", call.Request.Query("continuation-token") ?? "");
+        var most = Math.Max(1, call.Request.Limit("max-buckets", MostListed));
+        var found = new List<Entry>();
+        try
+        {
+            await foreach (var entry in call.Client.ListAsync(call.Parts.Settings.Buckets, cancel: call.Cancel))
+            {
+                var owner = entry.Attributes.Owner;
+                var isShown =
+                    entry.Kind != EntryKind.File
+                    && (call.Owns(owner) || (entry.Kind == EntryKind.Link && owner.Uid == 0));
+                if (
+                    isShown
+                    && call.Uid is not null
+                    && entry.Name.StartsWith(prefix, StringComparison.Ordinal)
+                    && NameOrder.Instance.Compare(entry.Name, after) > 0
+                )
+                    found.Add(entry);
+                if (found.Count > most)
+                    break;
+            }
+        }
+        catch (EosException none) when (none.Why == Errno.NoEntry)
+        {
+            found.Clear(); // the first bucket makes the directory
+        }
+
+        var rows = found
+            .Take(most)
+            .Select(entry => new XElement(
+                "Bucket",
+                new XElement("Name", entry.Name),
+                S3Xml.Date("CreationDate", entry.Attributes.Times.Born)
+            ));
+        await call.AnswerAsync(
+            "ListAllMyBucketsResult",
+            call.UserXml("Owner", call.Uid ?? VirtualIdentity.NobodyId),
+            new XElement("Buckets", rows),
+            S3Xml.Optional("ContinuationToken", found.Count > most ? found[most - 1].Name : null),
+            S3Xml.Optional("Prefix", call.Request.Query("prefix"))
+        );
+    }
+
+    public static async Task HeadAsync(S3Call call)
+    {
+        await RequireReadingAsync(call);
+        call.SetHeader(
+            "x-amz-bucket-region",
+            call.Bucket[BucketSettings.RegionKey] is { } region ? ObjectHeaders.Encode(region) : "us-east-1"
+        );
+    }
+
+    /// <summary>Refuses who may not list the bucket.</summary>
+    public static Task RequireReadingAsync(S3Call call) =>
+        call.Owns(call.Bucket.Owner)
+            ? Task.CompletedTask
+            : call.ClientFor(S3Right.READ)
+                .ListKeysAsync(call.Bucket.At(""), "/", new KeyRange("", "", 1, false), call.Cancel);
+
+    /// <summary>Its owner may repeat it.</summary>
+    public static async Task CreateAsync(S3Call call)
+    {
+        var name = call.Request.Bucket;
+        if (call.Uid is not { } uid)
+            throw S3Error.Denied("a bucket is made with a key");
+        if (call.Named is null && !IsName(name))
+            throw new S3Error(
+                400,
+                "InvalidBucketName",
+                "a name has 3 to 63 small letters, digits, dashes and dots, as one of DNS"
+            );
+        var wanted = await AttributesAsync(call, uid);
+        if (call.Named is null && await TryMakeAsync(call, $"{call.Parts.Settings.Buckets}/{name}"))
+        {
+            if (wanted.Count > 0)
+                await call.Client.SetAttributesAsync(
+                    $"{call.Parts.Settings.Buckets}/{name}",
+                    wanted,
+                    cancel: CancellationToken.None
+                );
+        }
+        else
+        {
+            var there = call.Named ?? await Bucket.FindAsync(call.Parts, name, call.Cancel);
+            if (there?.Owner.Uid != uid)
+                throw new S3Error(409, "BucketAlreadyExists", "the name belongs to somebody else");
+            if (wanted.Any(one => there[one.Key] != one.Value))
+                throw new S3Error(409, "BucketAlreadyOwnedByYou", "the bucket exists, with other settings");
+        }
+
+        call.SetHeader("Location", $"/{Uri.EscapeDataString(name)}");
+    }
+
+    /// <summary>Unfinished uploads and directories without keys go with it, and no file that has a key.</summary>
+    public static async Task DeleteAsync(S3Call call)
+    {
+        var (bucket, client) = (call.Bucket, call.Client);
+        if (!call.Owns(bucket.Owner))
+            throw S3Error.Denied("only its owner removes a bucket");
+        var notEmpty = new S3Error(
+            409,
+            "BucketNotEmpty",
+            "the bucket has objects, versions, or files that S3 does not show"
+        );
+        if (
+            (
+                await client.ListKeysAsync(bucket.At(""), "", new KeyRange("", "", 1, WithVersions: true), call.Cancel)
+            ).Count > 0
+        )
+            throw notEmpty;
+        if (await client.InfoAsync(bucket.Path, call.Cancel) is not DirectoryInformation)
+            throw S3Error.Denied("the bucket is a link; remove it with 'eos rm'");
+        foreach (var upload in await client.ListUploadsAsync(bucket.At(""), call.Cancel))
+            await client.DropUploadAsync(bucket.At("") with { Upload = upload.Id }, call.Cancel);
+        try
+        {
+            await RemoveDirectoriesAsync(client, bucket.Path, call.Cancel);
+        }
+        catch (EosException kept) when (kept.Why is Errno.NotEmpty or Errno.Busy)
+        {
+            throw notEmpty;
+        }
+
+        call.AnswerNoContent();
+    }
+
+    private static async Task RemoveDirectoriesAsync(EosClient client, string path, CancellationToken cancel)
+    {
+        await foreach (var entry in client.ListAsync(path, cancel: cancel))
+        {
+            if (entry.Kind == EntryKind.Directory)
+                await RemoveDirectoriesAsync(client, $"{path}/{entry.Name}", cancel);
+            else if (entry.Name.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal))
+                await client.RemoveAsync($"{path}/{entry.Name}", cancel: cancel);
+        }
+
+        await client.RemoveDirectoryAsync(path, cancel);
+    }
+
+    private static async Task<Dictionary<string, string>> AttributesAsync(S3Call call, uint uid)
+    {
+        var body = await S3Xml.ReadOptionalAsync(call, "CreateBucketConfiguration");
+        if (
+            body?.Elements().FirstOrDefault(part => part.Name.LocalName is not ("LocationConstraint" or "Tags")) is
+            { } other
+        )
+            throw S3Error.NotImplemented(other.Name.LocalName);
+        var isLocked = call.Request.IsSet("x-amz-bucket-object-lock-enabled");
+        var all = new Dictionary<string, string>
+        {
+            [BucketSettings.RegionKey] = body.Text("LocationConstraint") ?? "",
+            [BucketSettings.GrantsKey] = GrantList.In(call.Request.Headers, uid, uid)?.TextFor(uid) ?? "",
+            [ObjectAttributes.Tags] = TagList.Of(body?.Element("Tags"), TagList.MostOfBucket),
+            [ObjectAttributes.Versioning] = isLocked ? nameof(BucketVersioning.Enabled) : "",
+            [ObjectLock.Key] = isLocked ? ObjectLock.Enabled : "",
+        };
+        return all.Where(one => one.Value.Length > 0).ToDictionary();
+    }
+
+    /// <returns>False: the name is taken.</returns>
+    private static async Task<bool> TryMakeAsync(S3Call call, string path)
+    {
+        var (own, top) = (call.Parts.Own, call.Parts.Settings.Buckets);
+        if (await OpenToUsersAsync(own, top, call.Cancel))
+            await own.ChangeModeAsync(top, SharedAndSticky, CancellationToken.None);
+        try
+        {
+            await call.Client.MakeDirectoryAsync(path, mode: OwnersAlone, cancel: call.Cancel);
+            return true;
+        }
+        catch (EosException taken) when (taken.Why == Errno.Exists)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Makes the directory of the buckets without any rights, then bars nobody from it. A node that stops between the
+    /// steps leaves it closed, and the next request goes on.
+    /// </summary>
+    /// <returns>It still needs its mode.</returns>
+    private static async Task<bool> OpenToUsersAsync(EosClient own, string top, CancellationToken cancel)
+    {
+        await own.MakeDirectoryAsync(top, parents: true, mode: 0, cancel);
+        if (((await own.StatAsync(top, cancel)).Attributes.Mode & SharedAndSticky) != 0)
+            return false;
+        await own.EditAclAsync(top, $"u:{VirtualIdentity.NobodyId}=!w", ofUser: false, cancel: cancel);
+        return true;
+    }
+}

@@ -1,0 +1,114 @@
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>Which pages of other origins a browser lets use a bucket.</summary>
+internal static class Cors
+{
+    public const string Key = ObjectAttributes.User + "cors",
+        Root = "CORSConfiguration";
+
+    private const int MostRules = 100;
+
+    public static bool IsHeader(string name) =>
+        name == "Vary" || name.StartsWith("Access-Control-", StringComparison.Ordinal);
+
+    /// <summary>The attribute for a configuration.</summary>
+    public static string Check(XElement body)
+    {
+        var rules = body.Elements("CORSRule").ToList();
+        if (
+            rules.Count is 0 or > MostRules
+            || rules.Exists(rule => !All(rule, "AllowedMethod").Any() || !All(rule, "AllowedOrigin").Any())
+        )
+            throw S3Error.Malformed($"each of 1 to {MostRules} rules has an AllowedMethod and an AllowedOrigin");
+        if (
+            rules
+                .SelectMany(rule => All(rule, "AllowedMethod"))
+                .FirstOrDefault(method => method is not ("GET" or "PUT" or "HEAD" or "POST" or "DELETE")) is
+            { } wrong
+        )
+            throw S3Error.Request($"'{wrong}' is no method of S3");
+        return rules.Elements().Any(part => part.Value.Count(c => c == '*') > 1)
+            ? throw S3Error.Request("a pattern has at most one *")
+            : BucketSettings.TextOf(body);
+    }
+
+    public static void AnswerPreflight(S3Call call)
+    {
+        var request = call.Request;
+        if (request.Header("origin") is null || request.Header("access-control-request-method") is null)
+            throw new S3Error(400, "BadRequest", "OPTIONS needs Origin and Access-Control-Request-Method");
+        if (call.Named is null)
+            throw Bucket.Missing();
+        if (!AddHeaders(call))
+            throw new S3Error(403, "AccessForbidden", "no rule of CORS allows this request");
+    }
+
+    /// <returns>Whether a rule allows the request.</returns>
+    public static bool AddHeaders(S3Call call)
+    {
+        var request = call.Request;
+        if (call.Named?[Key] is not { } text)
+            return false;
+        call.SetHeader("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
+        if (request.Header("origin") is not { } origin)
+            return false;
+        var method = request.Header("access-control-request-method") ?? request.Method;
+        var asked = (request.Header("access-control-request-headers") ?? "").Split(
+            ',',
+            StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
+        );
+        var rule = Rules(text)
+            .FirstOrDefault(rule =>
+                All(rule, "AllowedMethod").Contains(method)
+                && Fits(rule, "AllowedOrigin", origin)
+                && asked.All(header => Fits(rule, "AllowedHeader", header))
+            );
+        if (rule is null)
+            return false;
+
+        var isForAll = All(rule, "AllowedOrigin").Contains("*");
+        Set("Allow-Origin", [isForAll ? "*" : origin]);
+        Set("Allow-Credentials", isForAll ? [] : ["true"]);
+        Set("Allow-Methods", All(rule, "AllowedMethod"));
+        Set("Allow-Headers", asked);
+        Set("Expose-Headers", All(rule, "ExposeHeader"));
+        Set("Max-Age", All(rule, "MaxAgeSeconds"));
+        return true;
+
+        void Set(string name, IEnumerable<string> values) =>
+            call.SetHeader(
+                $"Access-Control-{name}",
+                values.Any() ? ObjectHeaders.Encode(string.Join(", ", values)) : null
+            );
+    }
+
+    /// <summary>An attribute that its owner has spoilt allows nothing.</summary>
+    private static IEnumerable<XElement> Rules(string text)
+    {
+        try
+        {
+            return S3Xml.Parse(text, Root).Elements("CORSRule");
+        }
+        catch (EosException)
+        {
+            return [];
+        }
+    }
+
+    private static IEnumerable<string> All(XElement rule, string name) =>
+        rule.Elements(name).Select(one => one.Value.Trim());
+
+    private static bool Fits(XElement rule, string name, string text) =>
+        All(rule, name)
+            .Any(pattern =>
+                pattern.Split('*', 2) is [var start, var end]
+                    ? text.Length >= start.Length + end.Length
+                        && text.StartsWith(start, StringComparison.OrdinalIgnoreCase)
+                        && text.EndsWith(end, StringComparison.OrdinalIgnoreCase)
+                    : text.Equals(pattern, StringComparison.OrdinalIgnoreCase)
+            );
+}

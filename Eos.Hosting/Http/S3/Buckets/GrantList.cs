@@ -1,0 +1,153 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Xml.Linq;
+
+namespace Eos.Host.Http;
+
+/// <summary>What a grant allows, by the names of S3.</summary>
+internal enum S3Right
+{
+    READ,
+    WRITE,
+    READ_ACP,
+    WRITE_ACP,
+    FULL_CONTROL,
+}
+
+/// <summary>
+/// The access control list of a bucket or an object. A grantee acts as the bucket's owner, by S3 alone, and for what is
+/// granted alone. So a grant never gives more than the owner has. Pure.
+/// </summary>
+/// <param name="Grants">A grantee is a uid, or a group of AWS.</param>
+internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)> Grants)
+{
+    private const int MostGrants = 100;
+
+    private const string Groups = "http://acs.amazonaws.com/groups/global/",
+        Everybody = "AllUsers",
+        Users = "AuthenticatedUsers";
+
+    /// <summary>The value of its attribute.</summary>
+    public string Text =>
+        Grants.IsEmpty ? "none" : string.Join(',', Grants.Select(one => $"{one.Grantee}:{one.Right}"));
+
+    /// <param name="text">Null: the owner alone has all rights.</param>
+    public static GrantList Parse(string? text, uint owner)
+    {
+        if (text is null)
+            return Private(owner);
+        return new([
+            .. from pair in text.Split(',').Select(grant => grant.Split(':'))
+            where pair.Length == 2 && (pair[0] is Everybody or Users || IsUid(pair[0])) && RightOf(pair[1]) is not null
+            select (pair[0], RightOf(pair[1])!.Value),
+        ]);
+    }
+
+    /// <summary>Null: the headers say nothing of it.</summary>
+    public static GrantList? In(IReadOnlyDictionary<string, string> headers, uint owner, uint bucketOwner)
+    {
+        var named = (
+            from right in Enum.GetValues<S3Right>()
+            let header = headers.GetValueOrDefault(
+                $"x-amz-grant-{right.ToString().ToLowerInvariant().Replace('_', '-')}"
+            )
+            from grantee in header?.Split(',', StringSplitOptions.TrimEntries) ?? []
+            select (
+                grantee.Split('=', 2) is [var kind, var value] ? GranteeOf(kind, value.Trim('"')) : GranteeOf("", ""),
+                right
+            )
+        ).ToList();
+        var canned = headers.GetValueOrDefault("x-amz-acl") is { Length: > 0 } given ? given : null;
+        if (named.Count > 0)
+            return canned is null ? Create(named) : throw S3Error.Request("there are both x-amz-acl and x-amz-grant");
+        (string, S3Right)[]? more = canned switch
+        {
+            null => null,
+            "private" => [],
+            "public-read" => [(Everybody, S3Right.READ)],
+            "public-read-write" => [(Everybody, S3Right.READ), (Everybody, S3Right.WRITE)],
+            "authenticated-read" => [(Users, S3Right.READ)],
+            "bucket-owner-read" => [($"{bucketOwner}", S3Right.READ)],
+            "bucket-owner-full-control" => [($"{bucketOwner}", S3Right.FULL_CONTROL)],
+            _ => throw S3Error.NotImplemented($"the ACL {canned}"),
+        };
+        return more is null ? null : Create([.. more, .. Private(owner).Grants]);
+    }
+
+    /// <summary>What a PUT of `?acl` says, in its headers or its body.</summary>
+    public static async Task<GrantList> ReadAsync(S3Call call, uint owner)
+    {
+        var body = await S3Xml.ReadOptionalAsync(call, "AccessControlPolicy");
+        if (In(call.Request.Headers, owner, call.Bucket.Owner.Uid) is { } said)
+            return body is null ? said : throw S3Error.Request("grants are both in the headers and in the body");
+        if (body is null)
+            throw new S3Error(400, "MissingSecurityHeader", "the request has no grants");
+        return Create(
+            from grant in body.Elements("AccessControlList").Elements("Grant")
+            let who = grant.Element("Grantee")?.Elements().FirstOrDefault(part => part.Name != "DisplayName")
+            select (
+                GranteeOf(who?.Name.LocalName ?? "", who?.Value ?? ""),
+                RightOf(grant.Text("Permission")) ?? throw new S3Error(400, "MalformedACLError", "no such permission")
+            )
+        );
+    }
+
+    public static GrantList Private(uint owner) => new([($"{owner}", S3Right.FULL_CONTROL)]);
+
+    /// <summary>The attribute that an owner's entry needs for it; empty: none.</summary>
+    public string TextFor(uint owner) => Text == Private(owner).Text ? "" : Text;
+
+    /// <param name="uid">Null: nobody.</param>
+    public bool Allows(uint? uid, S3Right right) =>
+        Grants.Any(one =>
+            (one.Right == right || one.Right == S3Right.FULL_CONTROL)
+            && (one.Grantee == Everybody || (uid is not null && (one.Grantee == Users || one.Grantee == $"{uid}")))
+        );
+
+    public Task AnswerAsync(S3Call call, uint owner) =>
+        call.AnswerAsync(
+            "AccessControlPolicy",
+            call.UserXml("Owner", owner),
+            new XElement(
+                "AccessControlList",
+                Grants.Select(one => new XElement(
+                    "Grant",
+                    GranteeXml(call, one.Grantee),
+                    new XElement("Permission", one.Right)
+                ))
+            )
+        );
+
+    private static XElement GranteeXml(S3Call call, string grantee) =>
+        IsUid(grantee)
+            ? new(
+                "Grantee",
+                new XAttribute("type", "CanonicalUser"),
+                call.UserXml("User", uint.Parse(grantee, CultureInfo.InvariantCulture)).Elements()
+            )
+            : new("Grantee", new XAttribute("type", "Group"), new XElement("URI", Groups + grantee));
+
+    private static GrantList Create(IEnumerable<(string, S3Right)> grants) =>
+        grants.Distinct().ToImmutableArray() is { Length: <= MostGrants } all
+            ? new(all)
+            : throw new S3Error(400, "MalformedACLError", $"a list has at most {MostGrants} grants");
+
+    private static bool IsUid(string text) =>
+        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var uid) && text == $"{uid}";
+
+    private static S3Right? RightOf(string? name) =>
+        Enum.GetNames<S3Right>().Contains(name) ? Enum.Parse<S3Right>(name!) : null;
+
+    private static string GranteeOf(string kind, string value) =>
+        kind.ToLowerInvariant() switch
+        {
+            "id" when IsUid(value) => value,
+            "uri" when value is Groups + Everybody or Groups + Users => value[Groups.Length..],
+            "emailaddress" => throw new S3Error(
+                400,
+                "UnresolvableGrantByEmailAddress",
+                "users are named by their uids"
+            ),
+            _ => throw S3Error.Argument($"'{value}' is neither a uid, nor the group {Everybody} or {Users}"),
+        };
+}

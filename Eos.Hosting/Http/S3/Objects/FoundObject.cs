@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>A version of a key, and the client by which the caller may use it.</summary>
+internal sealed record FoundObject(EosClient Client, string Path, FileRecord File)
+{
+    /// <summary>How often a request begins again whose object others replace meanwhile.</summary>
+    public const int MostTries = 16;
+
+    public long Size => (long)File.Content.Size;
+
+    public static Task<FoundObject> FindAsync(S3Call call, S3Right right) =>
+        FindAsync(call, call.Bucket, call.Request.Key, call.Request.Version, right);
+
+    /// <exception cref="S3Error">There is none, or a delete marker.</exception>
+    public static async Task<FoundObject> FindAsync(
+        S3Call call,
+        Bucket bucket,
+        string key,
+        string version,
+        S3Right right
+    )
+    {
+        var (client, found) = await LookAsync(call, bucket, bucket.At(key), version, right);
+        if (found.File is not { } file)
+        {
+            throw version.Length > 0
+                ? new S3Error(404, "NoSuchVersion", "there is no such version")
+                : new S3Error(404, "NoSuchKey", "there is no such key")
+                {
+                    Headers = [(ObjectHeaders.MarkerHeader, "false")],
+                };
+        }
+
+        if (!file.IsDeleteMarker())
+            return new(client, found.Path, file);
+        var (status, code) = version.Length > 0 ? (405, "MethodNotAllowed") : (404, "NoSuchKey");
+        throw new S3Error(status, code, "the key was deleted")
+        {
+            Headers = [(ObjectHeaders.MarkerHeader, "true"), (ObjectHeaders.VersionHeader, file.VersionId())],
+        };
+    }
+
+    /// <summary>ESTALE: the path has other bytes by now.</summary>
+    public async Task<Redirect> OpenAsync(ImmutableArray<FsId> excluded, CancellationToken cancel)
+    {
+        try
+        {
+            var place = await Client.OpenReadAsync(Path, excluded, cancel: cancel);
+            if (place.File == File.Id && place.Open == File.Open)
+                return place;
+        }
+        catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.IsADirectory or Errno.NotADirectory)
+        {
+            throw new EosException(Errno.Stale, gone.Message);
+        }
+
+        throw new EosException(Errno.Stale, $"{Path} was replaced");
+    }
+
+    /// <param name="range">Null: all bytes.</param>
+    public Task CopyToAsync(Stream target, ByteRange? range, CancellationToken cancel) =>
+        Size == 0
+            ? Task.CompletedTask
+            : Client.DownloadBy(excluded => OpenAsync(excluded, cancel)).RunAsync(Path, target, range, null, cancel);
+
+    /// <summary>The object's grants count first, then the rights that the caller has by any protocol.</summary>
+    private static async Task<(EosClient, KeyProtocol.KeyFound)> LookAsync(
+        S3Call call,
+        Bucket bucket,
+        KeyAddress at,
+        string version,
+        S3Right right
+    )
+    {
+        if (!call.Owns(bucket.Owner))
+        {
+            var owner = call.Parts.ClientFor(call.Http, bucket.Owner);
+            try
+            {
+                var found = await owner.FindKeyAsync(at, version, call.Cancel);
+                var isShared =
+                    found.File is { } file && !file.IsDeleteMarker()
+                        ? GrantList
+                            .Parse(file.Attributes.GetValueOrDefault(ObjectAttributes.Grants, ""), file.Owner.Uid)
+                            .Allows(call.Uid, right)
+                        : call.IsGranted(bucket, S3Right.READ);
+                if (isShared)
+                    return (owner, found);
+            }
+            catch (EosException closed) when (closed.Why is Errno.AccessDenied or Errno.NotPermitted)
+            {
+                // the owner has nothing to share here
+            }
+        }
+
+        var client = call.Client;
+        return (client, await client.FindKeyAsync(at, version, call.Cancel));
+    }
+}

@@ -1,0 +1,117 @@
+using System.Globalization;
+using System.Xml.Linq;
+using Eos.Api;
+
+namespace Eos.Host.Http;
+
+/// <summary>The words of S3 for object lock. The directories enforce it.</summary>
+internal static class ObjectLock
+{
+    /// <summary>Of a bucket: `Enabled`, or its default as `MODE,Days,N` or `MODE,Years,N`.</summary>
+    public const string Key = ObjectAttributes.User + "object-lock";
+
+    public const string Root = "ObjectLockConfiguration",
+        Enabled = "Enabled",
+        HeaderPrefix = "x-amz-object-lock-";
+
+    private const int MostYears = 100;
+
+    /// <summary>The attribute for a configuration.</summary>
+    public static string Check(Bucket bucket, XElement body)
+    {
+        if (body.Text("ObjectLockEnabled") != Enabled)
+            throw S3Error.Malformed("ObjectLockEnabled is Enabled");
+        if (bucket.Versioning != BucketVersioning.Enabled)
+            throw new S3Error(409, "InvalidBucketState", "object lock needs a bucket that keeps versions");
+        if (body.Element("Rule")?.Element("DefaultRetention") is not { } usual)
+            return Enabled;
+        if (
+            usual.Elements().Where(part => part.Name != "Mode").ToList()
+                is not [{ Name.LocalName: "Days" or "Years" } time]
+            || !IsMode(usual.Text("Mode"))
+        )
+            throw S3Error.Malformed("a default has a Mode, and Days or Years");
+        var text = $"{usual.Text("Mode")},{time.Name},{time.Value.Trim()}";
+        return DefaultOf(text) is null
+            ? throw new S3Error(400, "InvalidRetentionPeriod", $"a retention is 1 day to {MostYears} years")
+            : text;
+    }
+
+    public static object Xml(string text) =>
+        new[]
+        {
+            new XElement("ObjectLockEnabled", Enabled),
+            DefaultOf(text) is var (mode, unit, count)
+                ? new XElement(
+                    "Rule",
+                    new XElement("DefaultRetention", new XElement("Mode", mode), new XElement(unit, count))
+                )
+                : null,
+        };
+
+    public static void Require(Bucket bucket)
+    {
+        if (bucket[Key] is null)
+            throw S3Error.Request("the bucket has no object lock");
+    }
+
+    /// <summary>The attributes that the headers of a new version ask for, or the bucket's default.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> For(
+        S3Call call,
+        IReadOnlyDictionary<string, string> headers
+    )
+    {
+        var (mode, until, hold) = (Header("mode"), Header("retain-until-date"), Header("legal-hold"));
+        if ((mode ?? until ?? hold) is not null)
+            Require(call.Bucket);
+        if ((mode ?? until ?? hold) is not null && call.IsGranted(call.Bucket, S3Right.WRITE))
+            throw S3Error.Denied("a grant does not allow to lock an object");
+        if (hold is not null)
+            yield return new(ObjectAttributes.LegalHold, HoldOf(hold));
+        if ((mode ?? until) is not null)
+            yield return new(ObjectAttributes.Retention, RetentionOf(mode, until, call.Now).Text);
+        else if (DefaultOf(call.Bucket[Key] ?? "") is var (usual, unit, count))
+        {
+            var end = unit == "Days" ? call.Now.AddDays(count) : call.Now.AddYears(count);
+            yield return new(
+                ObjectAttributes.Retention,
+                new Retention(usual == Retention.Compliance, end.ToUnixTimeMilliseconds()).Text
+            );
+        }
+
+        string? Header(string name) => headers.GetValueOrDefault(HeaderPrefix + name);
+    }
+
+    public static string HoldOf(string? status) =>
+        status is "ON" or "OFF" ? status : throw S3Error.Malformed("a legal hold is ON or OFF");
+
+    public static Retention RetentionOf(string? mode, string? until, DateTimeOffset now)
+    {
+        if (
+            !IsMode(mode)
+            || !DateTimeOffset.TryParse(
+                until,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal,
+                out var end
+            )
+        )
+            throw S3Error.Malformed(
+                $"a retention has a date, and the mode {Retention.Governance} or {Retention.Compliance}"
+            );
+        return end > now
+            ? new(mode == Retention.Compliance, end.ToUnixTimeMilliseconds())
+            : throw S3Error.Argument("a retention ends in the future");
+    }
+
+    private static bool IsMode(string? mode) => mode is Retention.Governance or Retention.Compliance;
+
+    private static (string Mode, string Unit, int Count)? DefaultOf(string text) =>
+        text.Split(',') is [var mode, ("Days" or "Years") and var unit, var number]
+        && IsMode(mode)
+        && int.TryParse(number, CultureInfo.InvariantCulture, out var count)
+        && count > 0
+        && count <= (unit == "Days" ? 365 * MostYears : MostYears)
+            ? (mode, unit, count)
+            : null;
+}

@@ -1,0 +1,172 @@
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Transfers;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>GetObject, HeadObject and GetObjectAttributes.</summary>
+internal static class ObjectReads
+{
+    public static async Task GetAsync(S3Call call)
+    {
+        var usual = call.Response.Headers.ToList();
+        for (var left = FoundObject.MostTries; ; left--)
+        {
+            try
+            {
+                await AnswerAsync(call, await FoundObject.FindAsync(call, S3Right.READ));
+                return;
+            }
+            catch (EosException replaced) when (left > 0 && !call.Response.HasStarted && IsPassing(replaced.Why, left))
+            {
+                call.Response.Clear();
+                usual.ForEach(call.Response.Headers.Add);
+            }
+        }
+    }
+
+    public static async Task GetAttributesAsync(S3Call call)
+    {
+        var wanted = (
+            call.Request.Header("x-amz-object-attributes")
+            ?? throw S3Error.Request("x-amz-object-attributes is missing")
+        ).Split(',', StringSplitOptions.TrimEntries);
+        var file = (await FoundObject.FindAsync(call, S3Right.READ)).File;
+        call.SetHeader("Last-Modified", FileHeaders.Date(file.Times.Modified));
+        call.SetHeader(ObjectHeaders.VersionHeader, ObjectHeaders.VersionOf(call.Bucket, file));
+        await call.AnswerAsync(
+            "GetObjectAttributesResponse",
+            wanted
+                .Distinct()
+                .Select(name =>
+                    name switch
+                    {
+                        "ETag" => new XElement(name, ObjectHeaders.Tag(file)),
+                        "ObjectSize" => new XElement(name, file.Content.Size),
+                        "StorageClass" => new XElement(name, ObjectHeaders.StorageClass),
+                        "Checksum" => ObjectHeaders.ChecksumOf(file) is { } sum
+                            ? new XElement(name, sum.Xml, new XElement("ChecksumType", sum.Type))
+                            : null,
+                        "ObjectParts" => PartsXml(call.Request, file),
+                        _ => throw S3Error.Argument($"'{name}' is no attribute of an object"),
+                    }
+                )
+        );
+    }
+
+    /// <summary>The replica of an object that was just replaced may be gone. A real fault of a disk stays.</summary>
+    private static bool IsPassing(Errno why, int left) =>
+        why == Errno.Stale || (why == Errno.InputOutput && left == FoundObject.MostTries);
+
+    private static async Task AnswerAsync(S3Call call, FoundObject found)
+    {
+        var (request, response) = (call.Request, call.Response);
+        var isKnown = ObjectConditions.Of(request).IsKnown(found.File);
+        ObjectHeaders.Write(call, found.File);
+        if (request.Version.Length == 0)
+            ObjectHeaders.WriteExpiry(call, request.Key, found.File);
+        if (isKnown)
+        {
+            response.StatusCode = StatusCodes.Status304NotModified;
+            return;
+        }
+
+        foreach (var name in ObjectHeaders.Standard.Where(name => request.Has($"response-{name}")))
+            call.SetHeader(
+                name,
+                call.Uid is null
+                    ? throw S3Error.Request("only a signed request chooses headers")
+                    : ObjectHeaders.Encode(request.Query($"response-{name}")!)
+            );
+        var span = request.Has("partNumber") ? PartOf(call, found) : RangeOf(request, found);
+        if (
+            span is null
+            && string.Equals(request.Header("x-amz-checksum-mode"), "ENABLED", StringComparison.OrdinalIgnoreCase)
+        )
+            ObjectHeaders.ChecksumOf(found.File)?.AddTo(call);
+        response.ContentLength = span?.Length ?? found.Size;
+        if (span is { Length: > 0 } part)
+        {
+            response.StatusCode = StatusCodes.Status206PartialContent;
+            response.Headers.ContentRange = $"bytes {part.First}-{part.Last}/{found.Size}";
+        }
+
+        if (HttpMethods.IsHead(request.Method) || response.ContentLength == 0)
+            return;
+        call.RequireTls();
+        await found.CopyToAsync(
+            response.Body,
+            span is { } some ? new ByteRange(some.First, some.Last) : null,
+            call.Cancel
+        );
+    }
+
+    /// <summary>Null: all bytes, also for several ranges, as at AWS.</summary>
+    private static ByteSpan? RangeOf(S3Request request, FoundObject found)
+    {
+        var header = request.Header("range");
+        if (
+            header?.Contains(',') != false
+            || (request.Header("if-range") is { } tag && tag != ObjectHeaders.QuotedTag(found.File))
+        )
+            return null;
+        return ByteRanges.Parse(header, found.Size) switch
+        {
+            null => null,
+            [var one] => one,
+            _ => throw new S3Error(416, "InvalidRange", "the range is outside of the object")
+            {
+                Headers = [("Content-Range", $"bytes */{found.Size}")],
+            },
+        };
+    }
+
+    private static ByteSpan? PartOf(S3Call call, FoundObject found)
+    {
+        if (call.Request.Header("range") is not null)
+            throw S3Error.Request("there are both a range and a partNumber");
+        var index = Multipart.PartNumberOf(call.Request) - 1;
+        var sizes = PartSizes.Of(found.File);
+        if (index >= Math.Max(1, sizes.Count))
+            throw new S3Error(400, "InvalidPart", "the object has no such part");
+        if (sizes.Count == 0)
+            return null;
+        call.SetHeader("x-amz-mp-parts-count", $"{sizes.Count}");
+        PartSizes.ChecksumOf(found.File, index)?.AddTo(call);
+        return new ByteSpan(sizes.Take(index).Sum(), sizes[index]);
+    }
+
+    private static XElement? PartsXml(S3Request request, FileRecord file)
+    {
+        var sizes = PartSizes.Of(file);
+        if (sizes.Count == 0)
+            return null;
+        var (after, most) = (
+            Limit("x-amz-part-number-marker", 0, sizes.Count),
+            Limit("x-amz-max-parts", ListingTerms.MostRows, ListingTerms.MostRows)
+        );
+        var end = Math.Min(sizes.Count, after + most);
+        return new XElement(
+            "ObjectParts",
+            new XElement("PartsCount", sizes.Count),
+            new XElement("PartNumberMarker", after),
+            new XElement("NextPartNumberMarker", end),
+            new XElement("MaxParts", most),
+            new XElement("IsTruncated", end < sizes.Count),
+            Enumerable
+                .Range(after, end - after)
+                .Select(index => new XElement(
+                    "Part",
+                    new XElement("PartNumber", index + 1),
+                    new XElement("Size", sizes[index]),
+                    PartSizes.ChecksumOf(file, index)?.Xml
+                ))
+        );
+
+        int Limit(string header, int usual, int top) =>
+            (int)Math.Min(S3Request.Number(request.Header(header), header) ?? usual, top);
+    }
+}

@@ -1,0 +1,118 @@
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>DeleteObject and DeleteObjects. A key that is not there counts as removed.</summary>
+internal static class ObjectRemovals
+{
+    private const int MostKeys = 1000,
+        AtOnce = 16;
+
+    public static async Task RemoveAsync(S3Call call)
+    {
+        var version = call.Request.Version;
+        var file = await RemoveAsync(call, call.Request.Key, version, ObjectConditions.Of(call.Request));
+        call.SetHeader(ObjectHeaders.MarkerHeader, file?.IsDeleteMarker() == true ? "true" : null);
+        call.SetHeader(
+            ObjectHeaders.VersionHeader,
+            file?.IsDeleteMarker() == true || version.Length > 0 ? file?.VersionId() : null
+        );
+        call.AnswerNoContent();
+    }
+
+    public static async Task RemoveManyAsync(S3Call call)
+    {
+        _ = call.Bucket;
+        var body = await S3Xml.ReadAsync(call, "Delete", S3Xml.MostListBytes);
+        var wanted = body.Elements("Object").ToList();
+        if (wanted.Count is 0 or > MostKeys || wanted.Exists(one => string.IsNullOrEmpty(one.Text("Key"))))
+            throw S3Error.Malformed($"a request names 1 to {MostKeys} keys");
+        var results = new XElement[wanted.Count];
+        var limits = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = call.Cancel };
+        await Parallel.ForAsync(0, wanted.Count, limits, async (index, _) =>
+            results[index] = await ResultOfAsync(call, wanted[index])
+        );
+        var isQuiet = string.Equals(body.Text("Quiet"), "true", StringComparison.OrdinalIgnoreCase);
+        await call.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result.Name == "Error"));
+    }
+
+    private static async Task<XElement> ResultOfAsync(S3Call call, XElement wanted)
+    {
+        var (key, version) = (wanted.Text("Key")!, wanted.Text("VersionId"));
+        XElement?[] named = [new("Key", key), S3Xml.Optional("VersionId", version)];
+        try
+        {
+            var conditions = new ObjectConditions(wanted.Text("ETag"), null)
+            {
+                Modified = ObjectConditions.TimeOf(wanted.Text("LastModifiedTime")),
+                Size = S3Request.Number(wanted.Text("Size"), "Size"),
+            };
+            var file = await RemoveAsync(call, key, version ?? "", conditions);
+            return file?.IsDeleteMarker() == true
+                ? new(
+                    "Deleted",
+                    named,
+                    new XElement("DeleteMarker", true),
+                    new XElement("DeleteMarkerVersionId", file.VersionId())
+                )
+                : new("Deleted", named);
+        }
+        catch (Exception failure)
+            when ((failure is EosException refusal ? S3Error.From(refusal) : failure) is S3Error error)
+        {
+            return new(
+                "Error",
+                named,
+                new XElement("Code", error.Code),
+                new XElement("Message", DavXml.Printable(error.Message))
+            );
+        }
+    }
+
+    /// <summary>A grant to write does not allow to remove a version for good.</summary>
+    /// <returns>The marker that was made, or the version that was removed.</returns>
+    private static async Task<FileRecord?> RemoveAsync(
+        S3Call call,
+        string key,
+        string version,
+        ObjectConditions conditions
+    )
+    {
+        var bucket = call.Bucket;
+        var isForGood = version.Length > 0 && bucket.Versioning != BucketVersioning.Off;
+        var client = isForGood ? call.Client : call.ClientFor(S3Right.WRITE);
+        var change = new KeyChange(KeyAction.Remove, bucket.Versioning)
+        {
+            Version = version,
+            BypassesGovernance = call.Request.IsSet("x-amz-bypass-governance-retention"),
+        };
+        for (var left = FoundObject.MostTries; ; left--)
+        {
+            var seen = conditions.IsEmpty
+                ? null
+                : (await client.FindKeyAsync(bucket.At(key), version, call.Cancel)).File;
+            if (seen is null && !conditions.IsEmpty)
+                return null;
+            conditions.CheckForChange(seen);
+            try
+            {
+                var isHidden = version.Length == 0 && seen?.IsDeleteMarker() == true;
+                return await client.ChangeKeyAsync(
+                    bucket.At(key),
+                    change with
+                    {
+                        Expects = isHidden ? default(OpenId) : seen?.Open,
+                    },
+                    call.Cancel
+                );
+            }
+            catch (EosException replaced) when (replaced.Why == Errno.Stale && left > 0)
+            {
+                // the conditions are judged again
+            }
+        }
+    }
+}

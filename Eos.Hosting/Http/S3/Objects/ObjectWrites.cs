@@ -1,0 +1,118 @@
+using System.Collections.Immutable;
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Client;
+
+namespace Eos.Host.Http;
+
+/// <summary>PutObject and CopyObject.</summary>
+internal static class ObjectWrites
+{
+    public static async Task PutAsync(S3Call call)
+    {
+        var target = NewObject.Of(call, call.Request.Key);
+        var attributes = ObjectHeaders.Read(call, call.Request.Headers);
+        await using var body = OpenBody(call, null);
+        var file = await target.StoreAsync(body, attributes);
+        target.Describe(file);
+        call.SetHeader("ETag", ObjectHeaders.QuotedTag(file));
+        body.Checksum?.AddTo(call);
+    }
+
+    public static async Task CopyAsync(S3Call call)
+    {
+        var request = call.Request;
+        var target = NewObject.Of(call, request.Key);
+        var (source, isItself) = await FindSourceAsync(call);
+        if (
+            isItself
+            && !ObjectHeaders.Replaces(request.Headers, "x-amz-metadata-directive")
+            && request.Header("x-amz-storage-class") is null
+        )
+            throw S3Error.Request("a copy onto itself must replace the metadata");
+        var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
+        var kind = request.Header("x-amz-checksum-algorithm") ?? ObjectHeaders.ChecksumOf(source.File)?.Kind;
+        var file = await CopyAsync(target, source, null, kind is null ? null : ObjectChecksum.Named(kind), attributes);
+        target.Describe(file);
+        await AnswerCopyAsync(call, "CopyObjectResult", file);
+    }
+
+    /// <summary>The bytes of a PUT.</summary>
+    /// <param name="wanted">Is computed if the request names none.</param>
+    public static Payload OpenBody(S3Call call, ObjectChecksum? wanted)
+    {
+        var request = call.Request;
+        call.RequireTls();
+        if (request.Header("content-length") is null && request.Header("transfer-encoding") is null)
+            throw new S3Error(411, "MissingContentLength", "the request has no Content-Length");
+        if (request.Header("content-range") is not null)
+            throw S3Error.NotImplemented("a PUT with Content-Range");
+
+        // the JavaScript SDK presigns the checksum of no bytes
+        var headers = request
+            .Headers.Where(one => !request.HeadersOfQuery.Contains(one.Key) || !IsOfNothing(one))
+            .ToDictionary();
+        var terms = PayloadTerms.Of(headers);
+        if (wanted is not null && (terms.Checksum ?? wanted).Kind != wanted.Kind)
+            throw S3Error.Request($"the parts of this upload have checksums of {wanted.Kind}");
+        return call.OpenBody(terms with { Checksum = terms.Checksum ?? wanted });
+    }
+
+    /// <returns>Also whether it is the current version of the request's own key.</returns>
+    public static async Task<(FoundObject Source, bool IsItself)> FindSourceAsync(S3Call call)
+    {
+        var halves = call.Request.Header("x-amz-copy-source")!.Split("?versionId=", 2);
+        if (S3Request.Decode(halves[0]).TrimStart('/').Split('/', 2) is not [{ Length: > 0 } name, { Length: > 0 } key])
+            throw S3Error.Argument("x-amz-copy-source is BUCKET/KEY");
+        var version = halves is [_, var id] ? id : "";
+        var bucket =
+            name == call.Bucket.Name
+                ? call.Bucket
+                : await Bucket.FindAsync(call.Parts, name, call.Cancel) ?? throw Bucket.Missing();
+        var source = await FoundObject.FindAsync(call, bucket, key, version, S3Right.READ);
+        if (ObjectConditions.Of(call.Request, "x-amz-copy-source-").IsKnown(source.File))
+            throw S3Error.Precondition();
+        call.SetHeader("x-amz-copy-source-version-id", ObjectHeaders.VersionOf(bucket, source.File));
+        return (source, bucket == call.Bucket && key == call.Request.Key && version.Length == 0);
+    }
+
+    /// <summary>The bytes pass through this node.</summary>
+    /// <param name="range">Null: all.</param>
+    public static Task<FileRecord> CopyAsync(
+        NewObject target,
+        FoundObject source,
+        ByteRange? range,
+        ObjectChecksum? sum,
+        ImmutableSortedDictionary<string, string> attributes
+    )
+    {
+        var terms = new PayloadTerms
+        {
+            Length = range is { } part ? part.Last - part.First + 1 : source.Size,
+            Checksum = sum,
+        };
+        return S3Xml.KeepAliveAsync(
+            target.Call,
+            BytePipe.PassAsync(
+                (to, cancel) => source.CopyToAsync(to.AsStream(leaveOpen: true), range, cancel),
+                async bytes =>
+                {
+                    await using var body = new Payload(bytes.AsStream(leaveOpen: true), terms);
+                    return await target.StoreAsync(body, attributes);
+                },
+                target.Call.Cancel
+            )
+        );
+    }
+
+    public static Task AnswerCopyAsync(S3Call call, string root, FileRecord file) =>
+        call.AnswerAsync(
+            root,
+            new XElement("ETag", ObjectHeaders.QuotedTag(file)),
+            S3Xml.Date("LastModified", file.Times.Modified),
+            ObjectHeaders.ChecksumOf(file)?.Xml
+        );
+
+    private static bool IsOfNothing(KeyValuePair<string, string> header) =>
+        header is { Key: "x-amz-checksum-crc32", Value: "AAAAAA==" } or { Key: "x-amz-sdk-checksum-algorithm" };
+}

@@ -1,0 +1,58 @@
+using System.Globalization;
+using Eos.Api;
+
+namespace Eos.Host.Http;
+
+/// <summary>The sizes of an object's parts as an attribute: `SIZE*COUNT` for each run of equal ones. Pure.</summary>
+internal static class PartSizes
+{
+    public const int MostParts = 10_000;
+
+    public static string Text(IEnumerable<long> sizes)
+    {
+        var runs = new List<(long Size, int Count)>();
+        foreach (var size in sizes)
+        {
+            if (runs is [.., var last] && last.Size == size)
+                runs[^1] = (size, last.Count + 1);
+            else
+                runs.Add((size, 1));
+        }
+
+        return string.Join(',', runs.Select(run => run.Count == 1 ? $"{run.Size}" : $"{run.Size}*{run.Count}"));
+    }
+
+    /// <summary>None: the object was not stored in parts.</summary>
+    public static List<long> Of(FileRecord file)
+    {
+        var sizes = new List<long>();
+        foreach (
+            var run in file
+                .Attributes.GetValueOrDefault(ObjectAttributes.Parts, "")
+                .Split(',')
+                .Select(run => run.Split('*'))
+        )
+        {
+            if (
+                !long.TryParse(run[0], NumberStyles.None, CultureInfo.InvariantCulture, out var size)
+                || !ushort.TryParse(run is [_, var times] ? times : "1", CultureInfo.InvariantCulture, out var count)
+                || sizes.Count + count > MostParts
+            )
+                return [];
+            sizes.AddRange(Enumerable.Repeat(size, count));
+        }
+
+        return sizes.Sum(size => (decimal)size) == file.Content.Size ? sizes : [];
+    }
+
+    /// <summary>Null: it is not kept.</summary>
+    public static ObjectChecksum? ChecksumOf(FileRecord file, int index) =>
+        ObjectHeaders.ChecksumOf(file) is { } whole
+        && file.Attributes.GetValueOrDefault(ObjectAttributes.PartChecksums)?.Split(',').ElementAtOrDefault(index)
+            is { } value
+            ? whole with
+            {
+                Value = ObjectHeaders.Encode(value),
+            }
+            : null;
+}

@@ -1,0 +1,38 @@
+using System.Xml.Linq;
+using Eos.Api;
+
+namespace Eos.Host.Http;
+
+/// <summary>Checks tags, and gives the attribute for them. Pure.</summary>
+internal static class TagList
+{
+    public const int MostOfObject = 10,
+        MostOfBucket = 50;
+
+    /// <param name="header">As `x-amz-tagging` has them.</param>
+    public static string Of(string header) => Of([.. ObjectAttributes.ParseTags(header)], MostOfObject);
+
+    public static string Of(XElement? set, int most) =>
+        Of([.. set?.Elements("Tag").Select(tag => (tag.Text("Key") ?? "", tag.Text("Value") ?? "")) ?? []], most);
+
+    public static XElement Xml(string text) =>
+        new(
+            "TagSet",
+            ObjectAttributes
+                .ParseTags(text)
+                .Select(tag => new XElement("Tag", new XElement("Key", tag.Key), new XElement("Value", tag.Value)))
+        );
+
+    private static string Of(List<(string Key, string Value)> tags, int most)
+    {
+        if (tags.Count > most || tags.DistinctBy(tag => tag.Key).Count() < tags.Count)
+            throw new S3Error(400, "InvalidTag", $"there are at most {most} tags, each with a key of its own");
+        if (tags.Exists(tag => tag.Key.Length is 0 or > 128 || tag.Value.Length > 256))
+            throw new S3Error(400, "InvalidTag", "the key of a tag has 1 to 128 characters, its value at most 256");
+        return string.Join(
+            '&',
+            tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)
+                .Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}")
+        );
+    }
+}

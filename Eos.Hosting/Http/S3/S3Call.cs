@@ -1,0 +1,150 @@
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Client;
+using Eos.Host.Authentication;
+using Eos.Host.Callers;
+using Eos.Identity;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>What all requests at the ports of S3 share.</summary>
+/// <param name="NeedsTls">This node moves contents by TLS only.</param>
+internal sealed record S3Parts(
+    S3Settings Settings,
+    Func<EosClient> Node,
+    CallerResolver Callers,
+    bool NeedsTls,
+    IClock Clock
+)
+{
+    /// <summary>Root's, for what is read before the caller is known.</summary>
+    public EosClient Own => CallerResolver.OwnClient(Node(), "s3");
+
+    /// <param name="user">Null: nobody.</param>
+    public EosClient ClientFor(HttpContext http, Owner? user) =>
+        Callers.ClientFor(
+            Node(),
+            new CallerProof(
+                http.Request.Scheme,
+                CallerProof.HostOf(http.Connection.RemoteIpAddress!),
+                user is { } ids
+                    ? new ClientIdentity(Proof.AccessKey, "") { User = (ids.Uid, ids.Gid) }
+                    : ClientIdentity.Nobody
+            )
+            {
+                App = "s3",
+            }
+        );
+}
+
+/// <summary>A directory as a bucket.</summary>
+internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
+{
+    public Owner Owner => Record.Owner;
+
+    public BucketVersioning Versioning => ObjectAttributes.VersioningOf(Record);
+
+    public GrantList Grants => GrantList.Parse(this[BucketSettings.GrantsKey], Owner.Uid);
+
+    /// <summary>Names it also when a link to it is changed.</summary>
+    public string Number => $"cid:{Record.Id.Value}";
+
+    public string? this[string attribute] => Record.Attributes.GetValueOrDefault(attribute);
+
+    public KeyAddress At(string key) => new(Path, Record.Id, key);
+
+    /// <summary>Null: there is none.</summary>
+    public static async Task<Bucket?> FindAsync(S3Parts parts, string name, CancellationToken cancel)
+    {
+        if (Namespace.EosPath.CheckName(name) is not null || !ObjectNames.IsPlain(name))
+            return null;
+        var path = $"{parts.Settings.Buckets}/{name}";
+        try
+        {
+            return await parts.Own.InfoAsync($"{path}/", cancel) is DirectoryInformation found
+                ? new(name, path, found.Directory)
+                : null;
+        }
+        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.Loop)
+        {
+            return null;
+        }
+    }
+
+    public static S3Error Missing() => new(404, "NoSuchBucket", "there is no such bucket");
+}
+
+/// <summary>One request of S3 whose caller is known.</summary>
+/// <param name="Signer">Null: it is not signed.</param>
+internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts, Signer? Signer, UserBook Users)
+{
+    /// <summary>The bucket that the request names; null: there is none.</summary>
+    public Bucket? Named { get; init; }
+
+    public Bucket Bucket => Named ?? throw Bucket.Missing();
+
+    /// <summary>Acts for the caller, with the rights that every protocol gives him.</summary>
+    public EosClient Client => Parts.ClientFor(Http, Signer?.Key.User);
+
+    /// <summary>Null: nobody.</summary>
+    public uint? Uid => Signer?.Key.Uid;
+
+    public HttpResponse Response => Http.Response;
+
+    public CancellationToken Cancel => Http.RequestAborted;
+
+    public DateTimeOffset Now => Parts.Clock.Now.ToDateTimeOffset();
+
+    public bool Owns(Owner owner) => Uid == 0 || Uid == owner.Uid;
+
+    /// <summary>Whether the caller acts as the owner, who has granted him that.</summary>
+    public bool IsGranted(Bucket bucket, S3Right right) => !Owns(bucket.Owner) && bucket.Grants.Allows(Uid, right);
+
+    public EosClient ClientFor(S3Right right) =>
+        IsGranted(Bucket, right) ? Parts.ClientFor(Http, Bucket.Owner) : Client;
+
+    /// <summary>The body, checked against all that is said of it.</summary>
+    public Payload OpenBody(PayloadTerms terms)
+    {
+        var hash = Request.Header("x-amz-content-sha256") ?? SignatureV4.Unsigned;
+        if (hash.StartsWith("STREAMING-", StringComparison.Ordinal))
+        {
+            var chunks = new AwsChunks(Http.Request.BodyReader, ChunkSigner.For(hash, Signer));
+            var length = S3Request.Number(
+                Request.Header("x-amz-decoded-content-length"),
+                "x-amz-decoded-content-length"
+            );
+            return new Payload(chunks, terms with { Length = length, Trailers = chunks.Trailers });
+        }
+
+        if (hash != SignatureV4.Unsigned && (hash.Length != 64 || !hash.All(char.IsAsciiHexDigit)))
+            throw S3Error.Argument("x-amz-content-sha256 is a hash, UNSIGNED-PAYLOAD or a kind of stream");
+        var sha256 = hash == SignatureV4.Unsigned ? null : Convert.FromHexString(hash);
+        return new Payload(Http.Request.Body, terms with { Length = Http.Request.ContentLength, Sha256 = sha256 });
+    }
+
+    public void RequireTls()
+    {
+        if (Parts.NeedsTls && !Http.Request.IsHttps)
+            throw S3Error.Denied("this node moves contents by TLS only");
+    }
+
+    /// <summary>The id of a user is his uid.</summary>
+    public XElement UserXml(string name, uint uid) =>
+        new(name, new XElement("ID", uid), new XElement("DisplayName", Users.User(uid)));
+
+    /// <summary>Nothing where the answer has begun.</summary>
+    public void SetHeader(string name, string? value)
+    {
+        if (value is not null && !Response.HasStarted)
+            Response.Headers[name] = value;
+    }
+
+    public Task AnswerAsync(string root, params object?[] children) =>
+        S3Xml.AnswerAsync(Response, new XElement(root, children));
+
+    public void AnswerNoContent() => Response.StatusCode = StatusCodes.Status204NoContent;
+}

@@ -1,0 +1,125 @@
+using System.Security.Cryptography;
+using System.Xml.Linq;
+using Eos.Host.XRootD;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace Eos.Host.Http;
+
+/// <summary>The ports of S3: finds out who asks about which bucket, and answers refusals.</summary>
+internal sealed class S3Door(S3Parts parts, HttpMeter meter, ILogger log)
+{
+    private const string RequestId = "x-amz-request-id";
+
+    private readonly AccessKeys _keys = new(parts);
+    private readonly OwnerNames _users = new();
+
+    public async Task RunAsync(HttpContext http)
+    {
+        using var measured = meter.Begin("s3", http);
+        http.Response.Headers[RequestId] = RandomNumberGenerator.GetHexString(16);
+        try
+        {
+            await ServeAsync(http);
+        }
+        catch (Exception) when (http.RequestAborted.IsCancellationRequested)
+        {
+            http.Abort(); // nobody is there to be answered
+        }
+        catch (Exception failure) when (Explain(failure) is { } error)
+        {
+            log.LogDebug(
+                "{Method} {Path}: {Code}: {Text}",
+                http.Request.Method,
+                http.Request.Path,
+                error.Code,
+                error.Message
+            );
+            await RefuseAsync(http, error);
+        }
+    }
+
+    private static S3Error? Explain(Exception failure) =>
+        failure switch
+        {
+            S3Error error => error,
+            EosException refusal => S3Error.From(refusal),
+            BadHttpRequestException { StatusCode: 408 } => new(400, "RequestTimeout", "the client sends too slowly"),
+            BadHttpRequestException or ConnectionResetException => S3Error.Incomplete(failure.Message),
+            _ => null,
+        };
+
+    private async Task ServeAsync(HttpContext http)
+    {
+        var request = new S3Request(
+            http.Request.Method,
+            http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget,
+            http.Request.Headers.Select(header => (header.Key, header.Value.ToString())),
+            parts.Settings.Domains
+        );
+        var bucket =
+            request.Bucket.Length == 0 ? null : await Bucket.FindAsync(parts, request.Bucket, http.RequestAborted);
+        var call = new S3Call(http, request, parts, null, await _users.ReadAsync()) { Named = bucket };
+        if (HttpMethods.IsOptions(request.Method))
+        {
+            Cors.AnswerPreflight(call);
+            return;
+        }
+
+        Cors.AddHeaders(call);
+        if (request is { Method: "POST", Key: "", Bucket.Length: > 0 } && !request.Has("delete"))
+        {
+            await FormUpload.RunAsync(call, _keys);
+            return;
+        }
+
+        var signer = await Signer.CheckAsync(request, call.Now, id => _keys.FindAsync(http, id));
+        if (
+            request.Header("x-amz-expected-bucket-owner") is { } owner
+            && bucket is not null
+            && owner != $"{bucket.Owner.Uid}"
+        )
+            throw S3Error.Denied("the bucket has another owner");
+        await S3Routes.Find(request)(call with { Signer = signer });
+    }
+
+    private static async Task RefuseAsync(HttpContext http, S3Error error)
+    {
+        var response = http.Response;
+        if (response.HasStarted && response.ContentLength is not null)
+        {
+            http.Abort();
+            return;
+        }
+
+        if (!response.HasStarted)
+            BeginRefusal(http, error);
+        if (HttpMethods.IsHead(http.Request.Method))
+            return;
+        await S3Xml.AnswerAsync(
+            response,
+            new XElement(
+                "Error",
+                new XElement("Code", error.Code),
+                new XElement("Message", DavXml.Printable(error.Message)),
+                new XElement("Resource", http.Request.Path.ToUriComponent()),
+                new XElement("RequestId", response.Headers[RequestId].ToString())
+            )
+        );
+    }
+
+    private static void BeginRefusal(HttpContext http, S3Error error)
+    {
+        var headers = http.Response.Headers;
+        foreach (var name in headers.Keys.Where(name => name != RequestId && !Cors.IsHeader(name)).ToList())
+            headers.Remove(name);
+        http.Response.StatusCode = error.Status;
+        foreach (var (name, value) in error.Headers)
+            headers[name] = value;
+        if (http.Request.Headers.Expect.Count > 0)
+            headers.Connection = "close"; // its body may never come
+    }
+}

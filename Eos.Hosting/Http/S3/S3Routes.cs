@@ -1,0 +1,103 @@
+using System.Collections.Frozen;
+
+namespace Eos.Host.Http;
+
+/// <summary>Who answers which method for which part of a bucket or object.</summary>
+internal static class S3Routes
+{
+    /// <summary>Words of a query that name a part. Signatures of version 2 cover them.</summary>
+    public static readonly FrozenSet<string> Subresources = (
+        "abac accelerate acl analytics annotation attributes cors delete encryption intelligent-tiering inventory "
+        + "legal-hold lifecycle location logging metadataConfiguration metadataTable metrics notification object-lock "
+        + "ownershipControls policy policyStatus publicAccessBlock renameObject replication requestPayment restore "
+        + "retention select session tagging torrent uploadId uploads versioning versions website"
+    )
+        .Split(' ')
+        .ToFrozenSet();
+
+    /// <summary>The beginnings of headers that ask for what is not there.</summary>
+    private static readonly string[] Unserved =
+    [
+        "x-amz-server-side-encryption",
+        "x-amz-copy-source-server-side-encryption",
+        "x-amz-write-offset-bytes",
+        "x-amz-website-redirect-location",
+        "x-amz-object-ownership",
+        "x-amz-security-token",
+        "x-amz-mfa",
+    ];
+
+    /// <exception cref="S3Error">Nobody does.</exception>
+    public static Func<S3Call, Task> Find(S3Request request)
+    {
+        CheckHeaders(request.Headers);
+        var part = string.Join('&', request.Pairs.Select(pair => pair.Name).Where(Subresources.Contains));
+        var route = request switch
+        {
+            { Bucket: "", Method: "GET" } when part.Length == 0 => Buckets.ListAsync,
+            { Bucket: "" } => null,
+            { Key: "" } => OfBucket(request.Method, part),
+            _ => OfObject(request.Method, part, request.Header("x-amz-copy-source") is not null),
+        };
+        return route
+            ?? throw (
+                part.Length > 0
+                    ? S3Error.NotImplemented($"{request.Method} ?{part}")
+                    : new S3Error(405, "MethodNotAllowed", $"{request.Method} is not for this resource")
+            );
+    }
+
+    public static void CheckHeaders(IReadOnlyDictionary<string, string> headers)
+    {
+        foreach (var name in headers.Keys)
+        {
+            if (Array.Exists(Unserved, start => name.StartsWith(start, StringComparison.Ordinal)))
+                throw S3Error.NotImplemented($"the header {name}");
+        }
+
+        if (
+            headers.GetValueOrDefault("x-amz-storage-class")
+            is not (null or "" or ObjectHeaders.StorageClass)
+                and var other
+        )
+            throw S3Error.NotImplemented($"the storage class {other}");
+    }
+
+    private static Func<S3Call, Task>? OfBucket(string method, string part) =>
+        (method, part) switch
+        {
+            ("GET", "") => KeyListings.ListAsync,
+            ("HEAD", "") => Buckets.HeadAsync,
+            ("PUT", "") => Buckets.CreateAsync,
+            ("DELETE", "") => Buckets.DeleteAsync,
+            ("POST", "delete") => ObjectRemovals.RemoveManyAsync,
+            ("GET", "versions") => KeyListings.ListVersionsAsync,
+            ("GET", "uploads") => UploadListings.ListUploadsAsync,
+            ("GET", "acl") => BucketSettings.GetGrantsAsync,
+            ("PUT", "acl") => BucketSettings.PutGrantsAsync,
+            _ => BucketSettings.Find(method, part),
+        };
+
+    private static Func<S3Call, Task>? OfObject(string method, string part, bool copies) =>
+        (method, part) switch
+        {
+            ("GET" or "HEAD", "") => ObjectReads.GetAsync,
+            ("PUT", "") => copies ? ObjectWrites.CopyAsync : ObjectWrites.PutAsync,
+            ("DELETE", "") => ObjectRemovals.RemoveAsync,
+            ("GET", "attributes") => ObjectReads.GetAttributesAsync,
+            ("POST", "uploads") => Multipart.BeginAsync,
+            ("PUT", "uploadId") => copies ? Multipart.CopyPartAsync : Multipart.PutPartAsync,
+            ("POST", "uploadId") => Completion.RunAsync,
+            ("DELETE", "uploadId") => Multipart.AbortAsync,
+            ("GET", "uploadId") => UploadListings.ListPartsAsync,
+            ("GET", "acl") => ObjectSettings.GetGrantsAsync,
+            ("PUT", "acl") => ObjectSettings.PutGrantsAsync,
+            ("GET", "tagging") => ObjectSettings.GetTagsAsync,
+            ("PUT" or "DELETE", "tagging") => ObjectSettings.SetTagsAsync,
+            ("GET", "retention") => ObjectSettings.GetRetentionAsync,
+            ("PUT", "retention") => ObjectSettings.PutRetentionAsync,
+            ("GET", "legal-hold") => ObjectSettings.GetLegalHoldAsync,
+            ("PUT", "legal-hold") => ObjectSettings.PutLegalHoldAsync,
+            _ => null,
+        };
+}

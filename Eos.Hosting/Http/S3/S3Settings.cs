@@ -1,0 +1,35 @@
+using System.Collections.Immutable;
+using System.Net;
+using Akka.Configuration;
+using Eos.Api;
+using Eos.Host.Callers;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>`eos.s3`.</summary>
+/// <param name="Domains">Names of this server before which a client may put that of a bucket.</param>
+internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> Domains)
+{
+    private static readonly Lazy<S3Settings> Usual = new(() => From(new Settings(Settings.Reference, "eos.s3")));
+
+    public string Instance { get; init; } = "";
+
+    /// <summary>The directory that has the buckets.</summary>
+    public string Buckets => ObjectNames.BucketsOf(Instance);
+
+    public UsualEndPoint Place(IPAddress address) => new(address, Port, "eos.s3.port", Usual.Value.Port);
+
+    public UsualEndPoint SecurePlace(IPAddress address) =>
+        new(address, TlsPort, "eos.s3.ssl-port", Usual.Value.TlsPort);
+
+    public static S3Settings From(Settings s)
+    {
+        return new(PortOf("port"), PortOf("ssl-port"), [.. s.Texts("domains").OrderByDescending(name => name.Length)]);
+
+        int PortOf(string key) =>
+            s.Int(key) is >= 0 and <= IPEndPoint.MaxPort and var port
+                ? port
+                : throw new ConfigurationException($"eos.s3.{key}: {s.Int(key)} is no port");
+    }
+}

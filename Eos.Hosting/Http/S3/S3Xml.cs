@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Text;
+using System.Xml;
+using System.Xml.Linq;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>Reads and writes the bodies of S3. Elements have bare names here.</summary>
+internal static class S3Xml
+{
+    /// <summary>Of a setting, which is stored as an attribute.</summary>
+    public const int MostSettingBytes = 64 << 10;
+
+    /// <summary>Of a list of keys or parts.</summary>
+    public const int MostListBytes = 4 << 20;
+
+    private const int MostNodes = 100_000;
+    private const string Namespace = "http://s3.amazonaws.com/doc/2006-03-01/";
+
+    private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(5);
+    private static readonly byte[] Declaration = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8.ToArray();
+
+    private static readonly XmlWriterSettings Writing = new()
+    {
+        OmitXmlDeclaration = true,
+        CheckCharacters = false,
+        NewLineHandling = NewLineHandling.Entitize,
+        Encoding = new UTF8Encoding(false),
+    };
+
+    public static async Task<XElement> ReadAsync(S3Call call, string root, int mostBytes = MostSettingBytes) =>
+        await ReadOptionalAsync(call, root, mostBytes) ?? throw S3Error.Malformed($"the body is no {root}");
+
+    /// <summary>Null: there is no body.</summary>
+    public static async Task<XElement?> ReadOptionalAsync(S3Call call, string root, int mostBytes = MostSettingBytes)
+    {
+        // a checksum in the header of a completion is that of the object
+        var terms = PayloadTerms.Of(call.Request.Headers, hasOwnChecksum: !call.Request.Has("uploadId"));
+        await using var body = call.OpenBody(terms with { MostBytes = mostBytes });
+        using var bytes = new MemoryStream();
+        await body.CopyToAsync(bytes, call.Cancel);
+        return bytes.Length == 0 ? null : LimitedXml.ParseBare(bytes.ToArray(), MostNodes, root);
+    }
+
+    public static XElement Parse(string text, string root) =>
+        LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MostNodes, root);
+
+    public static string? Text(this XElement? parent, string name) => (string?)parent?.Element(name);
+
+    /// <summary>No element for no value.</summary>
+    public static XElement? Optional(string name, object? value) => value is null ? null : new XElement(name, value);
+
+    public static string Date(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    public static XElement Date(string name, Instant time) => new(name, Date(time.ToDateTimeOffset()));
+
+    /// <summary>Where blanks have been sent before, only the document follows.</summary>
+    public static async Task AnswerAsync(HttpResponse response, XElement root)
+    {
+        using var bytes = new MemoryStream();
+        if (!response.HasStarted)
+            bytes.Write(Declaration);
+        using (var writer = XmlWriter.Create(bytes, Writing))
+            Write(writer, root, root.Name.LocalName is "Error" or "PostResponse" ? "" : Namespace);
+        if (!response.HasStarted)
+            (response.ContentType, response.ContentLength) = ("application/xml", bytes.Length);
+        await response.Body.WriteAsync(
+            bytes.GetBuffer().AsMemory(0, (int)bytes.Length),
+            response.HttpContext.RequestAborted
+        );
+    }
+
+    /// <summary>
+    /// Work that takes long is answered 200 early and kept alive by blanks. Its failure then stands in the body, where
+    /// clients look for it.
+    /// </summary>
+    public static async Task<T> KeepAliveAsync<T>(S3Call call, Task<T> work)
+    {
+        while (!work.IsCompleted && !call.Cancel.IsCancellationRequested)
+        {
+            await ((Task)work.WaitAsync(KeepAlive)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (work.IsCompleted)
+                break;
+            var isFirst = !call.Response.HasStarted;
+            if (isFirst)
+                call.Response.ContentType = "application/xml";
+            await call.Response.Body.WriteAsync(isFirst ? Declaration : " "u8.ToArray(), CancellationToken.None);
+        }
+
+        return await work;
+    }
+
+    private static void Write(XmlWriter writer, XElement element, string space)
+    {
+        writer.WriteStartElement(element.Name.LocalName, space);
+        if (element.FirstAttribute is { } type)
+            writer.WriteAttributeString("xsi", "type", "http://www.w3.org/2001/XMLSchema-instance", type.Value);
+        if (!element.HasElements)
+            writer.WriteString(element.Value);
+        foreach (var child in element.Elements())
+            Write(writer, child, space);
+        writer.WriteFullEndElement();
+    }
+}

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Eos.Api;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <param name="User">Whose key it is.</param>
+/// <param name="Uid">Whom the rules of `vid` make of that user.</param>
+internal sealed record AccessKey(string Secret, Owner User, uint Uid);
+
+/// <summary>Finds keys by their ids. One that was removed counts for a second more.</summary>
+internal sealed class AccessKeys(S3Parts parts)
+{
+    private const int MostKnown = 4096,
+        MostIdLength = 128;
+
+    private static readonly TimeSpan Life = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, (AccessKey Key, Instant Until)> _known = new();
+
+    /// <exception cref="S3Error">There is no such key.</exception>
+    public async ValueTask<AccessKey> FindAsync(HttpContext http, string id)
+    {
+        var now = parts.Clock.Now;
+        if (_known.TryGetValue(id, out var known) && now < known.Until)
+            return known.Key;
+        var stored = (id.Length is > 0 and <= MostIdLength ? await ReadAsync(id, http.RequestAborted) : null)
+            ?? throw new S3Error(403, "InvalidAccessKeyId", "there is no such key; see 'eos s3 key ls'");
+        var user = new Owner(Number(stored, "uid"), Number(stored, "gid"));
+        var who = await parts.ClientFor(http, user).AdministerAsync("whoami", "", [], cancel: http.RequestAborted);
+        var key = new AccessKey(Text(stored, "secret"), user, Number(who.Records[0], "uid"));
+        if (_known.Count >= MostKnown)
+            _known.Clear();
+        _known[id] = (key, now + Life);
+        return key;
+    }
+
+    private static string Text(AdminRecord record, string key) => record.Pairs.First(pair => pair.Key == key).Value;
+
+    private static uint Number(AdminRecord record, string key) =>
+        uint.Parse(Text(record, key), CultureInfo.InvariantCulture);
+
+    private async Task<AdminRecord?> ReadAsync(string id, CancellationToken cancel)
+    {
+        try
+        {
+            return (await parts.Own.AdministerAsync("s3", "key", ["show", id], cancel: cancel)).Records[0];
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>A signature of version 4. Any region is taken. Pure.</summary>
+/// <param name="Scope">`DAY/REGION/s3/aws4_request`.</param>
+internal sealed record SignatureV4(string KeyId, string Scope, string Time, string Value)
+{
+    public const string Algorithm = "AWS4-HMAC-SHA256",
+        Unsigned = "UNSIGNED-PAYLOAD",
+        DateForm = "yyyyMMdd'T'HHmmss'Z'";
+
+    private const int MostSeconds = 7 * 86_400;
+    private const string PayloadHeader = "x-amz-content-sha256";
+
+    /// <summary>The names of the headers that it covers, with semicolons between.</summary>
+    private string Covered { get; init; } = "";
+
+    public static SignatureV4 OfHeader(S3Request request, string header, DateTimeOffset now)
+    {
+        var fields = header[Algorithm.Length..]
+            .Split(',', StringSplitOptions.TrimEntries)
+            .Select(field => field.Split('=', 2))
+            .ToList();
+        if (request.Header(PayloadHeader) is null)
+            throw S3Error.Request($"the header {PayloadHeader} is missing");
+        return Create(Field("Credential"), Signer.TimeOf(request, now), Field("Signature")) with
+        {
+            Covered = Field("SignedHeaders"),
+        };
+
+        string Field(string name) =>
+            fields.Find(field => field[0] == name) is [_, var value] ? value : throw Malformed($"it has no {name}");
+    }
+
+    public static SignatureV4 OfQuery(S3Request request, DateTimeOffset now)
+    {
+        if (
+            Field("Algorithm") != Algorithm
+            || Signer.ParseTime(Field("Date")) is not { } time
+            || !long.TryParse(Field("Expires"), CultureInfo.InvariantCulture, out var seconds)
+        )
+            throw new S3Error(
+                400,
+                "AuthorizationQueryParametersError",
+                "X-Amz-Algorithm, -Date or -Expires is not valid"
+            );
+        if (seconds is < 0 or > MostSeconds)
+            throw S3Error.Denied($"X-Amz-Expires is at most {MostSeconds} seconds");
+        if (now - time >= TimeSpan.FromSeconds(seconds) || time - now > Signer.Skew)
+            throw S3Error.Denied(time > now ? "the request is not valid yet" : "Request has expired");
+        return Create(Field("Credential"), time, Field("Signature")) with { Covered = Field("SignedHeaders") };
+
+        string Field(string name) =>
+            request.Query($"X-Amz-{name}")
+            ?? throw new S3Error(400, "AuthorizationQueryParametersError", $"X-Amz-{name} is missing");
+    }
+
+    public static SignatureV4 Create(string credential, DateTimeOffset time, string value)
+    {
+        var text = time.UtcDateTime.ToString(DateForm, CultureInfo.InvariantCulture);
+        return credential.Split('/') is [var id, var day, _, "s3", "aws4_request"] && day == text[..8]
+            ? new(id, credential[(id.Length + 1)..], text, value)
+            : throw Malformed("its credential is not KEY/DAY/REGION/s3/aws4_request for the day of the request");
+    }
+
+    public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    public static string Sign(byte[] key, string text) =>
+        Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text)));
+
+    public byte[] KeyOf(string secret) =>
+        Scope
+            .Split('/')
+            .Aggregate(Encoding.UTF8.GetBytes($"AWS4{secret}"), (key, part) =>
+                HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part))
+            );
+
+    /// <summary>Whoever holds a presigned URL must not be able to add a header that means something.</summary>
+    public void Check(S3Request request, string secret)
+    {
+        var covered = Covered.Split(';');
+        var added = request
+            .Headers.Keys.Where(name => name == "host" || name.StartsWith("x-amz-", StringComparison.Ordinal))
+            .Except([PayloadHeader, .. covered, .. request.HeadersOfQuery]);
+        if (added.FirstOrDefault() is { } header)
+            throw S3Error.Denied($"the header {header} is not signed");
+
+        var rest = AfterPath(request, covered);
+        var key = KeyOf(secret);
+        if (!IsOf(HttpUrl.Escape(request.Path)) && !IsOf(request.RawPath))
+            throw S3Error.Mismatch();
+
+        bool IsOf(string path) =>
+            Signer.AreEqual(
+                Value,
+                Sign(key, $"{Algorithm}\n{Time}\n{Scope}\n{Hash($"{request.Method}\n{path}\n{rest}")}")
+            );
+    }
+
+    private static S3Error Malformed(string why) =>
+        new(400, "AuthorizationHeaderMalformed", $"the signature is not valid: {why}");
+
+    private static string Squeezed(string value) =>
+        string.Join(' ', value.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
+
+    private string AfterPath(S3Request request, string[] covered)
+    {
+        var query = request
+            .Pairs.Where(pair => pair.Name != "X-Amz-Signature")
+            .Select(pair => (Name: Uri.EscapeDataString(pair.Name), Value: Uri.EscapeDataString(pair.Value ?? "")))
+            .OrderBy(pair => pair.Name, StringComparer.Ordinal)
+            .Select(pair => $"{pair.Name}={pair.Value}");
+        var headers = covered.Select(name => $"{name}:{Squeezed(request.Header(name) ?? "")}\n");
+        var isPayloadSigned = !request.Has("X-Amz-Signature") || covered.Contains(PayloadHeader);
+        var payload =
+            isPayloadSigned || request.HeadersOfQuery.Contains(PayloadHeader)
+                ? request.Header(PayloadHeader)
+                : Unsigned;
+        return $"{string.Join('&', query)}\n{string.Concat(headers)}\n{Covered}\n{payload}";
+    }
+}

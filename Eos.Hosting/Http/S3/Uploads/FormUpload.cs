@@ -1,0 +1,194 @@
+using System.Text;
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Net.Http.Headers;
+
+namespace Eos.Host.Http;
+
+/// <summary>PostObject: an upload by a browser's form. Its fields stand for headers, and the file is last.</summary>
+internal static class FormUpload
+{
+    /// <summary>Of the names and values before the file.</summary>
+    private const int MostFieldBytes = 64 << 10;
+
+    private const int BufferSize = 64 << 10;
+
+    public static async Task RunAsync(S3Call unsigned, AccessKeys keys)
+    {
+        unsigned.RequireTls();
+        var bucket = unsigned.Bucket;
+        var (fields, file, fileName) = await ReadFieldsAsync(unsigned);
+        var key = fields.GetValueOrDefault("key", "").Replace("${filename}", fileName, StringComparison.Ordinal);
+        if (key.Length == 0)
+            throw S3Error.Argument("the form has no key");
+        (fields["key"], fields["bucket"]) = (key, bucket.Name);
+        var call = unsigned with { Signer = await CheckSignatureAsync(unsigned, fields, keys) };
+        var (least, most) = call.Signer is null
+            ? (0, long.MaxValue)
+            : FormPolicy.Check(fields["policy"], fields, call.Now);
+
+        S3Routes.CheckHeaders(fields);
+        if (fields.TryGetValue("acl", out var canned))
+            fields["x-amz-acl"] = canned;
+        if (fields.TryGetValue("tagging", out var tags))
+            fields["x-amz-tagging"] = TagList.Of(S3Xml.Parse(tags, "Tagging").Element("TagSet"), TagList.MostOfObject);
+        var target = NewObject.Of(call, key);
+        await using var body = new Payload(
+            new FormFile(file),
+            PayloadTerms.Of(fields) with
+            {
+                LeastBytes = least,
+                MostBytes = most,
+            }
+        );
+        var stored = await target.StoreAsync(body, ObjectHeaders.Read(call, fields));
+        target.Describe(stored);
+        await AnswerAsync(call, fields, stored);
+    }
+
+    private static S3Error Malformed(string why) => new(400, "MalformedPOSTRequest", why);
+
+    private static async Task<(Dictionary<string, string> Fields, Stream File, string Name)> ReadFieldsAsync(
+        S3Call call
+    )
+    {
+        if (
+            !MediaTypeHeaderValue.TryParse(call.Request.Header("content-type"), out var type)
+            || type.Boundary.Length is 0 or > 128
+        )
+            throw new S3Error(412, "PreconditionFailed", "a POST to a bucket is multipart/form-data");
+        var reader = new MultipartReader(
+            HeaderUtilities.RemoveQuotes(type.Boundary).ToString(),
+            call.Http.Request.Body,
+            BufferSize
+        );
+        var fields = new Dictionary<string, string>();
+        var buffer = new byte[MostFieldBytes];
+        try
+        {
+            for (var room = MostFieldBytes; await reader.ReadNextSectionAsync(call.Cancel) is { } section; )
+            {
+                var head = section.GetContentDispositionHeader();
+                var name = HeaderUtilities.RemoveQuotes(head?.Name ?? "").ToString().ToLowerInvariant();
+                if (name == "file")
+                    return (
+                        fields,
+                        section.Body,
+                        HeaderUtilities.RemoveQuotes(head!.FileName).ToString().Split('/', '\\')[^1]
+                    );
+                var length = await section.Body.ReadAtLeastAsync(
+                    buffer,
+                    buffer.Length,
+                    throwOnEndOfStream: false,
+                    call.Cancel
+                );
+                if ((room -= length + name.Length + 1) < 0)
+                    throw new S3Error(
+                        400,
+                        "MaxPostPreDataLengthExceeded",
+                        $"the fields have more than {MostFieldBytes} bytes"
+                    );
+                if (!fields.TryAdd(name, Encoding.UTF8.GetString(buffer, 0, length)))
+                    throw S3Error.Argument($"the form has '{name}' twice");
+            }
+        }
+        catch (Exception bad) when (bad is IOException or InvalidDataException)
+        {
+            throw Malformed(bad.Message);
+        }
+
+        throw S3Error.Argument("the form has no file");
+    }
+
+    /// <returns>Null: the form is not signed.</returns>
+    private static async Task<Signer?> CheckSignatureAsync(
+        S3Call call,
+        Dictionary<string, string> fields,
+        AccessKeys keys
+    )
+    {
+        if (fields.TryGetValue("x-amz-credential", out var credential))
+        {
+            if (
+                Field("x-amz-algorithm") != SignatureV4.Algorithm
+                || Signer.ParseTime(Field("x-amz-date")) is not { } time
+            )
+                throw S3Error.Argument("x-amz-algorithm or x-amz-date is not valid");
+            var signature = SignatureV4.Create(credential, time, Field("x-amz-signature"));
+            var key = await keys.FindAsync(call.Http, signature.KeyId);
+            return Checked(key, signature.Value, SignatureV4.Sign(signature.KeyOf(key.Secret), Field("policy")));
+        }
+
+        if (!fields.ContainsKey("policy") && !fields.ContainsKey("awsaccesskeyid"))
+            return null;
+        var (id, given, policy) = (Field("awsaccesskeyid"), Field("signature"), Field("policy"));
+        var older = await keys.FindAsync(call.Http, id);
+        return Checked(older, given, SignatureV2.Sign(older.Secret, policy));
+
+        string Field(string name) =>
+            fields.GetValueOrDefault(name) ?? throw S3Error.Argument($"the form has no {name}");
+
+        static Signer Checked(AccessKey key, string given, string right) =>
+            Signer.AreEqual(given, right) ? new(key, null) : throw S3Error.Mismatch();
+    }
+
+    private static Task AnswerAsync(S3Call call, Dictionary<string, string> fields, FileRecord file)
+    {
+        var (request, tag) = (call.Http.Request, ObjectHeaders.QuotedTag(file));
+        var place =
+            $"{request.Scheme}://{request.Host}{call.Request.RawPath.TrimEnd('/')}/{HttpUrl.Escape(fields["key"])}";
+        call.SetHeader("ETag", tag);
+        call.SetHeader("Location", ObjectHeaders.Encode(place));
+        var redirect = fields.GetValueOrDefault("success_action_redirect") ?? fields.GetValueOrDefault("redirect");
+        if (Uri.TryCreate(redirect, UriKind.Absolute, out var next) && next.Scheme is "http" or "https")
+        {
+            KeyValuePair<string, string?>[] said =
+            [
+                new("bucket", fields["bucket"]),
+                new("key", fields["key"]),
+                new("etag", tag),
+            ];
+            call.SetHeader("Location", ObjectHeaders.Encode(QueryHelpers.AddQueryString(next.AbsoluteUri, said)));
+            call.Response.StatusCode = StatusCodes.Status303SeeOther;
+            return Task.CompletedTask;
+        }
+
+        call.Response.StatusCode = fields.GetValueOrDefault("success_action_status") switch
+        {
+            "200" => StatusCodes.Status200OK,
+            "201" => StatusCodes.Status201Created,
+            _ => StatusCodes.Status204NoContent,
+        };
+        return call.Response.StatusCode == StatusCodes.Status201Created
+            ? call.AnswerAsync(
+                "PostResponse",
+                new XElement("Location", place),
+                new XElement("Bucket", fields["bucket"]),
+                new XElement("Key", fields["key"]),
+                new XElement("ETag", tag)
+            )
+            : Task.CompletedTask;
+    }
+
+    /// <summary>A form that ends within its file is the client's fault.</summary>
+    private sealed class FormFile(Stream section) : BodyStream
+    {
+        public override async ValueTask<int> ReadAsync(
+            Memory<byte> buffer,
+            CancellationToken cancellationToken = default
+        )
+        {
+            try
+            {
+                return await section.ReadAsync(buffer, cancellationToken);
+            }
+            catch (Exception bad) when (bad is IOException or InvalidDataException)
+            {
+                throw Malformed(bad.Message);
+            }
+        }
+    }
+}

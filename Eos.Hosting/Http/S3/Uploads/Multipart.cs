@@ -1,0 +1,131 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>Begins and aborts uploads in parts, and takes their parts.</summary>
+internal static class Multipart
+{
+    public static int PartNumberOf(S3Request request) =>
+        S3Request.Number(request.Query("partNumber"), "partNumber") is >= 1 and <= PartSizes.MostParts and var number
+            ? (int)number
+            : throw S3Error.Argument($"partNumber is 1 to {PartSizes.MostParts}");
+
+    public static async Task BeginAsync(S3Call call)
+    {
+        var request = call.Request;
+        var attributes = ObjectHeaders.Read(call, request.Headers);
+        var sum = ObjectChecksum.ForParts(
+            request.Header("x-amz-checksum-algorithm"),
+            request.Header(ObjectChecksum.TypeHeader)
+        );
+        if (sum is not null)
+            attributes = attributes.Add(ObjectAttributes.Checksum, sum.Text);
+
+        // ids are in the order of time
+        var id = $"{call.Now.ToUnixTimeMilliseconds():x12}{RandomNumberGenerator.GetHexString(20, lowercase: true)}";
+        var (client, at) = (call.ClientFor(S3Right.WRITE), call.Bucket.At(request.Key) with { Upload = id });
+        await client.PrepareKeyAsync(at, call.Cancel);
+        try
+        {
+            await using var nothing = new Payload(Stream.Null, new PayloadTerms { Length = 0 });
+            await new NewObject(call, client, at with { Key = OpenUpload.PlanName }).StoreAsync(
+                nothing,
+                OpenUpload.PlanOf(request.Key, attributes)
+            );
+        }
+        catch (EosException)
+        {
+            await client.DropUploadAsync(at, CancellationToken.None);
+            throw;
+        }
+
+        call.SetHeader("x-amz-checksum-algorithm", sum?.Kind);
+        call.SetHeader(ObjectChecksum.TypeHeader, sum?.Type);
+        await call.AnswerAsync(
+            "InitiateMultipartUploadResult",
+            new XElement("Bucket", request.Bucket),
+            new XElement("Key", request.Key),
+            new XElement("UploadId", id)
+        );
+    }
+
+    public static async Task PutPartAsync(S3Call call)
+    {
+        var number = PartNumberOf(call.Request);
+        var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
+        await using var body = ObjectWrites.OpenBody(call, upload.Checksum);
+        var file = await WhileOpenAsync(call, upload, upload.Part(call, number).StoreAsync(body, NoOptions));
+        call.SetHeader("ETag", ObjectHeaders.QuotedTag(file));
+        if (body.Checksum is { } sum)
+            call.SetHeader(sum.Header, sum.Value);
+    }
+
+    public static async Task CopyPartAsync(S3Call call)
+    {
+        var number = PartNumberOf(call.Request);
+        var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
+        var (source, _) = await ObjectWrites.FindSourceAsync(call);
+        var range = call.Request.Header("x-amz-copy-source-range") is { } text
+            ? RangeOf(text, source.Size)
+            : default(ByteRange?);
+        var file = await WhileOpenAsync(
+            call,
+            upload,
+            ObjectWrites.CopyAsync(upload.Part(call, number), source, range, upload.Checksum, NoOptions)
+        );
+        await ObjectWrites.AnswerCopyAsync(call, "CopyPartResult", file);
+    }
+
+    /// <summary>Also of an upload whose plan is gone, which a stop in its middle leaves.</summary>
+    public static async Task AbortAsync(S3Call call)
+    {
+        try
+        {
+            await call.ClientFor(S3Right.WRITE)
+                .DropUploadAsync(OpenUpload.AddressOf(call) ?? throw S3Error.NoSuchUpload(), call.Cancel);
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry)
+        {
+            throw S3Error.NoSuchUpload();
+        }
+
+        call.AnswerNoContent();
+    }
+
+    /// <summary>A part that ends after its upload leaves nothing.</summary>
+    private static async Task<FileRecord> WhileOpenAsync(S3Call call, OpenUpload upload, Task<FileRecord> storing)
+    {
+        try
+        {
+            var file = await storing;
+            if (await OpenUpload.FindAsync(call) is not null)
+                return file;
+        }
+        catch (EosException gone) when (gone.Why == Errno.NoEntry)
+        {
+            if (await OpenUpload.FindAsync(call) is not null)
+                throw;
+        }
+
+        await upload.DropAsync();
+        throw S3Error.NoSuchUpload();
+    }
+
+    private static ByteRange RangeOf(string text, long size)
+    {
+        if (
+            text.Split('=', '-') is not ["bytes", var from, var to]
+            || !long.TryParse(from, NumberStyles.None, CultureInfo.InvariantCulture, out var first)
+            || !long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var last)
+            || first > last
+        )
+            throw S3Error.Argument("x-amz-copy-source-range is bytes=FIRST-LAST");
+        return last < size ? new(first, last) : throw new S3Error(400, "InvalidRange", $"the source has {size} bytes");
+    }
+}

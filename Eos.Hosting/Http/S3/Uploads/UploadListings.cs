@@ -1,0 +1,86 @@
+using System.Xml.Linq;
+using Eos.Client;
+using Eos.Namespace;
+
+namespace Eos.Host.Http;
+
+/// <summary>ListMultipartUploads and ListParts.</summary>
+internal static class UploadListings
+{
+    public static async Task ListUploadsAsync(S3Call call)
+    {
+        var terms = new ListingTerms(call.Request, "max-uploads");
+        var (marker, id) = (call.Request.Query("key-marker") ?? "", call.Request.Query("upload-id-marker") ?? "");
+        var from = terms.After(marker);
+        var all = (await call.ClientFor(S3Right.READ).ListUploadsAsync(call.Bucket.At(""), call.Cancel))
+            .Where(upload => upload.Key.StartsWith(terms.Prefix, StringComparison.Ordinal))
+            .Where(upload =>
+                NameOrder.Instance.Compare(upload.Key, from) >= 0
+                || (upload.Key == marker && id.Length > 0 && string.CompareOrdinal(upload.Id, id) > 0)
+            )
+            .OrderBy(upload => upload.Key, NameOrder.Instance)
+            .Select(upload =>
+                terms.CommonPrefix(upload.Key) is { } common
+                    ? (Key: common, Upload: null)
+                    : (upload.Key, Upload: upload)
+            )
+            .Distinct()
+            .ToList();
+        var rows = all.Take(terms.Most).ToList();
+        await call.AnswerAsync(
+            "ListMultipartUploadsResult",
+            new XElement("Bucket", call.Bucket.Name),
+            new XElement("MaxUploads", terms.Most),
+            terms.Xml(all.Count > rows.Count && rows.Count > 0),
+            terms.Key("KeyMarker", marker),
+            new XElement("UploadIdMarker", id),
+            terms.Key("NextKeyMarker", rows.LastOrDefault().Key),
+            S3Xml.Optional("NextUploadIdMarker", rows.LastOrDefault().Upload?.Id),
+            rows.Where(row => row.Upload is not null)
+                .Select(row => new XElement(
+                    "Upload",
+                    terms.Key("Key", row.Key),
+                    new XElement("UploadId", row.Upload!.Id),
+                    Owners(call, row.Upload.Owner.Uid),
+                    S3Xml.Date("Initiated", row.Upload.Began)
+                )),
+            terms.Prefixes(rows.Where(row => row.Upload is null).Select(row => row.Key))
+        );
+    }
+
+    public static async Task ListPartsAsync(S3Call call)
+    {
+        var request = call.Request;
+        var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
+        var most = request.Limit("max-parts", ListingTerms.MostRows);
+        var after = request.Query("part-number-marker") is null or ""
+            ? 0
+            : request.Limit("part-number-marker", PartSizes.MostParts);
+        var all = await upload.ListPartsAsync(after, most + 1, call.Cancel);
+        var parts = all.Take(most).ToList();
+        await call.AnswerAsync(
+            "ListPartsResult",
+            new XElement("Bucket", request.Bucket),
+            new XElement("Key", request.Key),
+            new XElement("UploadId", upload.At.Upload),
+            Owners(call, upload.Plan.Owner.Uid),
+            S3Xml.Optional("ChecksumAlgorithm", upload.Checksum?.Kind),
+            S3Xml.Optional("ChecksumType", upload.Checksum?.Type),
+            new XElement("PartNumberMarker", after),
+            new XElement("NextPartNumberMarker", parts.LastOrDefault().Number),
+            new XElement("MaxParts", most),
+            new XElement("IsTruncated", all.Count > most && most > 0),
+            parts.Select(part => new XElement(
+                "Part",
+                new XElement("PartNumber", part.Number),
+                S3Xml.Date("LastModified", part.File.Times.Modified),
+                new XElement("ETag", ObjectHeaders.QuotedTag(part.File)),
+                new XElement("Size", part.File.Content.Size),
+                ObjectHeaders.ChecksumOf(part.File)?.Xml
+            ))
+        );
+    }
+
+    private static XElement[] Owners(S3Call call, uint uid) =>
+        [call.UserXml("Initiator", uid), call.UserXml("Owner", uid), new("StorageClass", ObjectHeaders.StorageClass)];
+}

@@ -1,0 +1,74 @@
+using System.Security.Cryptography;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>How the parts of an upload become one file, by disk and layout.</summary>
+public sealed class PartJoinTests
+{
+    [FullDiskFact(NeedsXfs = true)]
+    public async Task XFS_joins_parts_without_writing_them_again()
+    {
+        using var disk = TinyMount.Xfs();
+        await using var node = new EosProcess();
+        Directory.CreateSymbolicLink(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(node.Data, "fst")).FullName, "1"),
+            disk.Path
+        );
+        await node.StartAsync("--set", "eos.fst.headroom=0");
+        using var user = await S3User.CreateAsync(node, 2001);
+        await user.PutBucketAsync("xfs");
+        var bytes = RandomNumberGenerator.GetBytes((40 << 20) + 1);
+        var parts = await user.PutPartsAsync("xfs", "f", bytes, 8 << 20);
+        var written = WrittenBy(node);
+
+        await user.CompleteMultipartUploadAsync(parts);
+
+        Assert.InRange(WrittenBy(node) - written, 0, 4 << 20);
+        await Eventually.True(
+            () =>
+                disk.Files()
+                    .Sum(file => new FileInfo(Path.Combine(disk.Path, file)) is { Exists: true } one ? one.Length : 0)
+                < 50 << 20,
+            "the parts are deleted"
+        );
+        Assert.True((await user.ReadBytesAsync("xfs", "f")).AsSpan().SequenceEqual(bytes));
+    }
+
+    [Fact]
+    public async Task Stripes_are_joined_through_the_node_and_a_damaged_part_by_its_other_replica()
+    {
+        await using var nodes = await EosNodes.StartedAsync(3, "--set", "eos.fst.filesystems=2");
+        var node = nodes[0];
+        using var user = await S3User.CreateAsync(node, 2001);
+        var bytes = RandomNumberGenerator.GetBytes((5 << 20) + 1000);
+        foreach (var layout in (string[])["replica", "raid6"])
+        {
+            await user.PutBucketAsync(layout);
+            (await node.CliAsync("attr", "set", $"default={layout}", $"/eos/dev/s3/{layout}")).MustBe(Errno.None, "");
+            var parts = await user.PutPartsAsync(layout, "f", bytes);
+            if (layout == "replica")
+            {
+                var replicas = nodes
+                    .All.SelectMany(one =>
+                        new DirectoryInfo(Path.Combine(one.Data, "fst")).GetFiles("*", SearchOption.AllDirectories)
+                    )
+                    .Where(file => file.Length == 5 << 20)
+                    .ToList();
+                Assert.Equal(2, replicas.Count);
+                await using var damaged = replicas[0].OpenWrite();
+                await damaged.WriteAsync(new byte[64]);
+            }
+
+            await user.CompleteMultipartUploadAsync(parts);
+
+            Assert.True((await user.ReadBytesAsync(layout, "f")).AsSpan().SequenceEqual(bytes), layout);
+            (await node.CliAsync("fileinfo", $"/eos/dev/s3/{layout}/f")).MustBe(Errno.None, $"Layout: {layout}");
+        }
+    }
+
+    /// <summary>Bytes that it has given to files and sockets.</summary>
+    private static long WrittenBy(EosProcess node) =>
+        long.Parse(File.ReadLines($"/proc/{node.Pid}/io").Single(line => line.StartsWith("wchar")).Split(' ')[1]);
+}

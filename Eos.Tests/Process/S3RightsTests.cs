@@ -1,0 +1,161 @@
+using System.Net;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Tests.Support.S3User;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Keys, grants, locks and forms of S3, against one node.</summary>
+[Collection(nameof(S3Test))]
+public sealed class S3RightsTests(OneNode one) : S3Test(one)
+{
+    [Fact]
+    public async Task Grants_share_what_they_name_and_nothing_else()
+    {
+        using var bob = await CreateAsync(Node, 2002);
+        using var nobody = Nobody(Node);
+        await Ann.PutAsync(B, "private", "secret");
+        await Ann.PutAsync(B, "public", "open", request => request.CannedACL = S3CannedACL.PublicRead);
+
+        Assert.Equal("open", await nobody.ReadAsync(B, "public"));
+        await RefusedAsync("AccessDenied", bob.KeysAsync(B));
+        await RefusedAsync("AccessDenied", bob.PutAsync(B, "new", ""));
+        await RefusedAsync(
+            "AccessDenied",
+            bob.PutObjectAclAsync(
+                new()
+                {
+                    BucketName = B,
+                    Key = "public",
+                    ACL = S3CannedACL.PublicReadWrite,
+                }
+            )
+        );
+        await RefusedAsync("AccessDenied", nobody.PutBucketAsync("of-nobody"));
+        await RefusedAsync("BucketAlreadyExists", bob.PutBucketAsync(B));
+        await Ann.PutBucketAclAsync(
+            new()
+            {
+                BucketName = B,
+                GrantRead = "id=2002",
+                GrantWrite = "id=2002",
+            }
+        );
+        await bob.PutAsync(B, "new", "of bob");
+        Assert.Equal(["new", "private", "public"], await bob.KeysAsync(B));
+        Assert.Equal("of bob", await bob.ReadAsync(B, "new"));
+        await RefusedAsync("AccessDenied", bob.ReadAsync(B, "private"));
+        await RefusedAsync("AccessDenied", bob.CopyObjectAsync(B, "private", B, "stolen"));
+        await RefusedAsync("AccessDenied", bob.DeleteBucketAsync(B));
+        await RefusedAsync("AccessDenied", nobody.KeysAsync(B));
+        await MustAsync("chmod", "755", Folder);
+        Assert.Equal("secret", await nobody.ReadAsync(B, "private"));
+        (await Node.CliAsync("-r", "99", "99", "mkdir", "/eos/dev/s3/of-nobody")).MustBe(Errno.NotPermitted, "");
+    }
+
+    [Fact]
+    public async Task A_key_is_its_users_secret_and_ends_when_it_is_removed()
+    {
+        (await Node.CliAsync("-r", "2002", "2002", "s3", "key", "show", Ann.Id)).MustBe(Errno.NoEntry, "");
+        (await Node.CliAsync("-r", "2002", "2002", "s3", "key", "add", "--user", "0")).MustBe(Errno.NotPermitted, "");
+        Assert.DoesNotContain(Ann.Id, await MustAsync("-r", "2002", "2002", "s3", "key", "ls"));
+        var secret = (await MustAsync("-r", "2001", "2001", "s3", "key", "show", Ann.Id)).Split('\n', '=')[3];
+        Assert.DoesNotContain(secret, await MustAsync("config", "dump") + await MustAsync("config", "changelog"));
+
+        await MustAsync("-r", "2001", "2001", "s3", "key", "rm", Ann.Id);
+
+        await Eventually.Is(
+            () => CodeOfAsync(Ann.KeysAsync(B)),
+            code => code == "InvalidAccessKeyId",
+            "the key has ended"
+        );
+    }
+
+    [Fact]
+    public async Task Versions_come_back_and_a_retention_keeps_them()
+    {
+        await Ann.PutAsync(B, "f", "before");
+        await Ann.PutBucketVersioningAsync(
+            new()
+            {
+                BucketName = B,
+                VersioningConfig = new() { Status = VersionStatus.Enabled },
+            }
+        );
+        var usual = new DefaultRetention { Mode = ObjectLockRetentionMode.Governance, Days = 1 };
+        await Ann.PutObjectLockConfigurationAsync(
+            new()
+            {
+                BucketName = B,
+                ObjectLockConfiguration = new()
+                {
+                    ObjectLockEnabled = ObjectLockEnabled.Enabled,
+                    Rule = new() { DefaultRetention = usual },
+                },
+            }
+        );
+        var kept = await Ann.PutAsync(B, "f", "kept");
+        var marker = await Ann.DeleteObjectAsync(B, "f");
+
+        await RefusedAsync("NoSuchKey", Ann.ReadAsync(B, "f"));
+        Assert.Equal(
+            [marker.VersionId, kept.VersionId, "null"],
+            (await Ann.ListVersionsAsync(B)).Versions.Select(version => version.VersionId)
+        );
+        await RefusedAsync("AccessDenied", Ann.DeleteObjectAsync(B, "f", kept.VersionId));
+        await Ann.DeleteObjectAsync(B, "f", marker.VersionId);
+        Assert.Equal("kept", await MustAsync("cat", $"{Folder}/f"));
+        (await Node.CliAsync("rm", $"{Folder}/f")).MustBe(Errno.NotPermitted, "object lock");
+        await Ann.DeleteObjectAsync(
+            new()
+            {
+                BucketName = B,
+                Key = "f",
+                VersionId = kept.VersionId,
+                BypassGovernanceRetention = true,
+            }
+        );
+        Assert.Equal("before", await Ann.ReadAsync(B, "f"));
+    }
+
+    [Fact]
+    public async Task A_browser_posts_what_its_policy_allows_from_the_origins_that_the_bucket_names()
+    {
+        await Ann.PutCORSConfigurationAsync(
+            B,
+            new() { Rules = [new() { AllowedMethods = ["POST"], AllowedOrigins = ["https://*.example.org"] }] }
+        );
+        var form = await Ann.CreatePresignedPostAsync(
+            new()
+            {
+                BucketName = B,
+                Key = "up",
+                Expires = DateTime.UtcNow.AddHours(1),
+                Conditions = [S3PostCondition.ContentLengthRange(1, 5)],
+            }
+        );
+
+        Assert.Equal((HttpStatusCode.BadRequest, true), await PostAsync("up", "too long", "https://a.example.org"));
+        Assert.Equal((HttpStatusCode.Forbidden, false), await PostAsync("other", "hello", "https://example.com"));
+        Assert.Empty(await Ann.KeysAsync(B));
+        Assert.Equal((HttpStatusCode.NoContent, true), await PostAsync("up", "hello", "https://a.example.org"));
+        Assert.Equal("hello", await Ann.ReadAsync(B, "up"));
+
+        async Task<(HttpStatusCode, bool)> PostAsync(string key, string text, string origin)
+        {
+            using var body = new MultipartFormDataContent();
+            foreach (var (name, value) in form.Fields)
+                body.Add(new StringContent(name == "key" ? key : value), name);
+            body.Add(new StringContent(text), "file", "f.txt");
+            using var request = new HttpRequestMessage(HttpMethod.Post, $"http://{Node.Status.S3}/{B}")
+            {
+                Content = body,
+                Headers = { { "Origin", origin } },
+            };
+            using var answer = await Http.SendAsync(request);
+            return (answer.StatusCode, answer.Headers.Contains("Access-Control-Allow-Origin"));
+        }
+    }
+}

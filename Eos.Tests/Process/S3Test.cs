@@ -1,0 +1,60 @@
+using Amazon.S3;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Tests.Support.S3User;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A test with a new bucket of a user. AWS's client for .NET signs each chunk.</summary>
+public abstract class S3Test(OneNode one) : IAsyncLifetime
+{
+    protected string B { get; } = $"b{Guid.NewGuid():n}";
+
+    protected HttpClient Http { get; } = DirectHttp.Client(TimeSpan.FromSeconds(60));
+
+    protected string Folder => $"/eos/dev/s3/{B}";
+
+    private protected EosProcess Node => one.Node;
+
+    private protected S3User Ann { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        Ann = await CreateAsync(Node, 2001);
+        await Ann.PutBucketAsync(B);
+    }
+
+    public Task DisposeAsync()
+    {
+        Ann.Dispose();
+        Http.Dispose();
+        return Task.CompletedTask;
+    }
+
+    /// <returns>Empty: it has succeeded.</returns>
+    protected static async Task<string> CodeOfAsync(Task request) =>
+        (await Record.ExceptionAsync(() => request)) switch
+        {
+            null => "",
+            AmazonS3Exception refusal => refusal.ErrorCode,
+            var other => other.Message,
+        };
+
+    protected Task<string> UrlAsync(HttpVerb verb, string key) =>
+        Ann.GetPreSignedURLAsync(
+            new()
+            {
+                BucketName = B,
+                Key = key,
+                Verb = verb,
+                Expires = DateTime.UtcNow.AddHours(1),
+                Protocol = Protocol.HTTP,
+            }
+        );
+
+    protected async Task<string> MustAsync(params string[] words) =>
+        (await Node.CliAsync(words)).MustBe(Errno.None, "").Output;
+}
+
+[CollectionDefinition(nameof(S3Test))]
+public sealed class S3Collection : ICollectionFixture<OneNode>;

@@ -1,0 +1,97 @@
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support;
+
+/// <summary>AWS's client for .NET with the key of a user, which does not repeat its requests.</summary>
+internal sealed class S3User(string place, AWSCredentials key)
+    : AmazonS3Client(
+        key,
+        new AmazonS3Config
+        {
+            ServiceURL = $"http://{place}",
+            ForcePathStyle = true,
+            MaxErrorRetry = 0,
+            AuthenticationRegion = "us-east-1",
+        }
+    )
+{
+    public string Id { get; } = key is BasicAWSCredentials ? key.GetCredentials().AccessKey : "";
+
+    public static S3User Nobody(EosProcess node) => new(node.Status.S3, new AnonymousAWSCredentials());
+
+    public static async Task<S3User> CreateAsync(EosProcess node, uint uid)
+    {
+        var made = await node.CliAsync("s3", "key", "add", "--user", $"{uid}", "--group", $"{uid}");
+        var lines = made.MustBe(Errno.None, "").Output.Split('\n', '=');
+        return new(node.Status.S3, new BasicAWSCredentials(lines[1], lines[3]));
+    }
+
+    public static async Task RefusedAsync(string code, Task request) =>
+        Assert.Equal(code, (await Assert.ThrowsAnyAsync<AmazonS3Exception>(() => request)).ErrorCode);
+
+    public Task<PutObjectResponse> PutAsync(
+        string bucket,
+        string name,
+        string text,
+        Action<PutObjectRequest>? more = null
+    )
+    {
+        var request = new PutObjectRequest
+        {
+            BucketName = bucket,
+            Key = name,
+            ContentBody = text,
+        };
+        more?.Invoke(request);
+        return PutObjectAsync(request);
+    }
+
+    public async Task<string> ReadAsync(string bucket, string name, string? version = null) =>
+        System.Text.Encoding.UTF8.GetString(await ReadBytesAsync(bucket, name, version));
+
+    public async Task<byte[]> ReadBytesAsync(string bucket, string name, string? version = null)
+    {
+        using var answer = await GetObjectAsync(bucket, name, version);
+        using var bytes = new MemoryStream();
+        await answer.ResponseStream.CopyToAsync(bytes);
+        return bytes.ToArray();
+    }
+
+    public async Task<IEnumerable<string>> KeysAsync(string bucket) =>
+        (await ListObjectsV2Async(new() { BucketName = bucket })).S3Objects?.Select(one => one.Key) ?? [];
+
+    /// <summary>Stores the parts, the last one first.</summary>
+    /// <returns>What completes the upload.</returns>
+    public async Task<CompleteMultipartUploadRequest> PutPartsAsync(
+        string bucket,
+        string name,
+        byte[] bytes,
+        int partSize = 5 << 20
+    )
+    {
+        var upload = await InitiateMultipartUploadAsync(bucket, name);
+        var completion = new CompleteMultipartUploadRequest
+        {
+            BucketName = bucket,
+            Key = name,
+            UploadId = upload.UploadId,
+        };
+        foreach (var (index, part) in bytes.Chunk(partSize).Index().Reverse())
+        {
+            var request = new UploadPartRequest
+            {
+                BucketName = bucket,
+                Key = name,
+                UploadId = upload.UploadId,
+                PartNumber = index + 1,
+                InputStream = new MemoryStream(part),
+            };
+            completion.AddPartETags(await UploadPartAsync(request));
+        }
+
+        return completion;
+    }
+}
