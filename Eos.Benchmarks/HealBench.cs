@@ -40,11 +40,7 @@ public sealed class HealBench : IBenchmark
                 "eos.services.tick=100ms",
             ];
             await using var nodes = await HostNodes.StartAsync(folder, 3, "qdb,mgm,fst", _ => settings);
-            await using var client = new EosClient(
-                ClusterLink.To(nodes.Places, nodes.Keytab),
-                new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench"),
-                TimeSpan.FromMinutes(2)
-            );
+            await using var client = nodes.Connect();
             await ServerProcess.UntilAsync(
                 async () => (await client.FilesystemsAsync()).Rows.Count(fs => fs.Serves) == 9,
                 "nine filesystems"

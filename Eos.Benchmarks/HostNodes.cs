@@ -1,3 +1,6 @@
+using Eos.Client;
+using Eos.Gateway;
+
 namespace Eos.Benchmarks;
 
 /// <summary>Nodes of ours on this machine, each a process, that form one instance.</summary>
@@ -70,6 +73,14 @@ internal sealed class HostNodes : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>A client of root.</summary>
+    public EosClient Connect() =>
+        new(
+            ClusterLink.To(Places, Keytab),
+            new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench"),
+            TimeSpan.FromMinutes(2)
+        );
 
     /// <summary>All at once, as after a loss of power: nothing is awake then that nobody asked for.</summary>
     public async Task RestartAsync()

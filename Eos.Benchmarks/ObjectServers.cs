@@ -1,0 +1,74 @@
+namespace Eos.Benchmarks;
+
+/// <summary>A server of S3 on this machine that knows the key of <see cref="S3Client"/>.</summary>
+internal sealed record ObjectServer(string Name, S3Client Client, IAsyncDisposable Processes) : IAsyncDisposable
+{
+    public static async Task<ObjectServer> StartEosAsync(string folder)
+    {
+        var port = ServerProcess.FreePorts(1)[0];
+        string[] others = ["http.mgm-port", "http.fst-port", "resp.port", "root.port", "root.fst-port", "dav.port"];
+        var nodes = await HostNodes.StartAsync(folder, 1, "qdb,mgm,fst", _ =>
+            [$"eos.s3.port={port}", .. others.Select(key => $"eos.{key}=0")]
+        );
+        var server = new ObjectServer("eos", new S3Client(port), nodes);
+        await using var client = nodes.Connect();
+        await client.AdministerAsync("s3", "key", ["add"], [new("id", S3Client.KeyId), new("secret", S3Client.Secret)]);
+        return await server.ReadyAsync();
+    }
+
+    /// <summary>Null, with a word on standard error, where it is not installed.</summary>
+    public static async Task<ObjectServer?> StartMinioAsync(string folder)
+    {
+        if (!ServerProcess.Exists("minio"))
+        {
+            Console.Error.WriteLine("MinIO is left out: needs minio (conda-forge package minio-server)");
+            return null;
+        }
+
+        var port = ServerProcess.FreePorts(1)[0];
+        var process = ServerProcess.Start(
+            "env",
+            folder,
+            "log",
+            "MINIO_UPDATE=off",
+            "MINIO_CALLHOME_ENABLE=off",
+            "MINIO_BROWSER=off",
+            $"MINIO_ROOT_USER={S3Client.KeyId}",
+            $"MINIO_ROOT_PASSWORD={S3Client.Secret}",
+            $"HOME={folder}",
+            "minio",
+            "server",
+            "--address",
+            $"127.0.0.1:{port}",
+            Path.Combine(folder, "data")
+        );
+        return await new ObjectServer("minio", new S3Client(port), process).ReadyAsync();
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Client.Dispose();
+        return Processes.DisposeAsync();
+    }
+
+    private async Task<ObjectServer> ReadyAsync()
+    {
+        await ServerProcess.UntilAsync(
+            async () =>
+            {
+                try
+                {
+                    await Client.PutAsync("/bench", []);
+                    await Client.PutAsync("/bench/first", [1]);
+                    return true;
+                }
+                catch (HttpRequestException)
+                {
+                    return false;
+                }
+            },
+            Name
+        );
+        return this;
+    }
+}
