@@ -26,6 +26,7 @@ public static class Manifests
         .. HandoverWire.Manifests,
         .. OwnershipWire.Manifests,
         .. EntryWire.Manifests,
+        .. PosixProtocol.Manifests,
         .. GhostWire.Manifests,
         ChangeTape.Manifest,
         TakeVersion.Manifest,

@@ -71,6 +71,17 @@ public sealed record FileRecord(
 
     public bool IsLink => Link.Length > 0;
 
+    /// <summary>The link is one of several names of the hidden file that it points to.</summary>
+    internal bool IsHardLink { get; init; }
+
+    /// <summary>The first of the files that a mount has stored in each other's place; 0: this one is.</summary>
+    internal FileId Origin { get; init; }
+
+    /// <summary>The number that stays when a mount writes the file anew.</summary>
+    internal ulong Inode => Origin == default ? Id.Value : Origin.Value;
+
+    internal SpecialFile Special { get; init; }
+
     public FileRecord ChangedAt(Instant now) => this with { Times = Times.ChangedAt(now) };
 
     public FileRecord ModifiedAt(Instant now) => this with { Times = Times.ModifiedAt(now) };
@@ -92,6 +103,10 @@ public sealed record FileRecord(
         return this with { Content = content };
     }
 }
+
+/// <summary>What an empty file is on a mount: a pipe, a socket or a device.</summary>
+/// <param name="Type">The bits of `S_IFMT`; 0: an ordinary file.</param>
+internal readonly record struct SpecialFile(uint Type, uint Device);
 
 /// <summary>
 /// A directory's own attributes; its name is in its parent. <paramref name="Mode"/>: permission bits only (07777).

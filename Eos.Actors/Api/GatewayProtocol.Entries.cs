@@ -26,6 +26,11 @@ public static partial class GatewayProtocol
     /// <param name="Truncate">Its bytes go.</param>
     public sealed record TouchFile(Head Head, string Path, bool Placed, bool Truncate) : IPathRequest
     {
+        /// <summary>The file must be new (EEXIST), and gets these permission bits; null: it may be there.</summary>
+        internal uint? NewMode { get; init; }
+
+        internal SpecialFile Special { get; init; }
+
         string IRequest.Command => "Touch";
     }
 
@@ -69,8 +74,15 @@ public static class GatewayEntryWire
                     w.Text(2, m.Path);
                     w.Flag(3, m.Placed);
                     w.Flag(4, m.Truncate);
+                    w.Optional(30, m.NewMode);
+                    w.UInt(31, m.Special.Type);
+                    w.UInt(32, m.Special.Device);
                 },
                 r => new TouchFile(GatewayWire.HeadOf(r), r.Text(2), r.Flag(3), r.Flag(4))
+                {
+                    NewMode = (uint?)r.Optional(30),
+                    Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
+                }
             ),
             GatewayWire.Request<RenameWithLink>(
                 "gw.rename-with-link",

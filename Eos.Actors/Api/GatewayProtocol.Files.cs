@@ -87,6 +87,9 @@ public static partial class GatewayProtocol
         /// <summary>Filesystems to prefer. A join takes no others: EXDEV.</summary>
         internal ImmutableArray<FsId> Beside { get; init; } = [];
 
+        /// <summary>The file that it <see cref="Replaces"/> passes on its owner, mode, attributes and inode.</summary>
+        internal bool Continues { get; init; }
+
         string IRequest.Command => "OpenWrite";
     }
 
@@ -96,6 +99,9 @@ public static partial class GatewayProtocol
     public sealed record OpenUpdate(Head Head, string Path) : IPathRequest
     {
         internal Opening Opening { get; init; }
+
+        /// <summary>The modification time that the file gets; null: that of the transfer.</summary>
+        internal Instant? Modified { get; init; }
 
         string IRequest.Command => "OpenUpdate";
     }
@@ -288,6 +294,17 @@ public static partial class GatewayProtocol
 
         /// <summary>A tape has a copy of the file.</summary>
         public bool IsOnTape { get; init; }
+
+        /// <inheritdoc cref="FileRecord.Origin"/>
+        internal FileId Origin { get; init; }
+
+        /// <summary>Of a file: its names beside this one. Of a directory: its sub-directories.</summary>
+        internal ulong OtherLinks { get; init; }
+
+        /// <inheritdoc cref="FileRecord.Accessed"/>
+        internal Instant Accessed { get; init; }
+
+        internal SpecialFile Special { get; init; }
     }
 
     /// <param name="Mode">Permission bits (07777).</param>

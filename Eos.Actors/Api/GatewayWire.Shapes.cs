@@ -68,6 +68,11 @@ public static partial class GatewayWire
             w.Text(11, v.Target);
             w.UInt(12, v.Layout.Value);
             w.Flag(13, v.IsOnTape);
+            w.UInt(30, v.Origin.Value);
+            w.UInt(31, v.OtherLinks);
+            w.At(32, v.Accessed);
+            w.UInt(33, v.Special.Type);
+            w.UInt(34, v.Special.Device);
         },
         r => new Entry(
             r.Text(1),
@@ -82,6 +87,10 @@ public static partial class GatewayWire
             Target = r.Text(11),
             Layout = new LayoutId(r.UInt32(12)),
             IsOnTape = r.Flag(13),
+            Origin = new FileId(r.UInt(30)),
+            OtherLinks = r.UInt(31),
+            Accessed = r.At(32),
+            Special = new SpecialFile(r.UInt32(33), r.UInt32(34)),
         }
     );
 

@@ -73,6 +73,7 @@ public static partial class GatewayWire
                     w.UInt(10, (ulong)m.Opening);
                     w.Filesystems(21, m.Beside);
                     w.Flag(20, m.IsTrial);
+                    w.Flag(30, m.Continues);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
@@ -83,6 +84,7 @@ public static partial class GatewayWire
                     Opening = (Opening)r.UInt(10),
                     Beside = r.Filesystems(21),
                     IsTrial = r.Flag(20),
+                    Continues = r.Flag(30),
                 }
             ),
             Request<AdjustReplicas>(
@@ -164,8 +166,13 @@ public static partial class GatewayWire
                 {
                     w.Text(2, m.Path);
                     w.UInt(3, (ulong)m.Opening);
+                    w.Optional(30, (ulong?)m.Modified?.Nanoseconds);
                 },
-                r => new OpenUpdate(HeadOf(r), r.Text(2)) { Opening = (Opening)r.UInt(3) }
+                r => new OpenUpdate(HeadOf(r), r.Text(2))
+                {
+                    Opening = (Opening)r.UInt(3),
+                    Modified = MountProtocol.TimeOf(r, 30),
+                }
             ),
             Request<OpenRead>(
                 "gw.open-read",

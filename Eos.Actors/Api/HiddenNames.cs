@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Api;
 
@@ -14,6 +15,7 @@ public static class HiddenNames
 
     private const string Versions = ".sys.v#.";
     internal const string Atomic = ".sys.a#.";
+    private const string Shared = ".sys.h#.";
 
     /// <summary>The directory that has the versions of a file of this name.</summary>
     public static string VersionsOf(string file) => Versions + file;
@@ -27,7 +29,12 @@ public static class HiddenNames
     public static bool IsAtomic(string name) =>
         name.Length > Atomic.Length && name.StartsWith(Atomic, StringComparison.Ordinal);
 
-    internal static bool IsHidden(string name) => IsVersions(name) || IsAtomic(name);
+    internal static bool IsHidden(string name) => IsVersions(name) || IsAtomic(name) || IsShared(name);
+
+    /// <summary>What a file is called while it has several names, which are links to it.</summary>
+    internal static string SharedOf(FileRecord file) => Shared + new FileId(file.Inode);
+
+    internal static bool IsShared(string name) => name.StartsWith(Shared, StringComparison.Ordinal);
 
     /// <summary>The directory that has the parts of an upload of a file, until all are there.</summary>
     internal static string PartsOf(string file, string upload) => $"{Atomic}{file}.{upload}";

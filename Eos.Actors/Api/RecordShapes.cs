@@ -62,6 +62,10 @@ public static class RecordShapes
             w.Map(7, v.Attributes);
             w.Text(8, v.Link);
             w.At(9, v.Accessed);
+            w.Flag(30, v.IsHardLink);
+            w.UInt(31, v.Origin.Value);
+            w.UInt(32, v.Special.Type);
+            w.UInt(33, v.Special.Device);
         },
         r => new FileRecord(
             new FileId(r.UInt(1)),
@@ -75,6 +79,9 @@ public static class RecordShapes
         {
             Link = r.Text(8),
             Accessed = r.At(9),
+            IsHardLink = r.Flag(30),
+            Origin = new FileId(r.UInt(31)),
+            Special = new SpecialFile(r.UInt32(32), r.UInt32(33)),
         }
     );
 

@@ -40,6 +40,11 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>Shared with clients for others, so that directories hear soon which answers have arrived.</summary>
     private OpSequence Operations { get; } = new();
 
+    /// <summary>The connections to data ports.</summary>
+    internal Transfer DataPorts => _transfer.Value;
+
+    internal Suspects Suspects => _suspects.Value;
+
     private bool SkipsWorkflows { get; init; }
 
     private Func<Claim, Claim> Prove { get; init; } = c => c;
@@ -164,6 +169,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                 Mode = options.Mode,
                 Opening = options.Opening,
                 Beside = options.Beside,
+
+                Continues = options.Continues,
             },
             cancel
         );
@@ -355,6 +362,9 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
 
     /// <summary>Bytes that are kept to be sent again; null: as the settings say.</summary>
     internal long? Replay { get; init; }
+
+    /// <inheritdoc cref="OpenWrite.Continues"/>
+    internal bool Continues { get; init; }
 
     /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
     public FileId? Replaces { get; init; }

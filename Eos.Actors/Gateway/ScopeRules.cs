@@ -24,10 +24,11 @@ internal static class ScopeRules
         return request switch
         {
             IInstanceRequest or ReadMasterLog or Administer { Noun: "whoami" } => (request, who),
-            Stat => (request, Needing(Activities.ReadMetadata, opensWay: true)),
+            Stat or MountProtocol.Look => (request, Needing(Activities.ReadMetadata, opensWay: true)),
             Inform or ReadAttributes or ReadAcl => (request, Needing(Activities.ReadMetadata)),
             List or Find => (request, Needing(Activities.List)),
             OpenRead or HandleProtocol.ReadHeld => (request, Needing(Activities.Download)),
+            MountProtocol.HoldLocks or MountProtocol.ReadLocks => (request, Needing(Activities.Download)),
             OpenWrite x => (request, Writing(Activities.Upload, x.Path)),
             OpenUpdate x => (request, Writing(Activities.Upload, x.Path)),
             TouchFile x => (request, Writing(Activities.Upload, x.Path)),
@@ -41,7 +42,10 @@ internal static class ScopeRules
                 Needing(Activities.Manage | Activities.Delete)
             ),
             Rename x => (x with { Overwrite = false }, Needing(Activities.Manage)),
-            ChangeMode or ChangeAttributes => (request, Needing(Activities.UpdateMetadata)),
+            ChangeMode or ChangeAttributes or MountProtocol.ChangeTimes => (
+                request,
+                Needing(Activities.UpdateMetadata)
+            ),
             WorkflowProtocol.Prepare => (request, Needing(Activities.Stage)),
             _ => null,
         };

@@ -51,6 +51,11 @@ public static partial class DirectoryProtocol
         internal ImmutableSortedDictionary<string, string> Attributes { get; init; } =
             Gateway.GatewayProtocol.NoOptions;
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.TouchFile.NewMode"/>
+        internal uint? NewMode { get; init; }
+
+        internal SpecialFile Special { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.TouchFile(directory, this, facts);
@@ -161,6 +166,9 @@ public static class EntryWire
                     w.UInt(5, m.Layout.Value);
                     w.Flag(6, m.Truncate);
                     w.Map(7, m.Attributes);
+                    w.Optional(30, m.NewMode);
+                    w.UInt(31, m.Special.Type);
+                    w.UInt(32, m.Special.Device);
                 },
                 r => new TouchFile(
                     To(r),
@@ -172,6 +180,8 @@ public static class EntryWire
                 )
                 {
                     Attributes = r.Map(7),
+                    NewMode = (uint?)r.Optional(30),
+                    Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
                 }
             ),
             Command<TagPlace>(

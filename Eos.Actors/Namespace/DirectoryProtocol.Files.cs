@@ -56,6 +56,9 @@ public static partial class DirectoryProtocol
         /// <summary>The caller has the file open already: his rights were judged then.</summary>
         internal bool IsHeldOpen { get; init; }
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.Continues"/>
+        internal bool Continues { get; init; }
+
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];

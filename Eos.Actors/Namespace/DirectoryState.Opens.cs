@@ -100,6 +100,8 @@ public sealed partial record DirectoryState
                     ObjectAttributes.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
                 )
         );
+        if (open.Plan.Continues && old is not null)
+            file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is not null);
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         var unused = open.Plan.WithoutStripes(x.Locations); // they may have a part
         return cleared

@@ -11,6 +11,9 @@ public static class EntryRules
     /// <summary>Permission bits of every symbolic link; they decide nothing.</summary>
     private const uint LinkMode = 0x1ff;
 
+    /// <summary>No file has the bits that set a user or a group.</summary>
+    private const uint FileBits = 0x3ff;
+
     public static Decision RemoveFile(DirectoryState s, RemoveFile c, Facts facts)
     {
         var entry = s.Entries.Find(c.Name);
@@ -45,6 +48,8 @@ public static class EntryRules
             return c.Refuse(denied);
         if (c.From == c.To)
             return Decision.Answer(c.Done());
+        if (HardLinkRules.IsShared(source))
+            return c.Refuse(Errno.Busy, $"'{c.From}' has the bytes of hard links, and keeps its name");
         if (source is ChildEntry child && s.Totals.Rows[child.Id].IsQuotaNode)
             return c.Refuse(Errno.AccessDenied, $"'{c.From}' is a quota node and can't be renamed");
         var target = s.Entries.Find(c.To);
@@ -100,6 +105,7 @@ public static class EntryRules
         s.Entries.Find(c.Name) switch
         {
             null => MakeEmpty(s, c, facts),
+            _ when c.NewMode is not null => c.Refuse(Errno.Exists, $"'{c.Name}' exists"),
             FileEntry { File.IsLink: true } link => Decision.Answer(
                 new LinkMet(c.Directory, c.Call.Op, link.File.Link)
             ),
@@ -120,8 +126,15 @@ public static class EntryRules
     {
         if ((EosPath.CheckName(c.Name) ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.Create)) is { } refusal)
             return c.Refuse(refusal);
-        var file = EmptyFile(s, c.Call, c.File, (uint)facts.Settings.FileMode, c.Layout, facts);
-        file = file with { Attributes = file.Attributes.SetItems(c.Attributes) };
+        var file = EmptyFile(
+            s,
+            c.Call,
+            c.File,
+            (c.NewMode & FileBits) ?? (uint)facts.Settings.FileMode,
+            c.Layout,
+            facts
+        );
+        file = file with { Attributes = file.Attributes.SetItems(c.Attributes), Special = c.Special };
         return Decision.Accept(new FileMade(c.StampAt(facts), c.Name, file), c.Done());
     }
 

@@ -61,6 +61,7 @@ public static class EntryShapes
                 w.Value(18, KernelShapes.Open, source);
             w.Optional(19, v.Mode);
             w.Flag(20, v.IsHeldOpen);
+            w.Flag(30, v.Continues);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
         {
@@ -72,6 +73,7 @@ public static class EntryShapes
             Converts = r.OptionalValue(18, KernelShapes.Open),
             Mode = (uint?)r.Optional(19),
             IsHeldOpen = r.Flag(20),
+            Continues = r.Flag(30),
         }
     );
 

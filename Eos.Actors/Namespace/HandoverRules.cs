@@ -104,7 +104,7 @@ public static class HandoverRules
     {
         if (plan?.Versions is { } versions && !replaced.File.IsLink && AgainstVersions(s, replaced.Name) is null)
             return ToVersions(s, replaced, versions, op, successor, facts);
-        return plan?.Bin is { To: { } to } bin && bin.File == replaced.File.Id
+        return plan?.Bin is { To: { } to } bin && bin.File == replaced.File.Id && !replaced.File.IsHardLink
             ? Leaving(s, replaced, op, to, bin.Changes, facts) with
             {
                 Successor = successor,
@@ -126,6 +126,8 @@ public static class HandoverRules
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' is another file by now");
         if (WriterRules.AgainstRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
             return c.Refuse(written);
+        if (file.File.IsHardLink) // its other names keep the bytes
+            return Decision.Accept(new FileRemoved(c.StampAt(facts), c.Name), c.Done());
 
         var leaves = Leaving(s, file, c.Call.Op, c.To, c.Changes, facts);
         var removed = new FileRemoved(c.StampAt(facts), c.Name) { Leaves = leaves };

@@ -121,6 +121,8 @@ public static class MoveRules
             return Abort(c, new Refusal(Errno.AccessDenied, $"'{c.Name}' is a quota node and can't be renamed"), facts);
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameOut, entry) is { } denied)
             return Abort(c, denied, facts);
+        if (entry is FileEntry { File.IsHardLink: true } || HardLinkRules.IsShared(entry))
+            return Abort(c, new Refusal(Errno.CrossDevice, $"'{c.Name}' has hard links, which stay together"), facts);
         return Decision.Accept(
             new EntryMoved(c.StampAt(facts), c.Name, c.Target, c.NewName),
             new MoveCommitted(c.Directory, c.Call.Op, s.Shown(entry))
@@ -156,7 +158,7 @@ public static class MoveRules
     /// <summary>In the target: the answer to <see cref="AskMove"/>.</summary>
     public static Decision HandleDecided(DirectoryState s, MoveDecided m, Facts facts) =>
         s.Prepared.TryGetValue(m.Name, out var held) && held.Op == m.Op && held.Source == m.Directory
-            ? End(s, held, m.Entry, null, facts)
+            ? HardLinkRules.Count(s, End(s, held, m.Entry, null, facts))
             : Decision.Nothing;
 
     /// <summary>The held name becomes the entry's, or is free again.</summary>

@@ -12,6 +12,7 @@ public static class OpenRules
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
         var entry = s.Entries.Find(c.Name);
+        c = c with { Plan = RewriteRules.Adapt(c.Plan, entry) };
         if (AgainstOpening(s, c, entry) is { } refusal)
             return c.Refuse(refusal);
         if (entry is FileEntry { File.IsLink: true } link)
@@ -43,7 +44,8 @@ public static class OpenRules
             return new Refusal(Errno.Exists, $"'{c.Name}' exists");
         if (c.Plan.IsHeldOpen)
             return AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, (entry as FileEntry)?.File);
-        return AccessRules.Check(c.Call.Caller, s.Self!, entry is null ? Intent.Create : Intent.Update, entry);
+        var isNew = entry is null || RewriteRules.FillsOwn(c, entry);
+        return AccessRules.Check(c.Call.Caller, s.Self!, isNew ? Intent.Create : Intent.Update, entry);
     }
 
     /// <summary>What is against bytes that replace this file, or begin a new one (null).</summary>

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -20,6 +21,10 @@ internal static class EntryListing
         {
             Target = file.Link,
             IsOnTape = file.IsOnTape(),
+            Origin = file.Origin,
+            OtherLinks = (ulong)Math.Max(0, HardLinkRules.NamesOf(file).Length - 1),
+            Accessed = file.Accessed,
+            Special = file.Special,
             Layout = file.Content.Layout is { IsCoded: true } coded ? coded : default,
         };
 

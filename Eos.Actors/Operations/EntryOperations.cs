@@ -68,7 +68,11 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
         var layout = (request.Placed ? choice : choice with { Type = LayoutType.Plain, Stripes = 1 }).Layout;
         var ((place, reply), end) = await AskAtAsync(
             path.Parent,
-            parent => new DirectoryProtocol.TouchFile(parent, Call, path.Name, file, layout, request.Truncate),
+            parent => new DirectoryProtocol.TouchFile(parent, Call, path.Name, file, layout, request.Truncate)
+            {
+                NewMode = request.NewMode,
+                Special = request.Special,
+            },
             links
         );
         if (end is not null)

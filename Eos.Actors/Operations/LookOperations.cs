@@ -35,7 +35,28 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
             return Refuse(denied, path);
 
         var known = request.Long ? await LookIntoAsync(page) : [];
-        return new Listing(Op, [.. page.Entries.Select(entry => Row(entry, known))], page.More);
+        return new Listing(Op, [.. (await WithSharedAsync(page)).Select(entry => Row(entry, known))], page.More);
+    }
+
+    /// <summary>The entries of the page, with their files in place of hard links.</summary>
+    private async Task<IEnumerable<DirectoryEntry>> WithSharedAsync(DirectoryProtocol.Page page)
+    {
+        var links = page.Entries.OfType<FileEntry>().Where(entry => entry.File.IsHardLink);
+        var replies = await AskAllAsync(
+            links.Select(link => link.File.Link).Distinct().Select(name => Lookup(page.Directory, name))
+        );
+        var shared = replies
+            .Select(reply => (reply as DirectoryProtocol.Found)?.Entry)
+            .OfType<FileEntry>()
+            .ToDictionary(entry => entry.Name);
+        return page.Entries.Select(entry =>
+            entry is FileEntry { File: { IsHardLink: true } link } && shared.TryGetValue(link.Link, out var file)
+                ? file with
+                {
+                    Name = entry.Name,
+                }
+                : entry
+        );
     }
 
     /// <summary>A file is listed as a page of its own.</summary>
@@ -63,7 +84,10 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
                 c.Name,
                 found.Self,
                 found.Tree.Bytes
-            ),
+            ) with
+            {
+                OtherLinks = found.Counts.Directories,
+            },
             ChildEntry c => EntryListing.ToEntry(c.Name, c.Seed, 0),
             _ => throw new InvalidOperationException($"no row for {entry.GetType().Name}"),
         };

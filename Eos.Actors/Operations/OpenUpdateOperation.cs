@@ -222,7 +222,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             IsWriteOnly = AccessRules.Check(Caller, found.Self, Intent.Read, file) is not null,
             Updates = file.Open,
             Generation = content.Generation + 1,
-            Modified = Held?.Modified,
+            Modified = Held?.Modified ?? request.Modified,
         };
     }
 

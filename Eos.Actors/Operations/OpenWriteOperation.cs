@@ -89,6 +89,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         );
         if (exceeded is not null)
             return Refuse(exceeded, path);
+        left = await AskLeftOfOwnerAsync(directory, choice.Space, path.Name) ?? left;
 
         var plan = await PlanAsync(choice, chosen, options, versions) with
         {
@@ -187,7 +188,19 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Versions = versions > 0 ? new DirectoryProtocol.VersionPlan(folder, versions) : null,
             Replaces = request.Replaces,
             Mode = request.Mode,
+            Continues = request is { Continues: true, Replaces: not null },
         };
+    }
+
+    /// <summary>What a file's owner may have in its place, in bytes on disks, if another user continues it.</summary>
+    private async Task<ulong?> AskLeftOfOwnerAsync(KnownPlace directory, string space, string name)
+    {
+        if (!request.Continues || Who.Uid == 0 || directory.DeepestQuotaNode is null)
+            return null;
+        var reply = await AskAsync(Lookup(directory.Directory, name));
+        return reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } } && file.Owner.Uid != Who.Uid
+            ? await AskVolumeLeftAsync(directory, space, file.Owner) + Usage.Measure(file).Physical
+            : null;
     }
 
     private Refusal? Contradiction(RequestOptions options) =>

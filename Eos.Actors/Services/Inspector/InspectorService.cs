@@ -52,13 +52,15 @@ internal sealed class InspectorService : IService
         var file = item.Entry!.File;
         if (file.IsLink)
         {
-            tally.Add("summary/all/symlinks");
+            tally.Add(file.IsHardLink ? "summary/all/hardlinks" : "summary/all/symlinks");
             return null;
         }
 
         var size = (long)file.Content.Size;
         tally.Add("summary/all/files");
         tally.Add("summary/all/volume", size);
+        if (HardLinkRules.IsShared(item.Entry))
+            tally.Add("summary/all/hardlinkvolume", size);
         CountLayout(item.Entry, facts.View, tally);
 
         var (born, accessed) = (BinOf(file.Times.Born, facts.Now), BinOf(file.Accessed, facts.Now));

@@ -96,6 +96,22 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
+    public async Task The_inspector_counts_hard_links_apart_and_their_bytes_once()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await space.PutAsync("f");
+        await Instance.Client.LinkAsync(space.PathOf("symbolic"), "f");
+        await Instance.Client.AskAsync<Eos.Gateway.GatewayProtocol.Done>(
+            head => new Api.MountProtocol.MakeHardLink(head, space.PathOf("f"), "g"),
+            default
+        );
+        await MustAsync("space config default space.inspector.interval=1");
+        await SetAsync("space config default space.inspector=", "on", "off");
+
+        await SaysAsync("files=1 hardlinks=2 hardlinkvolume=5000 symlinks=1 volume=5000", "inspector -l -m");
+    }
+
+    [Fact]
     public async Task The_inspector_counts_a_dropped_replica_until_it_is_back()
     {
         var space = await NewSpaceAsync("replica", 0, 1);

@@ -48,6 +48,7 @@ public sealed class RightsTableTests
     /// <summary>What owners may do, and no activity or scope allows.</summary>
     private static readonly string[] ClosedToScopes =
     [
+        "link(2) F",
         "touch -l F",
         "touch -u F",
         "file rename_with_symlink F T",

@@ -1,0 +1,92 @@
+using System.Globalization;
+using Eos.Api;
+using Eos.Kernel;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// The locks that programs on mounts hold, by `fcntl` and `flock`. They lie in an attribute of the file, so they follow
+/// its renames and outlast its node. They bind only those who ask for locks.
+/// </summary>
+internal static class RangeLockRules
+{
+    /// <summary>`MOUNT:KIND:FIRST:LAST:UNTIL`, with commas between.</summary>
+    public const string Key = "sys.eos.locks";
+
+    private const int MostLocks = 500;
+    private const string Kinds = "rwsx";
+
+    public static Decision Set(DirectoryState s, PosixProtocol.SetLocks c, Facts facts)
+    {
+        if (s.Entries.Find(c.Name) is not FileEntry { File: var file } || file.Id != c.File)
+            return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
+
+        var all = Read(file);
+        var others = all.FindAll(held => held.Mount != c.Claim.Mount && held.Until > facts.Now.Seconds);
+        if (Against(s, c, file, all.Exists(held => held.Mount == c.Claim.Mount), others) is { } refusal)
+            return c.Refuse(refusal);
+
+        var until = (facts.Now + LockClaim.Life).Seconds;
+        var text = string.Join(',', others.Concat(c.Claim.Locks.Select(own => new Held(c.Claim.Mount, own, until))));
+        return Decision.Accept(new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, text), c.Done());
+    }
+
+    /// <param name="holds">Nobody has taken the mount's locks away, though their time may be over.</param>
+    private static Refusal? Against(
+        DirectoryState s,
+        PosixProtocol.SetLocks c,
+        FileRecord file,
+        bool holds,
+        List<Held> others
+    )
+    {
+        var (_, locks, isRenewal) = c.Claim;
+        var caller = c.Call.Caller;
+        var mayWrite = AccessRules.Check(caller, s.Self!, Intent.Update, file) is null;
+        if (!holds && !mayWrite && AccessRules.Check(caller, s.Self!, Intent.Read, file) is { } denied)
+            return denied;
+        if (isRenewal && !holds)
+            return new Refusal(Errno.TimedOut, "the locks were not renewed in time, and are lost");
+        if (locks.Any(own => own.First < 0 || own.Last < own.First || !Enum.IsDefined(own.Kind)))
+            return new Refusal(Errno.Invalid, "that is no lock of a range");
+        if (others.Count + locks.Length > MostLocks)
+            return new Refusal(Errno.NoLocks, $"a file has at most {MostLocks} locks");
+        return locks.Any(own => others.Exists(held => held.Lock.Excludes(own)))
+            ? new Refusal(Errno.TryAgain, "it is locked on another mount")
+            : null;
+    }
+
+    /// <summary>The locks that count, but for those of one mount.</summary>
+    public static IEnumerable<RangeLock> OfOthers(FileRecord file, ulong mount, Instant now) =>
+        Read(file).Where(held => held.Mount != mount && held.Until > now.Seconds).Select(held => held.Lock);
+
+    /// <summary>No time of the file changes.</summary>
+    public static DirectoryState Apply(DirectoryState s, PosixProtocol.LocksSet x)
+    {
+        if (s.Entries.Find(x.Name) is not FileEntry { File: var file })
+            return s;
+        var attributes = x.Locks.Length > 0 ? file.Attributes.SetItem(Key, x.Locks) : file.Attributes.Remove(Key);
+        return s.WithFile(x.Name, file with { Attributes = attributes });
+    }
+
+    /// <summary>What can't be read locks nothing.</summary>
+    private static List<Held> Read(FileRecord file) =>
+        [.. file.Attributes.GetValueOrDefault(Key, "").Split(',').Select(Parse).OfType<Held>()];
+
+    private static Held? Parse(string text) =>
+        text.Split(':') is [var mount, [var kind], var first, var last, var until]
+        && ulong.TryParse(mount, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var holder)
+        && Kinds.Contains(kind)
+        && (Number(first), Number(last), Number(until)) is ({ } from, { } to, { } seconds)
+            ? new Held(holder, new RangeLock((LockKind)Kinds.IndexOf(kind), from, to), seconds)
+            : null;
+
+    private static long? Number(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <param name="Until">Seconds since 1970.</param>
+    private sealed record Held(ulong Mount, RangeLock Lock, long Until)
+    {
+        public override string ToString() => $"{Mount:x}:{Kinds[(int)Lock.Kind]}:{Lock.First}:{Lock.Last}:{Until}";
+    }
+}

@@ -1,0 +1,45 @@
+using Eos.Api;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Uploads that programs take for writes into a file that is there: its first bytes, or all of them after a truncate.
+/// </summary>
+internal static class RewriteRules
+{
+    /// <summary>
+    /// An empty file that is continued leaves no version. Neither does a file with hard links, whose hidden name may
+    /// be gone at the commit.
+    /// </summary>
+    public static OpenPlan Adapt(OpenPlan plan, DirectoryEntry? entry) =>
+        entry switch
+        {
+            FileEntry shared when HardLinkRules.IsShared(shared) => plan with
+            {
+                Versions = null,
+                Replaces = plan.Replaces ?? shared.File.Id,
+            },
+            FileEntry { File.Content.Size: 0 } when plan.Continues => plan with { Versions = null },
+            _ => plan,
+        };
+
+    /// <summary>Who has made an empty file needs no further right to write its first bytes.</summary>
+    public static bool FillsOwn(OpenFile c, DirectoryEntry entry) =>
+        c.Plan.Continues
+        && entry is FileEntry { File: { Content.Size: 0, IsLink: false } file }
+        && file.Owner.Uid == c.Call.Caller.Uid;
+
+    /// <param name="isOldKept">It lives on as a version, and keeps its inode.</param>
+    public static FileRecord Continue(FileRecord old, FileRecord uploaded, bool isOldKept) =>
+        uploaded with
+        {
+            Owner = old.Owner,
+            Mode = old.Mode,
+            Accessed = old.Accessed,
+            Origin = isOldKept ? default : new Kernel.FileId(old.Inode),
+            Attributes = uploaded.Attributes.SetItems(
+                old.Attributes.Where(attribute => attribute.Key is EntryAcl.SysKey or EntryAcl.UserKey)
+            ),
+        };
+}

@@ -1,0 +1,31 @@
+using Eos.Api;
+
+namespace Eos.Namespace;
+
+/// <summary>Times that a caller gives. A directory has no time of access.</summary>
+internal static class TimeRules
+{
+    /// <summary>Who may change the mode, or the content: an upload may name its time too.</summary>
+    public static Decision Set(DirectoryState s, PosixProtocol.SetTimes c, Facts facts)
+    {
+        var caller = c.Call.Caller;
+        var (file, refusal) = OwnershipRules.FindFileOrSelf(s, c);
+        refusal ??= AccessRules.CheckHeldOpen(caller, s.Self!, file);
+        if (refusal is null && OwnershipRules.MayChangeMode(caller, s.Self!, file) is not null)
+            refusal = AccessRules.Check(caller, s.Self!, Intent.Update, file is null ? null : s.Entries.Find(c.Name));
+        return refusal is null
+            ? Decision.Accept(new PosixProtocol.TimesSet(c.StampAt(facts), c.Name, c.Accessed, c.Modified), c.Done())
+            : c.Refuse(refusal);
+    }
+
+    public static DirectoryState Apply(DirectoryState s, PosixProtocol.TimesSet x)
+    {
+        if (x.Name.Length == 0)
+            return s with { Self = s.Self! with { Times = Changed(s.Self.Times) } };
+        return s.Entries.Find(x.Name) is FileEntry { File: var file }
+            ? s.WithFile(x.Name, file with { Times = Changed(file.Times), Accessed = x.Accessed ?? file.Accessed })
+            : s;
+
+        Times Changed(Times times) => times with { Changed = x.Stamp.At, Modified = x.Modified ?? times.Modified };
+    }
+}

@@ -1,0 +1,127 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Mount;
+
+/// <summary>Files with several names, as all protocols meet them.</summary>
+public sealed class HardLinkTests
+{
+    private const string D = "/eos/dev/d";
+    private readonly NamespaceInMemory _eos = new();
+    private readonly ulong _file;
+
+    public HardLinkTests()
+    {
+        _eos.Must(h => new MakeDirectory(h, D, false, 0x1ff));
+        _eos.Put($"{D}/a", size: 7);
+        _file = Look("a").Id;
+        _eos.Must(h => new MakeHardLink(h, $"{D}/a", "b"));
+    }
+
+    [Fact]
+    public void All_names_show_and_give_the_one_file()
+    {
+        _eos.Must(h => new MakeHardLink(h, $"{D}/b", "c"));
+        _eos.Put($"{D}/c", size: 9, versions: 2);
+
+        var listed = Assert.IsType<Listing>(_eos.Do(h => new List(h, D, "", true))).Entries;
+        Assert.Equal([$".sys.h#.{new FileId(_file)}", "a", "b", "c"], listed.Select(entry => entry.Name));
+        Assert.All(listed, entry =>
+            Assert.Equal((EntryKind.File, 9ul, 2ul), (entry.Kind, entry.Size, entry.OtherLinks))
+        );
+        Assert.Equal(9ul, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, $"{D}/a"))).Size);
+        MustBeSound();
+    }
+
+    [Theory]
+    [InlineData("rm", false)]
+    [InlineData("rm", true)]
+    [InlineData("mv", false)]
+    [InlineData("mv", true)]
+    [InlineData("mv from above", true)]
+    [InlineData("ln -sf", false)]
+    public void The_last_name_gets_the_file_however_the_other_goes(string how, bool hasBin)
+    {
+        if (hasBin)
+            _eos.Must(h => new ChangeAttributes(
+                h,
+                D,
+                NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle/"),
+                "",
+                false
+            ));
+        var other = how == "mv" ? $"{D}/other" : "/eos/dev/other";
+        _eos.Put(other);
+        _eos.Must(h => new Rename(h, $"{D}/b", $"{D}/last", false));
+
+        _eos.Must(h =>
+            how switch
+            {
+                "rm" => new RemoveFile(h, $"{D}/a"),
+                "ln -sf" => new MakeLink(h, $"{D}/a", other, true),
+                _ => new Rename(h, other, $"{D}/a", true),
+            }
+        );
+
+        var last = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, $"{D}/last"))).File;
+        Assert.Equal((_file, 7ul, 0), (last.Id.Value, last.Content.Size, last.Attributes.Count));
+        Assert.Contains(last.Id, _eos.FilesOn(last.Content.Locations[0]));
+        Assert.DoesNotContain(_eos.Ls(D), HiddenNames.IsShared);
+        MustBeSound();
+    }
+
+    [Fact]
+    public void The_names_stay_together()
+    {
+        var hidden = _eos.Ls(D).Single(HiddenNames.IsShared);
+        Assert.Equal(Errno.CrossDevice, _eos.Refusal(h => new Rename(h, $"{D}/a", "/eos/dev/a", false)));
+        Assert.Equal(Errno.CrossDevice, _eos.Refusal(h => new Rename(h, $"{D}/{hidden}", "/eos/dev/a", false)));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, $"{D}/{hidden}", $"{D}/c", false)));
+
+        _eos.Must(h => new Rename(h, D, "/eos/dev/e", false));
+        Assert.Equal(_file, Look("../e/b").Id);
+        Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, "/eos/dev/e"))).Faults);
+        MustBeSound();
+    }
+
+    [Fact]
+    public void An_upload_that_the_last_name_overtakes_is_refused_and_not_hidden()
+    {
+        var upload = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, $"{D}/b", 5, true, null)));
+        _eos.Must(h => new RemoveFile(h, $"{D}/a"));
+
+        Assert.Equal(Errno.Stale, Assert.IsType<Eos.Fst.FstProtocol.CommitRefused>(_eos.Commit(upload, 5)).Why);
+        Assert.Equal(["b"], _eos.Ls(D));
+    }
+
+    [Fact]
+    public void What_can_have_no_further_name_is_refused()
+    {
+        _eos.Must(h => new MakeLink(h, $"{D}/symbolic", "a", false));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{D}/symbolic", "c")));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, D, "c")));
+        Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new MakeHardLink(h, $"{D}/none", "c")));
+        Assert.Equal(Errno.Exists, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", "b")));
+        Assert.Equal(Errno.Invalid, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", "../c")));
+        for (var names = 2; names < 250; names++)
+            _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{names}"));
+        Assert.Equal(Errno.TooManyLinks, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", "c")));
+    }
+
+    private Entry Look(string name) =>
+        Assert.IsType<Status>(_eos.Do(h => new Look(h, $"{D}/{name}", MountProtocol.Rights.None))).Entry;
+
+    private void MustBeSound()
+    {
+        _eos.Settle();
+        Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h)));
+
+        // the filesystem of this instance reports no replicas
+        var faults = _eos.Parts.SelectMany(part => part.Faults);
+        Assert.All(faults, fault => Assert.Contains("has 0 replicas", fault.Text));
+    }
+}
