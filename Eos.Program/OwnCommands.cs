@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>The commands that are not the client's: those that run nodes, and those for packages.</summary>
+/// <summary>The commands that are not the client's: those that run nodes or mounts, and those for packages.</summary>
 internal static class OwnCommands
 {
     private static readonly (string Line, string Text)[] Explained =
@@ -28,6 +28,21 @@ internal static class OwnCommands
         ("status [--data DIR]", "Print the state and the ports of each node."),
         ("down [--data DIR]", "Stop the instance. The data stay."),
         (
+            "mount DIR [options]",
+            """
+            Show the instance as a file system in DIR, by FUSE. Returns when it can be used.
+              --path PATH      the directory of the instance that shows there; default: /eos
+              --allow-other    let all users of this machine in, each as himself; for root and sudoers of the instance
+              --check-modes    also refuse what the mode bits of a file do not allow
+              --read-only      refuse all changes
+              --cache SECONDS  how long names and attributes are believed; default: 1
+              --spool DIR      local folder for bytes that are not stored yet; default: /var/tmp
+              --foreground     serve until DIR is unmounted, or until SIGTERM or Ctrl-C
+              --mgm, --socket, --key, --timeout    as for all commands
+            """
+        ),
+        ("umount DIR [--lazy]", "End a mount. With --lazy also one that is in use: it ends with its last open file."),
+        (
             "demo",
             "Start three nodes, store files, kill a node, lose a disk, and compare every file. Cleans up at the end."
         ),
@@ -41,7 +56,17 @@ internal static class OwnCommands
     public static string Usage => string.Concat(Explained.Select(command => UsageOf(command) + "\n"));
 
     public static bool Has(string word) =>
-        word is "server" or "up" or "status" or "down" or "demo" or "restore" or "--complete" or "--man-page";
+        word
+            is "mount"
+                or "umount"
+                or "server"
+                or "up"
+                or "status"
+                or "down"
+                or "demo"
+                or "restore"
+                or "--complete"
+                or "--man-page";
 
     /// <returns>An errno.</returns>
     public static async Task<int> RunAsync(string command, string[] words)
@@ -60,6 +85,8 @@ internal static class OwnCommands
                 "status" => await instances.StatusAsync(words),
                 "down" => await instances.DownAsync(words),
                 "restore" => await instances.RestoreAsync(words),
+                "mount" => await MountCommands.MountAsync(home, words),
+                "umount" => await MountCommands.UnmountAsync(home, words),
                 "demo" => await Demo.RunAsync(home, words),
                 "--complete" => Print(Completion.Of(words.FirstOrDefault() ?? "", ClientCommands(), Options())),
                 _ => Print(ManPage.Write(Explained, ClientCommands())),

@@ -27,7 +27,7 @@ internal static class RewriteRules
     /// <summary>Who has made an empty file needs no further right to write its first bytes.</summary>
     public static bool FillsOwn(OpenFile c, DirectoryEntry entry) =>
         c.Plan.Continues
-        && entry is FileEntry { File: { Content.Size: 0, IsLink: false } file }
+        && entry is FileEntry { File: { Content: { Size: 0, Locations.IsEmpty: true }, IsLink: false } file }
         && file.Owner.Uid == c.Call.Caller.Uid;
 
     /// <param name="isOldKept">It lives on as a version, and keeps its inode.</param>

@@ -12,7 +12,7 @@ internal static class NotThereYet
         ["archive"] = "",
         ["daemon"] = "'eos server' runs a node",
         ["devices"] = "'fs ls' and 'fs status' say how filesystems are",
-        ["fuse"] = "",
+        ["fuse"] = "'eos mount' and 'eos umount' begin and end a mount",
         ["fusex"] = "",
         ["monit"] = "each node serves /metrics in the format of Prometheus",
         ["rclone"] = "'cp -r' copies trees",

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>The words behind `up`, `status`, `down`, `restore` or `demo`.</summary>
+/// <summary>The words behind `up`, `status`, `down`, `restore`, `mount` or `demo`.</summary>
 internal sealed class OwnOptions
 {
     private readonly Dictionary<string, string> _values = [];

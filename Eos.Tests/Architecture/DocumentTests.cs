@@ -94,7 +94,7 @@ public sealed partial class DocumentTests
     public void Types_that_the_pages_for_developers_name_exist()
     {
         var words = SourceTree
-            .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Program", "Eos.Tests")
+            .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Mount", "Eos.Program", "Eos.Tests")
             .Where(file => !file.Path.EndsWith("DocumentTests.cs", StringComparison.Ordinal))
             .SelectMany(file => Word().Matches(file.Text).Select(word => word.Value))
             .ToHashSet();

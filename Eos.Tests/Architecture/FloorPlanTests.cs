@@ -61,6 +61,10 @@ public class FloorPlanTests
         "Eos.Host/Disks",
         "Eos.Host/Backups",
         "Eos.Host",
+        // the mount
+        "Eos.Mount/Fuse",
+        "Eos.Mount/Files",
+        "Eos.Mount",
         // the one program
         "Eos.Program/Local",
         "Eos.Program/Demo",
@@ -79,7 +83,7 @@ public class FloorPlanTests
     ];
 
     private static readonly Lazy<IReadOnlyList<RoomUse>> Uses = new(() =>
-        new Rooms("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Program").Uses
+        new Rooms("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Mount", "Eos.Program").Uses
     );
 
     [Fact]
@@ -87,7 +91,7 @@ public class FloorPlanTests
         Assert.Equal(
             Order.Order(StringComparer.Ordinal),
             SourceTree
-                .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Program")
+                .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Mount", "Eos.Program")
                 .Select(file => Rooms.RoomOf(file.Path))
                 .Distinct()
                 .Order(StringComparer.Ordinal)

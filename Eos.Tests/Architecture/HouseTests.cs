@@ -12,6 +12,7 @@ public class HouseTests
         "Eos.Hosting",
         "Eos.Host",
         "Eos.Cli",
+        "Eos.Mount",
         "Eos.Program",
         "Eos.Benchmarks",
     ];

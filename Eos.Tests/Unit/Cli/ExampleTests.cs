@@ -18,6 +18,8 @@ public sealed partial class ExampleTests
         "down",
         "restore",
         "demo",
+        "mount",
+        "umount",
         "build",
         "test",
         "chaos",

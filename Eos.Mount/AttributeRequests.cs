@@ -1,0 +1,177 @@
+using System.Text;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>`stat`, `access`, `readlink`, `statfs`, and changes of mode, owner, length and times.</summary>
+internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
+{
+    /// <summary>The bit by which a directory passes on attributes, and the one by which `chmod` ends that.</summary>
+    private const uint Inherits = 0x400,
+        NoInheritance = 0x800;
+
+    private const ulong BlockSize = 4096;
+
+    [Flags]
+    private enum Fields : uint
+    {
+        Mode = 1,
+        Uid = 2,
+        Gid = 4,
+        Size = 8,
+        Accessed = 0x10,
+        Modified = 0x20,
+        Handle = 0x40,
+    }
+
+    public async Task GetAsync(FuseRequest request)
+    {
+        var node = parts.Nodes[request.Node];
+        try
+        {
+            await parts.Nodes.LocateAsync(node, parts.ClientOf(request));
+        }
+        catch (EosException gone)
+            when (node.IsRemoved || (node.Open is not null && gone.Why is Errno.Stale or Errno.AccessDenied))
+        {
+            // programs that have it open get what is known
+        }
+
+        Answer(request, node);
+    }
+
+    public async Task SetAsync(FuseRequest request)
+    {
+        var node = parts.Nodes[request.Node];
+        var client = parts.ClientOf(request);
+        var wanted = Wanted.Read(request);
+        if (node.IsDirectory)
+            await ChangeAsync(node, client, wanted);
+        else
+            await files.UseAsync(node, client, file => ChangeFileAsync(file, client, wanted));
+        Answer(request, node);
+    }
+
+    public async Task AccessAsync(FuseRequest request)
+    {
+        var node = parts.Nodes[request.Node];
+        var needs = (Rights)request.U32();
+        if (!node.IsRemoved)
+            await parts.Nodes.LocateAsync(node, parts.ClientOf(request), needs);
+        if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & 0x49) == 0)
+            throw new EosException(Errno.AccessDenied, "it is no program");
+    }
+
+    public Task ReadLinkAsync(FuseRequest request)
+    {
+        request.Answer(Encoding.UTF8.GetBytes(parts.Nodes[request.Node].Stored.Target));
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The disks of all spaces, before replication.</summary>
+    public async Task StatFilesystemAsync(FuseRequest request)
+    {
+        var sums = (await parts.Client.SpacesAsync()).Rows.Select(space => space.Sums).ToList();
+        var answer = new FuseAnswer()
+            .U64(sums.Aggregate(0ul, (all, one) => all + one.Capacity) / BlockSize)
+            .U64(sums.Aggregate(0ul, (all, one) => all + one.Free) / BlockSize)
+            .U64(sums.Aggregate(0ul, (all, one) => all + one.FreeRw) / BlockSize);
+        request.Answer(answer.U64(0).U64(0).U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
+    }
+
+    private void Answer(FuseRequest request, Node node) =>
+        request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache));
+
+    private async Task ChangeFileAsync(OpenFile file, EosClient client, Wanted wanted)
+    {
+        var node = file.Node;
+        if (wanted.Size is { } size)
+        {
+            if (wanted.Handle is null && !node.IsRemoved)
+                await parts.Nodes.LocateAsync(node, client, Rights.Write);
+            file.Truncate(wanted.Handle is { } handle ? files[handle].Client : client, size);
+            if (wanted.Handle is null)
+                await file.CommitAsync();
+            return;
+        }
+
+        // a later commit would set the time of the last write
+        if (wanted.Modified is not null)
+            await file.CommitAsync();
+        await ChangeAsync(node, client, wanted);
+    }
+
+    private async Task ChangeAsync(Node node, EosClient client, Wanted wanted)
+    {
+        if (node.IsRemoved)
+        {
+            node.Stored = wanted.Over(node.Stored);
+            return;
+        }
+
+        var path = await parts.Nodes.LocateAsync(node, client);
+        var now = node.Stored.Attributes;
+        var isLink = node.Stored.Kind == EntryKind.Link;
+        if (wanted.Over(node.Stored).Attributes.Owner != now.Owner)
+            await client.ChangeOwnerAsync(path, $"{wanted.Uid}", $"{wanted.Gid}", isLink);
+        if (wanted.Mode is { } mode && !isLink)
+            await client.ChangeModeAsync(path, (now.Mode & Inherits) == 0 ? mode | NoInheritance : mode);
+        if ((wanted.Accessed ?? wanted.Modified) is not null)
+            await client.AskAsync<Done>(head => new ChangeTimes(head, path, wanted.Accessed, wanted.Modified), default);
+        await parts.Nodes.LocateAsync(node, client);
+    }
+
+    /// <summary>`fuse_setattr_in`; null: it stays.</summary>
+    private sealed record Wanted(
+        ulong? Handle,
+        long? Size,
+        Instant? Accessed,
+        Instant? Modified,
+        uint? Mode,
+        uint? Uid,
+        uint? Gid
+    )
+    {
+        /// <summary>The years 1678 to 2262 fit into nanoseconds.</summary>
+        private const long MostSeconds = (long.MaxValue / 1_000_000_000) - 1;
+
+        public static Wanted Read(FuseRequest request)
+        {
+            var fields = (Fields)request.U64();
+            var handle = request.U64();
+            var size = (long)request.U64();
+            var accessed = (long)request.Skip(8).U64();
+            var modified = (long)request.U64();
+            return new Wanted(
+                If(Fields.Handle, handle),
+                If(Fields.Size, size),
+                If(Fields.Accessed, TimeOf(accessed, request.Skip(8).U32())),
+                If(Fields.Modified, TimeOf(modified, request.U32())),
+                If(Fields.Mode, request.Skip(4).U32() & Node.PermissionBits),
+                If(Fields.Uid, request.Skip(4).U32()),
+                If(Fields.Gid, request.U32())
+            );
+
+            T? If<T>(Fields field, T value)
+                where T : struct => fields.HasFlag(field) ? value : null;
+        }
+
+        public Entry Over(Entry entry)
+        {
+            var old = entry.Attributes;
+            var owner = new Api.Owner(Uid ?? old.Owner.Uid, Gid ?? old.Owner.Gid);
+            var times = old.Times with { Modified = Modified ?? old.Times.Modified };
+            return entry with
+            {
+                Attributes = new EntryAttributes(Mode ?? old.Mode, owner, times, old.Extended),
+                Accessed = Accessed ?? entry.Accessed,
+            };
+        }
+
+        private static Instant TimeOf(long seconds, uint nanoseconds) =>
+            new((Math.Clamp(seconds, -MostSeconds, MostSeconds) * 1_000_000_000) + nanoseconds);
+    }
+}

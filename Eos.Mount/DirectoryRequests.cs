@@ -1,0 +1,127 @@
+using System.Text;
+using Eos.Api;
+using Eos.Client;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>Listing directories. A listing holds about a page of entries, however large its directory is.</summary>
+internal sealed class DirectoryRequests(MountParts parts)
+{
+    /// <summary>`fuse_dirent` without its name.</summary>
+    private const int RowSize = 24;
+
+    private readonly Dictionary<ulong, OpenListing> _listings = [];
+    private ulong _lastId;
+
+    public async Task OpenAsync(FuseRequest request)
+    {
+        var client = parts.ClientOf(request);
+        await parts.Nodes.LocateAsync(parts.Nodes[request.Node], client, Rights.Read);
+        var id = ++_lastId;
+        if (request.Answer(new FuseAnswer().U64(id).U64(0)))
+            _listings[id] = new OpenListing(client);
+    }
+
+    public Task ReleaseAsync(FuseRequest request)
+    {
+        _listings.Remove(request.U64());
+        return Task.CompletedTask;
+    }
+
+    /// <summary>With the attributes of each entry, so that `ls -l` and `find` need no further requests.</summary>
+    public async Task ReadAsync(FuseRequest request)
+    {
+        var directory = parts.Nodes[request.Node];
+        var listing = _listings[request.U64()];
+        var offset = request.U64();
+        var room = request.U32();
+        await SeekAsync(directory, listing, offset);
+        if (request.IsAnswered)
+            return;
+
+        var answer = new FuseAnswer();
+        foreach (var row in listing.Rows)
+        {
+            var name = Encoding.UTF8.GetBytes(row.Entry.Name);
+            var padding = -name.Length & 7;
+            if (answer.Bytes.Length + FuseAnswer.EntrySize + RowSize + name.Length + padding > room)
+                break;
+
+            Describe(answer, directory, row);
+            answer.U64(Node.InodeOf(row.Entry)).U64(++offset).U32((uint)name.Length).U32(Node.TypeOf(row.Entry) >> 12);
+            answer.Add(name).Zeros(padding);
+        }
+
+        request.Answer(answer);
+    }
+
+    /// <summary>Of an entry that may have changed since its page came, the kernel gets only the name.</summary>
+    private void Describe(FuseAnswer answer, Node directory, Row row)
+    {
+        var life = parts.Options.Cache - TimeProvider.System.GetElapsedTime(row.Came);
+        if (row.AskedAt < parts.Nodes.NamesChangedAt || life <= TimeSpan.Zero)
+        {
+            answer.Zeros(FuseAnswer.EntrySize);
+            return;
+        }
+
+        var node = parts.Nodes.Add(directory, row.Entry.Name, row.Entry, row.AskedAt);
+        answer.Entry(node.Id, node.Attributes, life);
+    }
+
+    /// <summary>Makes the rows begin with that entry. They are empty at the end.</summary>
+    private async Task SeekAsync(Node directory, OpenListing listing, ulong offset)
+    {
+        if (offset == 0 || offset < listing.First || listing.After is null)
+        {
+            var above = directory.Names is [.., var named] ? named.Parent : directory;
+            listing.Rows = new([Dot(directory, "."), Dot(above, "..")]);
+            listing.First = 0;
+            listing.After = "";
+            listing.HasMore = true;
+        }
+
+        while (true)
+        {
+            for (; listing.First < offset && listing.Rows.Count > 0; listing.First++)
+                listing.Rows.Dequeue();
+            if (!listing.HasMore || listing.Rows.Count > 2)
+                return;
+            await FetchAsync(directory, listing);
+        }
+
+        static Row Dot(Node node, string name) => new(node.Stored with { Name = name }, AskedAt: -1, Came: 0);
+    }
+
+    private async Task FetchAsync(Node directory, OpenListing listing)
+    {
+        var askedAt = parts.Nodes.Tick();
+        var came = TimeProvider.System.GetTimestamp();
+        var page = await parts.Nodes.InAsync(directory, "", path =>
+            listing.Client.AskAsync<Listing>(head => new List(head, path, listing.After!, Long: true), default)
+        );
+        foreach (var entry in page.Entries.Where(entry => !HiddenNames.IsHidden(entry.Name)))
+            listing.Rows.Enqueue(new Row(entry, askedAt, came));
+        listing.HasMore = page.More && !page.Entries.IsEmpty;
+        listing.After = page.Entries.IsEmpty ? listing.After : page.Entries[^1].Name;
+    }
+
+    private sealed record Row(Entry Entry, long AskedAt, long Came);
+
+    private sealed class OpenListing(EosClient client)
+    {
+        public EosClient Client => client;
+
+        public Queue<Row> Rows { get; set; } = [];
+
+        /// <summary>How many entries lie before the rows.</summary>
+        public ulong First { get; set; }
+
+        /// <summary>The last name that has come; null: the listing has not begun.</summary>
+        public string? After { get; set; }
+
+        public bool HasMore { get; set; }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Unicode;
+using Eos.Kernel;
+
+namespace Eos.Mount;
+
+/// <summary>Extended attributes: `user.*` and `sys.*` of the instance, and `eos.*`, which say what a file is.</summary>
+internal sealed class ExtendedRequests(MountParts parts)
+{
+    /// <summary>The instance stores text. Other values are written in Base64 behind this, as EOS does.</summary>
+    private const string Encoded = "base64:";
+
+    private const uint OnlyNew = 1,
+        OnlyOld = 2;
+
+    /// <summary>ERANGE.</summary>
+    private const Errno BufferTooSmall = (Errno)34;
+
+    public async Task GetAsync(FuseRequest request)
+    {
+        var room = request.U32();
+        var key = request.Skip(4).Name();
+        var value = key.StartsWith("eos.", StringComparison.Ordinal)
+            ? await DescribeAsync(request, key)
+            : await FindAsync(request, key);
+        Answer(request, room, Decode(value ?? throw Missing(key)));
+    }
+
+    /// <summary>Only `user.*`: programs that copy attributes must not copy rules and locks.</summary>
+    public async Task ListAsync(FuseRequest request)
+    {
+        var keys = (await ReadAsync(request)).Keys.Where(key => key.StartsWith("user.", StringComparison.Ordinal));
+        Answer(request, request.U32(), Encoding.UTF8.GetBytes(string.Concat(keys.Select(key => key + '\0'))));
+    }
+
+    public async Task SetAsync(FuseRequest request)
+    {
+        var size = (int)request.U32();
+        var flags = request.U32();
+        var key = request.Name();
+        var value = Encode(request.Take(size).Span);
+        var path = await PathToChangeAsync(request, key);
+        if ((flags & OnlyOld) != 0 && await FindAsync(request, key) is null)
+            throw Missing(key);
+        await parts.ClientOf(request).SetAttributesAsync(path, [new(key, value)], (flags & OnlyNew) != 0);
+    }
+
+    public async Task RemoveAsync(FuseRequest request)
+    {
+        var key = request.Name();
+        await parts.ClientOf(request).RemoveAttributeAsync(await PathToChangeAsync(request, key), key);
+    }
+
+    private static bool IsStored(string key) =>
+        key.StartsWith("user.", StringComparison.Ordinal) || key.StartsWith("sys.", StringComparison.Ordinal);
+
+    private static EosException Missing(string key) => new(Errno.NoData, $"'{key}' is not set");
+
+    private static string Encode(ReadOnlySpan<byte> value) =>
+        Utf8.IsValid(value) && !value.Contains((byte)0) && !value.StartsWith(Encoding.UTF8.GetBytes(Encoded))
+            ? Encoding.UTF8.GetString(value)
+            : Encoded + Convert.ToBase64String(value);
+
+    private static byte[] Decode(string value) =>
+        value.StartsWith(Encoded, StringComparison.Ordinal) && Base64.IsValid(value.AsSpan(Encoded.Length))
+            ? Convert.FromBase64String(value[Encoded.Length..])
+            : Encoding.UTF8.GetBytes(value);
+
+    /// <param name="room">0: the caller asks how much it needs.</param>
+    private static void Answer(FuseRequest request, uint room, byte[] value)
+    {
+        if (room == 0)
+            request.Answer(new FuseAnswer().U32((uint)value.Length).U32(0));
+        else if (room < value.Length)
+            request.Refuse(BufferTooSmall);
+        else
+            request.Answer(value);
+    }
+
+    private Task<string> PathToChangeAsync(FuseRequest request, string key)
+    {
+        var node = parts.Nodes[request.Node];
+        return IsStored(key) && Node.TypeOf(node.Stored) != Node.LinkType
+            ? parts.Nodes.LocateAsync(node, parts.ClientOf(request))
+            : throw new EosException(Errno.NotSupported, $"'{key}' can't be stored");
+    }
+
+    private async Task<string?> FindAsync(FuseRequest request, string key) =>
+        IsStored(key) ? (await ReadAsync(request)).GetValueOrDefault(key) : null;
+
+    private async Task<IReadOnlyDictionary<string, string>> ReadAsync(FuseRequest request)
+    {
+        var node = parts.Nodes[request.Node];
+        if (node.IsRemoved || Node.TypeOf(node.Stored) == Node.LinkType)
+            return new Dictionary<string, string>();
+
+        var client = parts.ClientOf(request);
+        return await client.AttributesAsync(await parts.Nodes.LocateAsync(node, client));
+    }
+
+    private async Task<string?> DescribeAsync(FuseRequest request, string key)
+    {
+        var node = parts.Nodes[request.Node];
+        var path = await parts.Nodes.LocateAsync(node, parts.ClientOf(request));
+        return (key, node.IsDirectory) switch
+        {
+            ("eos.name", _) => path,
+            ("eos.btime", _) => node.Stored.Attributes.Times.Born.ToString(),
+            ("eos.tsize", true) => $"{node.Stored.Size}",
+            ("eos.checksum", false) => node.Stored.Checksum.Hex,
+            _ => null,
+        };
+    }
+}

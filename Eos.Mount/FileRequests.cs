@@ -1,0 +1,211 @@
+using System.Buffers;
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>What programs do with descriptors: open, read, write, sync, lock and close.</summary>
+internal sealed class FileRequests(MountParts parts, OpenFiles files)
+{
+    private const uint KeepsCache = 2,
+        IsOfPageCache = 1,
+        IsOfFlock = 1,
+        ReadLock = 0,
+        WriteLock = 1,
+        NoLock = 2;
+
+    /// <summary>How often an open begins again because others replace the file just then.</summary>
+    private const int MostReplacements = 10;
+
+    private static readonly TimeSpan LongestLockPause = TimeSpan.FromMilliseconds(250);
+
+    public Task OpenAsync(FuseRequest request) =>
+        OpenAsync(request, parts.Nodes[request.Node], (OpenFlags)request.U32(), new FuseAnswer(), isNew: false);
+
+    /// <param name="answer">Its beginning.</param>
+    /// <param name="isNew">The caller has just made the file.</param>
+    public async Task OpenAsync(FuseRequest request, Node node, OpenFlags flags, FuseAnswer answer, bool isNew)
+    {
+        var handle = files.Open(node, parts.ClientOf(request), flags);
+        handle.IsNew = isNew;
+        var isOpen = false;
+        try
+        {
+            using var turn = await handle.File.Turns.TakeAsync();
+            var keepsCache = !isNew && await CheckAsync(handle, flags);
+            if (flags.HasFlag(OpenFlags.Truncate) && !isNew && !request.IsAnswered)
+                handle.File.Truncate(handle.Client, 0);
+            isOpen = request.Answer(answer.U64(handle.Id).U32(keepsCache ? KeepsCache : 0).U32(0));
+        }
+        finally
+        {
+            if (!isOpen)
+                await files.CloseAsync(handle);
+        }
+    }
+
+    public async Task ReadAsync(FuseRequest request)
+    {
+        var handle = files[request.U64()];
+        var offset = (long)request.U64();
+        var size = (int)request.U32();
+        using var buffer = MemoryPool<byte>.Shared.Rent(size);
+        using var turn = await handle.File.Turns.TakeAsync();
+        var read = await handle.File.ReadAsync(handle.Reader, offset, buffer.Memory[..size]);
+        request.Answer(buffer.Memory.Span[..read]);
+    }
+
+    public async Task WriteAsync(FuseRequest request)
+    {
+        var handle = files[request.U64()];
+        var offset = (long)request.U64();
+        var size = (int)request.U32();
+        var isMapped = (request.U32() & IsOfPageCache) != 0;
+        var isAppend = ((OpenFlags)request.Skip(8).U32()).HasFlag(OpenFlags.Append) && !isMapped;
+        var file = handle.File;
+        using (await file.Turns.TakeAsync())
+        {
+            await files.MakeRoomAsync(file, size);
+            await file.WriteAsync(handle.Client, offset, request.Skip(4).Take(size), isAppend);
+            request.Answer(new FuseAnswer().U32((uint)size).U32(0));
+            if (!isAppend || file.End == offset + size)
+                return;
+        }
+
+        // the kernel knew an old length, and has put the bytes at the wrong place of its cache
+        await parts.Channel.ExpireBytesAsync(request.Node);
+    }
+
+    /// <summary>`close`, also of a copy of the descriptor.</summary>
+    public async Task FlushAsync(FuseRequest request)
+    {
+        var handle = files[request.U64()];
+        var owner = request.Skip(8).U64();
+        await handle.File.Locks.ReleaseAsync(held => held.Owner == owner && !held.Range.IsOfFlock);
+        if (handle.Writes)
+            await CommitAsync(handle);
+    }
+
+    public Task SyncAsync(FuseRequest request) => CommitAsync(files[request.U64()]);
+
+    public Task ReleaseAsync(FuseRequest request) => files.CloseAsync(files[request.U64()]);
+
+    public async Task GetLockAsync(FuseRequest request)
+    {
+        var (handle, wanted, _) = ReadLockOf(request);
+        var held = await handle.File.Locks.FindAgainstAsync(handle.Client, wanted);
+        var type = held?.Range.Kind switch
+        {
+            null => NoLock,
+            LockKind.Read => ReadLock,
+            _ => WriteLock,
+        };
+        var (_, first, last) = (held ?? wanted).Range;
+        request.Answer(new FuseAnswer().U64((ulong)first).U64((ulong)last).U32(type).U32(held?.Pid ?? 0));
+    }
+
+    public async Task SetLockAsync(FuseRequest request)
+    {
+        var (handle, wanted, isRelease) = ReadLockOf(request);
+        var locks = handle.File.Locks;
+        if (isRelease)
+        {
+            await locks.ReleaseAsync(wanted);
+            return;
+        }
+
+        for (
+            var pause = TimeSpan.FromMilliseconds(2);
+            !await locks.TryTakeAsync(handle.Client, wanted);
+            pause *= pause < LongestLockPause ? 1.5 : 1
+        )
+        {
+            if (request.Opcode == Opcode.SetLock)
+                throw new EosException(Errno.TryAgain, "it is locked");
+
+            // `flock` gives up the old lock first, or two who have shared one would wait for each other
+            if (wanted.Range.IsOfFlock)
+                await locks.ReleaseAsync(wanted);
+            await Task.Delay(pause);
+            if (request.IsInterrupted)
+                throw new EosException(Errno.Interrupted, "the caller has got a signal");
+        }
+
+        if (!request.Answer())
+            await locks.ReleaseAsync(wanted);
+    }
+
+    /// <summary>Asks the instance at each open, so that a program sees all that was closed before.</summary>
+    /// <returns>Whether the bytes that the kernel has are still good.</returns>
+    private async Task<bool> CheckAsync(Handle handle, OpenFlags flags)
+    {
+        var file = handle.File;
+        var node = file.Node;
+        if (node.IsRemoved)
+            return file.Users > 1 && file.HasAllBytes ? true : throw NodeTable.Gone();
+
+        var reads = !flags.HasFlag(OpenFlags.WriteOnly);
+        var needs = (reads ? Rights.Read : Rights.None) | (handle.Writes ? Rights.Write : Rights.None);
+
+        // after ESTALE the kernel looks the name up again, but only once
+        for (var tries = 1; ; tries++)
+        {
+            if (
+                node.Names.Count == 0
+                || !(
+                    await parts.Nodes.IsAtItsNameAsync(node, handle.Client, needs)
+                    || await parts.Nodes.TrySucceedAsync(node, handle.Client, needs)
+                )
+            )
+                throw NodeTable.Gone();
+
+            try
+            {
+                return await RefreshAsync(handle);
+            }
+            catch (EosException replaced) when (replaced.Why == Errno.Stale && tries < MostReplacements)
+            {
+                // the name is yet another file's
+            }
+        }
+    }
+
+    /// <inheritdoc cref="CheckAsync"/>
+    private async Task<bool> RefreshAsync(Handle handle)
+    {
+        var node = handle.File.Node;
+        if (Node.IsSameVersion(node.Cached, node.Stored))
+            return true;
+
+        if (!handle.Writes && handle.File.Changes is null)
+            await handle.File.BeginReadingAsync(handle.Reader);
+        parts.Channel.ExpireAttributes(node.Id);
+        node.Cached = node.Stored;
+        return false;
+    }
+
+    private static async Task CommitAsync(Handle handle)
+    {
+        using var turn = await handle.File.Turns.TakeAsync();
+        await handle.File.CommitAsync();
+    }
+
+    private (Handle Handle, LocalLock Lock, bool IsRelease) ReadLockOf(FuseRequest request)
+    {
+        var handle = files[request.U64()];
+        var owner = request.U64();
+        var first = (long)request.U64();
+        var last = (long)request.U64();
+        var type = request.U32();
+        var pid = request.U32();
+        var kind = ((request.U32() & IsOfFlock) != 0, type == WriteLock) switch
+        {
+            (false, false) => LockKind.Read,
+            (false, true) => LockKind.Write,
+            (true, false) => LockKind.Shared,
+            (true, true) => LockKind.Exclusive,
+        };
+        return (handle, new LocalLock(new RangeLock(kind, first, last), owner, handle.Id, pid), type == NoLock);
+    }
+}

@@ -1,0 +1,176 @@
+using Eos.Kernel;
+
+namespace Eos.Mount;
+
+/// <summary>Answers the requests of the kernel. It runs on one thread at a time, so nothing is locked.</summary>
+internal sealed class FileSystem
+{
+    /// <summary>
+    /// Of `FUSE_INIT`: locks of `fcntl`, O_TRUNC with the open, large writes, locks of `flock`, cached bytes expire
+    /// with the time of modification, listings with attributes, lookups in parallel, 256 pages, no set-ID bits to
+    /// clear. Reads are not asynchronous, so they come in order.
+    /// </summary>
+    private const uint Features =
+        (1 << 1) | (1 << 3) | (1 << 5) | (1 << 10) | (1 << 12) | (1 << 13) | (1 << 18) | (1 << 22) | (1 << 28);
+
+    private readonly MountParts _parts;
+    private readonly OpenFiles _files;
+    private readonly Dictionary<Opcode, Func<FuseRequest, Task>> _handlers;
+    private readonly Dictionary<ulong, FuseRequest> _running = [];
+    private readonly HashSet<Task> _work = [];
+    private bool _isEnding;
+
+    public FileSystem(MountParts parts)
+    {
+        _parts = parts;
+        _files = new OpenFiles(parts);
+        var opens = new FileRequests(parts, _files);
+        var names = new NameRequests(parts, _files, opens);
+        var attributes = new AttributeRequests(parts, _files);
+        var extended = new ExtendedRequests(parts);
+        var directories = new DirectoryRequests(parts);
+        _handlers = new()
+        {
+            [Opcode.Initialize] = InitializeAsync,
+            [Opcode.Lookup] = names.LookupAsync,
+            [Opcode.MakeDirectory] = names.MakeDirectoryAsync,
+            [Opcode.MakeNode] = names.MakeNodeAsync,
+            [Opcode.MakeSymbolicLink] = names.MakeSymbolicLinkAsync,
+            [Opcode.Link] = names.LinkAsync,
+            [Opcode.Create] = names.CreateAsync,
+            [Opcode.Unlink] = names.UnlinkAsync,
+            [Opcode.RemoveDirectory] = names.RemoveDirectoryAsync,
+            [Opcode.Rename] = names.RenameAsync,
+            [Opcode.RenameWithFlags] = names.RenameAsync,
+            [Opcode.GetAttributes] = attributes.GetAsync,
+            [Opcode.SetAttributes] = attributes.SetAsync,
+            [Opcode.Access] = attributes.AccessAsync,
+            [Opcode.ReadLink] = attributes.ReadLinkAsync,
+            [Opcode.StatFilesystem] = attributes.StatFilesystemAsync,
+            [Opcode.GetExtended] = extended.GetAsync,
+            [Opcode.ListExtended] = extended.ListAsync,
+            [Opcode.SetExtended] = extended.SetAsync,
+            [Opcode.RemoveExtended] = extended.RemoveAsync,
+            [Opcode.OpenDirectory] = directories.OpenAsync,
+            [Opcode.ReadDirectory] = directories.ReadAsync,
+            [Opcode.ReleaseDirectory] = directories.ReleaseAsync,
+            [Opcode.Open] = opens.OpenAsync,
+            [Opcode.Read] = opens.ReadAsync,
+            [Opcode.Write] = opens.WriteAsync,
+            [Opcode.Flush] = opens.FlushAsync,
+            [Opcode.Sync] = opens.SyncAsync,
+            [Opcode.Release] = opens.ReleaseAsync,
+            [Opcode.GetLock] = opens.GetLockAsync,
+            [Opcode.SetLock] = opens.SetLockAsync,
+            [Opcode.AwaitLock] = opens.SetLockAsync,
+        };
+    }
+
+    public void Take(FuseRequest request)
+    {
+        switch (request.Opcode)
+        {
+            case Opcode.Forget:
+                _parts.Nodes.Forget(request.Node, request.U64());
+                break;
+            case Opcode.ForgetMany:
+                for (var left = (uint)request.U64(); left > 0; left--)
+                    _parts.Nodes.Forget(request.U64(), request.U64());
+                break;
+            case Opcode.Interrupt:
+                _running.GetValueOrDefault(request.U64())?.IsInterrupted = true;
+                break;
+            default:
+                Track(ServeAsync(request));
+                return;
+        }
+
+        request.Dispose();
+    }
+
+    /// <summary>Time passes. A program that is killed does not wait for the instance; its request goes on.</summary>
+    public void Tick()
+    {
+        foreach (
+            var request in _running.Values.Where(one =>
+                one is { IsInterrupted: true, IsAnswered: false, IsCallerKilled: true }
+            )
+        )
+            request.Refuse(Errno.Interrupted);
+        foreach (var task in _files.Tend())
+            Track(task);
+    }
+
+    /// <summary>Refuses further requests, and stores what was written.</summary>
+    public async Task EndAsync()
+    {
+        _isEnding = true;
+        foreach (var request in _running.Values)
+            request.IsInterrupted = true;
+        await Task.WhenAll(_work);
+        await _files.CloseAllAsync();
+    }
+
+    private void Track(Task task)
+    {
+        if (task.IsCompleted)
+            return;
+
+        _work.Add(task);
+        _ = task.ContinueWith(_work.Remove, TaskScheduler.Current);
+    }
+
+    /// <summary>A handler that has not answered has succeeded.</summary>
+    private async Task ServeAsync(FuseRequest request)
+    {
+        _running[request.Number] = request;
+        try
+        {
+            if (_isEnding)
+                request.Refuse(Errno.InputOutput);
+            else if (_handlers.TryGetValue(request.Opcode, out var handle))
+                await handle(request);
+            else
+                request.Refuse(Errno.NotImplemented);
+            request.Answer();
+        }
+        catch (Exception failure)
+        {
+            var why = ErrnoOf(request.Opcode, failure);
+            var text = failure is EosException ? failure.Message : $"{failure}";
+            if (why == Errno.InputOutput || request.Opcode is Opcode.Flush or Opcode.Sync or Opcode.Write)
+                _parts.Log($"{request.Opcode} of process {request.Pid}: {text}");
+            request.Refuse(why);
+        }
+        finally
+        {
+            _running.Remove(request.Number);
+            request.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// The instance says EPERM where POSIX says EACCES, but for changes of what an entry is. After ENOSYS the kernel
+    /// would never ask again.
+    /// </summary>
+    private static Errno ErrnoOf(Opcode opcode, Exception failure) =>
+        failure switch
+        {
+            EosException { Why: Errno.NotPermitted } when opcode is not (Opcode.SetAttributes or Opcode.Link) =>
+                Errno.AccessDenied,
+            EosException { Why: Errno.NotImplemented or Errno.None } => Errno.InputOutput,
+            EosException refusal => refusal.Why,
+            IOException { HResult: (int)Errno.NoSpace or (int)Errno.QuotaExceeded } => Errno.NoSpace,
+            _ => Errno.InputOutput,
+        };
+
+    /// <summary>Agrees on version 7.33 of the protocol, and on its features.</summary>
+    private static Task InitializeAsync(FuseRequest request)
+    {
+        const uint backgroundRequests = 64 | (48 << 16);
+        var readAhead = request.Skip(8).U32();
+        var answer = new FuseAnswer().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
+        request.Answer(answer.U32(backgroundRequests).U32(FuseChannel.MostWritten).U32(1).U32(256).Zeros(32));
+        return Task.CompletedTask;
+    }
+}

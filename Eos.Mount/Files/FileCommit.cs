@@ -1,0 +1,205 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>
+/// Stores the changes of a file: as an upload if none of its old bytes stay, else as an update in place. Both can be
+/// repeated, so a server that fails costs only time.
+/// </summary>
+internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
+{
+    private const int PieceSize = 1 << 20;
+
+    /// <summary>An upload sends its holes as zeros. Larger ones are made by an update behind it.</summary>
+    private const long MostZeros = 16 << 20;
+
+    private readonly EosClient _client = changes.Writer;
+    private readonly Retries _retries = new(changes.Writer);
+
+    /// <summary>Of an upload that takes the place of the file as it is known here, and of no other.</summary>
+    public static PutOptions OptionsFor(Node node, long length, Instant modified) =>
+        new((ulong)length)
+        {
+            Replaces = new FileId(node.Stored.Id),
+            Continues = true,
+            Query = NoOptions.Add(ModifiedOption, modified.ToString()),
+        };
+
+    /// <summary>Returns when the instance has the changes on stable storage.</summary>
+    public async Task RunAsync()
+    {
+        var path = NodeTable.PathOf(node) ?? await table.LocateAsync(node, _client);
+        while (true)
+        {
+            try
+            {
+                await TryAsync(path);
+                return;
+            }
+            catch (Exception failure) when (failure is EosException or TransferFault)
+            {
+                await _retries.AfterAsync(failure);
+                path = await table.LocateAsync(node, _client);
+            }
+        }
+    }
+
+    private async Task TryAsync(string path)
+    {
+        var hasNoBytes = node.Stored is { Size: 0, Replicas: 0 };
+        if (changes.Kept != 0 && !hasNoBytes)
+        {
+            await UpdateAsync(path);
+            return;
+        }
+
+        var start = changes.AreAppends ? changes.Written.All[0].Start : 0;
+        var length = changes.LengthOver(0) - start;
+        if (length - changes.Written.Bytes <= MostZeros)
+        {
+            await UploadAsync(path, start, length);
+            return;
+        }
+
+        await UploadAsync(path, 0, 0);
+        await UpdateAsync(path);
+    }
+
+    private async Task UploadAsync(string path, long start, long length)
+    {
+        var options = OptionsFor(node, length, changes.Modified);
+        var redirect = await _client.OpenWriteAsync(path, options, _retries.Avoided);
+        node.Successor = redirect.File;
+        await SendAsync(
+            0,
+            to => CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
+            body => _client.DataPorts.PutAsync(redirect, body, (ulong)length, null, default)
+        );
+        var origin = new FileId(Node.FileInodeOf(node.Stored));
+        Note(node.Stored with { Id = redirect.File.Value, Origin = origin, Size = (ulong)length, Replicas = 1 });
+    }
+
+    private async Task UpdateAsync(string path)
+    {
+        // after this open, no earlier try can be committed any more
+        var redirect = await _client.AskAsync<Redirect>(
+            head => new OpenUpdate(head, path) { Modified = changes.Modified },
+            default
+        );
+        if (redirect.File.Value != node.Stored.Id)
+            throw NodeTable.Gone();
+        if (
+            changes is { AreAppends: true, DoubtedAt: { } doubted }
+            && await HasAppendsAtAsync(doubted, path, redirect.Size)
+        )
+        {
+            Note(node.Stored with { Size = redirect.Size });
+            return;
+        }
+
+        var shift = changes.AreAppends ? (long)redirect.Size - changes.Written.All[0].Start : 0;
+        var length = changes.AreAppends ? changes.Written.End + shift : changes.LengthOver(redirect.Size);
+        await SendAsync((long)redirect.Size, WriteAsync, body => _client.DataPorts.PatchAsync(redirect, body, default));
+        Note(node.Stored with { Size = (ulong)length });
+
+        async Task WriteAsync(Stream to)
+        {
+            if (changes.Kept is { } kept && kept < (long)redirect.Size)
+                await UpdateFrames.WriteLengthAsync(to, kept, default);
+            foreach (var (start, end) in changes.Written.All)
+                await CopyAsync(start, end, (offset, piece) =>
+                    UpdateFrames.WriteAsync(to, offset + shift, piece, default)
+                );
+            if (changes.Kept is not null)
+                await UpdateFrames.WriteLengthAsync(to, length, default);
+        }
+    }
+
+    /// <summary>Appends must not be made twice: looks whether those whose answer was lost are in the file.</summary>
+    private async Task<bool> HasAppendsAtAsync(long offset, string path, ulong size)
+    {
+        var (start, end) = changes.Written.All[0];
+        if (offset + end - start > (long)size)
+            return false;
+
+        var areThere = true;
+        await CopyAsync(start, end, async (at, piece) =>
+        {
+            var first = offset + at - start;
+            var stored = new MemoryStream();
+            if (areThere)
+                await _client.GetAsync(path, stored, new ByteRange(first, first + piece.Length - 1));
+            areThere = piece.Span.SequenceEqual(stored.GetBuffer().AsSpan(0, (int)stored.Length));
+        });
+        return areThere;
+    }
+
+    /// <param name="end">Where the file ends before the transfer.</param>
+    private async Task SendAsync(long end, Func<Stream, Task> write, Func<Stream, Task> send)
+    {
+        var pipe = new Pipe(
+            new PipeOptions(
+                pauseWriterThreshold: PieceSize,
+                resumeWriterThreshold: PieceSize / 2,
+                minimumSegmentSize: 64 << 10
+            )
+        );
+        var writing = WriteAllAsync();
+        changes.DoubtedAt = end;
+        try
+        {
+            await send(pipe.Reader.AsStream(leaveOpen: true));
+        }
+        catch (TransferFault refused) when (refused.Why is Errno.Busy or Errno.Stale)
+        {
+            changes.DoubtedAt = null;
+            throw;
+        }
+        finally
+        {
+            await pipe.Reader.CompleteAsync();
+            await writing;
+        }
+
+        async Task WriteAllAsync()
+        {
+            try
+            {
+                await write(pipe.Writer.AsStream(leaveOpen: true));
+                await pipe.Writer.CompleteAsync();
+            }
+            catch (IOException unreadable)
+            {
+                await pipe.Writer.CompleteAsync(unreadable); // the transfer breaks off, and nothing is committed
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Hands on a range of the changes piece by piece, with zeros where nothing was written.</summary>
+    private async Task CopyAsync(long start, long end, Func<long, ReadOnlyMemory<byte>, ValueTask> take)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(PieceSize);
+        for (var at = start; at < end; at += PieceSize)
+        {
+            var piece = buffer.AsMemory(0, (int)Math.Min(PieceSize, end - at));
+            piece.Span.Clear();
+            changes.Overlay(at, piece.Span);
+            await take(at, piece);
+        }
+
+        ArrayPool<byte>.Shared.Return(buffer);
+    }
+
+    /// <summary>What the instance has now, until it is asked again.</summary>
+    private void Note(Entry stored)
+    {
+        var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };
+        table.Learn(node, stored with { Attributes = attributes }, table.Tick());
+    }
+}

@@ -1,0 +1,235 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>A lock of a program on this machine.</summary>
+/// <param name="Owner">The kernel's number for the process, or for the open file.</param>
+/// <param name="Handle">The descriptor by which it was taken.</param>
+internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uint Pid);
+
+/// <summary>
+/// The locks on one open file. The mount decides between its own programs, and claims all their locks together from
+/// the instance. Changes are committed before a lock ends, and cached bytes are checked when one begins.
+/// </summary>
+internal sealed class FileLocks(OpenFile file, MountParts parts)
+{
+    private readonly Turns _changes = new();
+
+    /// <summary>Claims go one at a time, so that no renewal undoes a change.</summary>
+    private readonly Turns _claims = new();
+
+    private ImmutableList<LocalLock> _held = [];
+    private ImmutableArray<RangeLock> _claimed = [];
+    private Instant _claimedAt;
+    private EosClient? _holder;
+    private bool _areLost;
+
+    public bool NeedRenewal => _claims.IsFree && IsOld;
+
+    private bool IsOld => !_claimed.IsEmpty && SystemClock.Instance.Now - _claimedAt > LockClaim.Life / 3;
+
+    /// <summary>A lock that keeps this one from being taken; null: none.</summary>
+    public async Task<LocalLock?> FindAgainstAsync(EosClient client, LocalLock wanted)
+    {
+        if (FindLocalAgainst(wanted) is { } local)
+            return local;
+        if (file.Node.IsRemoved)
+            return null;
+
+        var path = await parts.Nodes.LocateAsync(file.Node, client);
+        var others = await client.AskAsync<Locks>(head => new ReadLocks(head, path, parts.Mount), default);
+        return others.Held.FirstOrDefault(wanted.Range.Excludes) is { } range ? new LocalLock(range, 0, 0, 0) : null;
+    }
+
+    /// <summary>False: somebody has a lock against it.</summary>
+    public async Task<bool> TryTakeAsync(EosClient client, LocalLock wanted)
+    {
+        using var turn = await _changes.TakeAsync();
+        RefuseIfLost();
+        if (FindLocalAgainst(wanted) is not null)
+            return false;
+
+        var next = Without(wanted).Add(wanted);
+        if (wanted.Range.Kind is LockKind.Read or LockKind.Shared || _held.IsEmpty)
+            await CommitAsync();
+        try
+        {
+            _holder = client;
+            await ClaimAsync(next);
+        }
+        catch (EosException taken) when (taken.Why == Errno.TryAgain)
+        {
+            return false;
+        }
+
+        _held = next;
+        await RefreshAsync(client);
+        return true;
+    }
+
+    /// <summary>Ends the owner's locks in that range. They end also when the commit fails.</summary>
+    public Task ReleaseAsync(LocalLock range) => ReleaseAsync(() => Without(range));
+
+    public Task ReleaseAsync(Predicate<LocalLock> ends) => ReleaseAsync(() => _held.RemoveAll(ends));
+
+    /// <summary>Renews locks that are old. EIO: another mount may have had the file meanwhile.</summary>
+    public async Task ConfirmAsync()
+    {
+        if (IsOld)
+        {
+            using var turn = await _claims.TakeAsync();
+            if (IsOld)
+                await SendAsync(_claimed);
+        }
+
+        RefuseIfLost();
+    }
+
+    public void RefuseIfLost()
+    {
+        if (_areLost)
+            throw new EosException(
+                Errno.InputOutput,
+                "its locks were not renewed in time, so it takes no changes until it is closed"
+            );
+    }
+
+    private async Task ReleaseAsync(Func<ImmutableList<LocalLock>> rest)
+    {
+        if (_held.IsEmpty && _changes.IsFree)
+            return;
+
+        using var turn = await _changes.TakeAsync();
+        var next = rest();
+        if (next.SequenceEqual(_held))
+            return;
+
+        try
+        {
+            await CommitAsync();
+        }
+        finally
+        {
+            _held = next;
+            await ClaimAsync(next);
+        }
+    }
+
+    private async Task CommitAsync()
+    {
+        using var turn = await file.Turns.TakeAsync();
+        await file.CommitAsync();
+    }
+
+    private async Task RefreshAsync(EosClient client)
+    {
+        var node = file.Node;
+        if (node.IsRemoved || await TryLocateAsync(client) is null || Node.IsSameVersion(node.Cached, node.Stored))
+            return;
+
+        node.Cached = node.Stored;
+        await parts.Channel.ExpireBytesAsync(node.Id);
+    }
+
+    private async Task ClaimAsync(ImmutableList<LocalLock> locks)
+    {
+        using var turn = await _claims.TakeAsync();
+        var ranges = locks.Select(one => one.Range).Distinct().ToImmutableArray();
+        if (_areLost || ranges.SequenceEqual(_claimed))
+            return;
+
+        var isRelease = ranges.IsEmpty;
+        try
+        {
+            await SendAsync(ranges);
+        }
+        finally
+        {
+            if (isRelease)
+                _claimed = []; // if the instance has not heard it, they expire
+        }
+
+        RefuseIfLost();
+    }
+
+    /// <summary>Of a file that is gone no other mount can take a lock, so there is nothing to claim.</summary>
+    private async Task SendAsync(ImmutableArray<RangeLock> ranges)
+    {
+        var claim = new LockClaim(parts.Mount, ranges, IsRenewal: !_claimed.IsEmpty && !ranges.IsEmpty);
+        var sentAt = SystemClock.Instance.Now;
+        var path = file.Node.IsRemoved ? null : NodeTable.PathOf(file.Node) ?? await TryLocateAsync(_holder!);
+        var retries = new Retries(_holder!);
+        while (path is not null)
+        {
+            try
+            {
+                await _holder!.AskAsync<Done>(
+                    head => new HoldLocks(head, path, Node.FileInodeOf(file.Node.Stored), claim),
+                    default
+                );
+                break;
+            }
+            catch (EosException moved) when (moved.Why is Errno.Stale or Errno.NoEntry or Errno.NotADirectory)
+            {
+                await retries.AfterAsync(moved);
+                path = await TryLocateAsync(_holder!);
+            }
+            catch (EosException late) when (late.Why == Errno.TimedOut)
+            {
+                _areLost = true;
+                _claimed = [];
+                return;
+            }
+        }
+
+        _claimed = ranges;
+        _claimedAt = sentAt;
+    }
+
+    private async Task<string?> TryLocateAsync(EosClient client)
+    {
+        try
+        {
+            return await parts.Nodes.LocateAsync(file.Node, client);
+        }
+        catch (EosException gone) when (gone.Why == Errno.Stale)
+        {
+            return null;
+        }
+    }
+
+    private LocalLock? FindLocalAgainst(LocalLock wanted) =>
+        _held.Find(held => held.Owner != wanted.Owner && held.Range.Excludes(wanted.Range));
+
+    /// <summary>The locks, but for what this owner has in this range.</summary>
+    private ImmutableList<LocalLock> Without(LocalLock cut)
+    {
+        return
+        [
+            .. _held.SelectMany(held =>
+                held.Owner == cut.Owner && held.Range.Overlaps(cut.Range) ? Beside(held) : [held]
+            ),
+        ];
+
+        IEnumerable<LocalLock> Beside(LocalLock held)
+        {
+            var before = held.Range with { Last = cut.Range.First - 1 };
+            var behind = held.Range with { First = cut.Range.Last + 1 };
+            if (held.Range.First < cut.Range.First)
+                yield return held with
+                {
+                    Range = before,
+                };
+            if (held.Range.Last > cut.Range.Last)
+                yield return held with
+                {
+                    Range = behind,
+                };
+        }
+    }
+}

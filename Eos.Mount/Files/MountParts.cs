@@ -1,0 +1,49 @@
+using System.Security.Cryptography;
+using Eos.Client;
+
+namespace Eos.Mount;
+
+/// <summary>How a mount is wanted.</summary>
+/// <param name="Folder">Where on this machine.</param>
+internal sealed record MountOptions(string Folder)
+{
+    /// <summary>The directory of the instance that shows there.</summary>
+    public string Path { get; init; } = "/eos";
+
+    /// <summary>Other users may enter, and act as themselves.</summary>
+    public bool AllowsOthers { get; init; }
+
+    /// <summary>The kernel judges by the mode bits of each file, before the instance judges by its rules.</summary>
+    public bool ChecksModes { get; init; }
+
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>How long the kernel believes names and attributes.</summary>
+    public TimeSpan Cache { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The local folder for bytes that are not committed.</summary>
+    public string Spool { get; init; } = "/var/tmp";
+}
+
+/// <summary>What all requests of one mount work with.</summary>
+/// <param name="Client">Of the user who has mounted.</param>
+/// <param name="Log">Takes a line about a failure.</param>
+internal sealed record MountParts(
+    MountOptions Options,
+    EosClient Client,
+    FuseChannel Channel,
+    NodeTable Nodes,
+    Action<string> Log
+)
+{
+    private readonly (uint Uid, uint Gid) _mounter = (Libc.Uid, Libc.Gid);
+
+    /// <summary>By which the instance tells this mount's locks from those of others.</summary>
+    public ulong Mount { get; } = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
+
+    /// <summary>Another user acts in his own role, which the instance grants only to a sudoer's mount.</summary>
+    public EosClient ClientOf(FuseRequest request) =>
+        !Options.AllowsOthers || (request.Uid, request.Gid) == _mounter
+            ? Client
+            : Client.As(Client.Claim with { RoleUid = request.Uid, RoleGid = request.Gid });
+}

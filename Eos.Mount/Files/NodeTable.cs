@@ -1,0 +1,290 @@
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>The nodes that the kernel knows, their names, and where they are in the instance.</summary>
+internal sealed class NodeTable
+{
+    private const ulong TopId = 1;
+
+    /// <summary>Deeper than a path can be. Renames elsewhere can make a circle of the names known here.</summary>
+    private const int MostDepth = 2048;
+
+    private readonly Dictionary<ulong, Node> _byId = [];
+    private readonly Dictionary<ulong, Node> _byInode = [];
+    private readonly Dictionary<(Node Parent, string Name), Node> _byName = [];
+    private readonly HashSet<Task> _renames = [];
+    private ulong _lastId = TopId;
+    private long _ticks;
+
+    public NodeTable(Status top) => _byId[TopId] = new Node(TopId, top.Entry) { Place = top.Path };
+
+    /// <summary>The tick at which this mount has last removed or renamed a name.</summary>
+    public long NamesChangedAt { get; private set; }
+
+    public bool IsRenaming => _renames.Count > 0;
+
+    public Node this[ulong id] => _byId.GetValueOrDefault(id) ?? throw Gone();
+
+    public static EosException Gone() => new(Errno.Stale, "the file was removed or replaced");
+
+    public static Task<Status> LookAsync(EosClient client, string path, Rights needs = Rights.None) =>
+        client.AskAsync<Status>(head => new Look(head, path, needs), default);
+
+    /// <summary>A number that orders questions and changes, so that no late answer undoes a newer one.</summary>
+    public long Tick() => ++_ticks;
+
+    public Node? Find(Node parent, string name) => _byName.GetValueOrDefault((parent, name));
+
+    /// <summary>The kernel is about to be told that this name has that entry.</summary>
+    public Node Add(Node parent, string name, Entry entry, long askedAt)
+    {
+        if (!_byInode.TryGetValue(Node.InodeOf(entry), out var node))
+        {
+            node = new Node(++_lastId, entry);
+            _byId[node.Id] = node;
+            _byInode[Node.InodeOf(entry)] = node;
+        }
+
+        node.Lookups++;
+        node.IsRemoved = false; // it has come back from the recycle bin
+        Learn(node, entry, askedAt);
+        Name(node, parent, name);
+        return node;
+    }
+
+    public void Forget(ulong id, ulong lookups)
+    {
+        if (id == TopId || !_byId.TryGetValue(id, out var node) || (node.Lookups -= lookups) > 0)
+            return;
+
+        _byId.Remove(id);
+        Unlist(node);
+        foreach (var name in node.Names)
+            _byName.Remove(name);
+    }
+
+    /// <summary>Takes what the instance has said, unless something newer is known.</summary>
+    public void Learn(Node node, Entry entry, long askedAt)
+    {
+        if (askedAt < node.AskedAt)
+            return;
+
+        if (Node.InodeOf(entry) != Node.InodeOf(node.Stored) && Unlist(node))
+            _byInode[Node.InodeOf(entry)] = node;
+        node.Stored = entry;
+        node.AskedAt = askedAt;
+    }
+
+    /// <summary>This mount has removed the name, or put something else there.</summary>
+    public void Remove(Node parent, string name)
+    {
+        NamesChangedAt = Tick();
+        if (!_byName.Remove((parent, name), out var node))
+            return;
+
+        node.Names.Remove((parent, name));
+        node.Place = null;
+        node.IsRemoved = node.IsDirectory || node.Stored.OtherLinks == 0;
+        if (!node.IsRemoved)
+            Learn(node, node.Stored with { OtherLinks = node.Stored.OtherLinks - 1 }, Tick());
+    }
+
+    /// <summary>Moves the name when the instance has. Until then, paths through it may be wrong.</summary>
+    public async Task RenameAsync(Task rename, (Node Parent, string Name) from, (Node Parent, string Name) to)
+    {
+        var ended = new TaskCompletionSource();
+        _renames.Add(ended.Task);
+        try
+        {
+            var moved = Find(from.Parent, from.Name);
+            var replaced = Find(to.Parent, to.Name);
+            await rename;
+            if (replaced != moved)
+                Remove(to.Parent, to.Name);
+            if (_byName.Remove(from, out var named))
+                named.Names.Remove(from);
+            if (moved is not null)
+                Name(moved, to.Parent, to.Name);
+            NamesChangedAt = Tick();
+        }
+        finally
+        {
+            _renames.Remove(ended.Task);
+            ended.SetResult();
+        }
+    }
+
+    /// <summary>Null: it has no name that is known here.</summary>
+    public static string? PathOf(Node node)
+    {
+        var names = new Stack<string>();
+        for (; node.Place is null; node = node.Names[^1].Parent)
+        {
+            if (node.Names.Count == 0 || names.Count > MostDepth)
+                return null;
+            names.Push(node.Names[^1].Name);
+        }
+
+        return names.Count == 0 ? node.Place : Join(node.Place, string.Join('/', names));
+    }
+
+    public static string Join(string directory, string name) => $"{directory.TrimEnd('/')}/{name}";
+
+    /// <summary>Asks about a name in a directory; again if this mount has just renamed something above it.</summary>
+    public async Task<T> InAsync<T>(Node directory, string name, Func<string, Task<T>> ask)
+    {
+        while (true)
+        {
+            var path = PathOf(directory) ?? throw new EosException(Errno.NoEntry, "the directory was removed");
+            try
+            {
+                return await ask(Join(path, name));
+            }
+            catch (EosException missing) when (missing.Why == Errno.NoEntry)
+            {
+                await Task.WhenAll(_renames);
+                if (PathOf(directory) == path)
+                    throw;
+            }
+        }
+    }
+
+    /// <summary>Learns how the node is now, by its name alone. False: the name is another's, or nobody's.</summary>
+    public async Task<bool> IsAtItsNameAsync(Node node, EosClient client, Rights needs = Rights.None)
+    {
+        while (PathOf(node) is { } path)
+        {
+            if (await TryAsync(node, client, path, needs) is not null)
+                return true;
+
+            await Task.WhenAll(_renames);
+            if (PathOf(node) == path)
+                break;
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Lets a node that nobody uses stand for the file that has taken its name, if the kernel would judge both alike.
+    /// </summary>
+    public async Task<bool> TrySucceedAsync(Node node, EosClient client, Rights needs)
+    {
+        var askedAt = Tick();
+        if (
+            node.Names.Count != 1
+            || PathOf(node) is not { } path
+            || await FindAsync(client, path, needs) is not { Entry: var entry }
+        )
+            return false;
+
+        var now = entry.Attributes;
+        var before = node.Stored.Attributes;
+        var isAlike = Node.TypeOf(entry) == Node.FileType && now.Mode == before.Mode && now.Owner == before.Owner;
+        var isUnused = node.Open?.Users == 1 && _byInode.GetValueOrDefault(Node.InodeOf(entry))?.Open is null;
+        if (!isAlike || !isUnused || entry.OtherLinks > 0)
+            return false;
+
+        node.Successor = null;
+        Learn(node, entry, askedAt);
+        return node.Stored == entry;
+    }
+
+    /// <summary>Whether the node still has this name. If not, that is forgotten.</summary>
+    public async Task<bool> HasNameAsync(Node node, Node parent, string name, EosClient client)
+    {
+        if (Find(parent, name) != node)
+            return false;
+
+        Name(node, parent, name);
+        if (await IsAtItsNameAsync(node, client))
+            return true;
+
+        if (node.Names.Remove((parent, name)))
+            _byName.Remove((parent, name));
+        return false;
+    }
+
+    /// <summary>Learns how and where the node is now, also after a rename elsewhere. ESTALE: it is gone.</summary>
+    /// <returns>Its path.</returns>
+    public async Task<string> LocateAsync(Node node, EosClient client, Rights needs = Rights.None)
+    {
+        if (node.IsRemoved)
+            throw Gone();
+        if (await IsAtItsNameAsync(node, client, needs) && PathOf(node) is { } named)
+            return named;
+
+        var kind = node.IsDirectory ? "cid" : "fid";
+        foreach (var number in (ulong[])[node.Successor?.Value ?? node.Stored.Id, node.Stored.Id])
+        {
+            if (await TryAsync(node, client, $"{kind}:{number}", needs) is not { } path)
+                continue;
+
+            // its own rename may have ended meanwhile
+            if (path != PathOf(node))
+            {
+                DropNames(node);
+                node.Place = path;
+            }
+
+            return path;
+        }
+
+        throw Gone();
+    }
+
+    /// <returns>The real path; null: the node is not there.</returns>
+    private async Task<string?> TryAsync(Node node, EosClient client, string path, Rights needs)
+    {
+        var askedAt = Tick();
+        if (await FindAsync(client, path, needs) is not { } found)
+            return null;
+
+        var isSame = Node.InodeOf(found.Entry) == Node.InodeOf(node.Stored);
+        if (!isSame && !(found.Entry.Kind == EntryKind.File && found.Entry.Id == node.Successor?.Value))
+            return null;
+
+        Learn(node, found.Entry, askedAt);
+        return found.Path;
+    }
+
+    /// <returns>Null: nothing is there, or the instance finds nothing by its number.</returns>
+    private static async Task<Status?> FindAsync(EosClient client, string path, Rights needs)
+    {
+        try
+        {
+            return await LookAsync(client, path, needs);
+        }
+        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.NotSupported)
+        {
+            return null;
+        }
+    }
+
+    private void Name(Node node, Node parent, string name)
+    {
+        if (_byName.Remove((parent, name), out var before))
+            before.Names.Remove((parent, name));
+        if (node.IsDirectory || node.Stored.OtherLinks == 0)
+            DropNames(node);
+
+        node.Names.Add((parent, name));
+        node.Place = null;
+        if (_byId.ContainsKey(node.Id))
+            _byName[(parent, name)] = node;
+    }
+
+    private void DropNames(Node node)
+    {
+        foreach (var name in node.Names.Where(name => Find(name.Parent, name.Name) == node))
+            _byName.Remove(name);
+        node.Names.Clear();
+    }
+
+    private bool Unlist(Node node) =>
+        _byInode.GetValueOrDefault(Node.InodeOf(node.Stored)) == node && _byInode.Remove(Node.InodeOf(node.Stored));
+}

@@ -1,0 +1,193 @@
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Mount;
+
+/// <summary>
+/// The bytes of a file that programs have open: those of the instance, and over them the changes that are not
+/// committed. All descriptors of one mount share it. Its methods are called in a turn of <see cref="Turns"/>.
+/// </summary>
+internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
+{
+    /// <summary>An open file up to this size is copied here before this mount removes it.</summary>
+    private const ulong MostCopied = 1 << 30;
+
+    private const int PieceSize = 1 << 20;
+
+    /// <summary>The stored bytes of a file that was removed.</summary>
+    private Spool? _remains;
+
+    public Node Node => node;
+
+    public Turns Turns { get; } = new();
+
+    public FileLocks Locks => field ??= new FileLocks(this, parts);
+
+    /// <summary>Descriptors, and requests that use it without one.</summary>
+    public int Users { get; set; }
+
+    /// <summary>Those of the descriptors that may read.</summary>
+    public List<StoredReader> Readers { get; } = [];
+
+    /// <summary>Null: all is committed.</summary>
+    public Changes? Changes { get; private set; }
+
+    /// <summary>It needs nothing of the instance.</summary>
+    public bool HasAllBytes => _remains is not null || node.Stored.Size == 0 || Changes?.Kept == 0;
+
+    public long Length => Changes?.LengthOver(node.Stored.Size) ?? (long)node.Stored.Size;
+
+    /// <summary>Where the next append goes.</summary>
+    public long End => Changes is { AreAppends: true, Written.End: > 0 and var end } ? end : Length;
+
+    /// <returns>How many bytes; less than wanted only at the end.</returns>
+    public async Task<int> ReadAsync(StoredReader reader, long offset, Memory<byte> into)
+    {
+        var count = 0;
+        await RepeatAsync(reader.Client, async retries =>
+        {
+            count = (int)Math.Clamp(Length - offset, 0, into.Length);
+            var kept = Math.Min((long)node.Stored.Size, Changes?.Kept ?? long.MaxValue);
+            var stored = (int)Math.Clamp(kept - offset, 0, count);
+            var isOverwritten =
+                Changes?.Written.Within(offset, offset + stored).FirstOrDefault() == (offset, offset + stored);
+            into.Span[stored..count].Clear();
+            if (_remains is not null && node.IsRemoved)
+                _remains.Read(offset, into.Span[..stored]);
+            else if (stored > 0 && !isOverwritten)
+                await reader.ReadAsync(offset, into[..stored], retries);
+        });
+        Changes?.Overlay(offset, into.Span[..count]);
+        return count;
+    }
+
+    /// <summary>Begins the download, so that the reader gets this version though it is replaced soon.</summary>
+    public Task BeginReadingAsync(StoredReader reader) =>
+        RepeatAsync(reader.Client, retries => node.Stored.Size > 0 ? reader.BeginAsync(retries) : Task.CompletedTask);
+
+    public async Task WriteAsync(EosClient writer, long offset, ReadOnlyMemory<byte> bytes, bool isAppend)
+    {
+        // more appends would make those that may be in the file already look different
+        if (Changes is { AreAppends: true, DoubtedAt: not null })
+            await CommitAsync();
+        ChangesOf(writer).Write(isAppend ? End : offset, bytes.Span, isAppend);
+    }
+
+    public void Truncate(EosClient writer, long length) => ChangesOf(writer).Truncate(length);
+
+    /// <summary>Returns when the instance has all changes. After a failure they stay, and can be tried again.</summary>
+    public async Task CommitAsync()
+    {
+        if (Changes is not { } changes || node.IsRemoved)
+            return;
+
+        changes.WaitingSince = SystemClock.Instance.Now;
+        if (changes is { Kept: null, Written.Bytes: 0 }) // its one write has failed
+        {
+            DropChanges();
+            return;
+        }
+
+        await Locks.ConfirmAsync();
+        await new FileCommit(node, parts.Nodes, changes).RunAsync();
+        DropChanges();
+        try
+        {
+            await parts.Nodes.LocateAsync(node, changes.Writer);
+        }
+        catch (EosException)
+        {
+            // the changes are stored, whatever has become of the file since
+        }
+
+        parts.Channel.ExpireAttributes(node.Id);
+    }
+
+    /// <summary>Gives a new file that has stayed empty its replicas: other protocols read no file without.</summary>
+    public async Task PlaceEmptyAsync(EosClient client)
+    {
+        if (Changes is not null || node is not { IsRemoved: false, Stored: { Size: 0, Replicas: 0 } })
+            return;
+
+        var path = await parts.Nodes.LocateAsync(node, client);
+        if (node.Stored.Replicas > 0)
+            return;
+
+        var options = FileCommit.OptionsFor(node, 0, node.Stored.Attributes.Times.Modified);
+        node.Successor = (await client.PutAsync(path, Stream.Null, options)).File;
+        await parts.Nodes.LocateAsync(node, client);
+    }
+
+    /// <summary>Copies the stored bytes here, so that programs can go on when the last name is removed.</summary>
+    public async Task KeepBytesAsync()
+    {
+        _remains?.Dispose();
+        _remains = null;
+        if (Readers is not [var first, ..] || node.Stored.Size is 0 or > MostCopied || Changes?.Kept == 0)
+            return;
+
+        using var reader = new StoredReader(node, first.Client);
+        var buffer = new byte[Math.Min(PieceSize, node.Stored.Size)];
+        var copy = new Spool(parts.Options.Spool);
+        try
+        {
+            var length = 0;
+            for (var at = 0L; at < (long)node.Stored.Size; at += length)
+            {
+                await RepeatAsync(reader.Client, retries =>
+                {
+                    length = (int)Math.Clamp((long)node.Stored.Size - at, 0, buffer.Length);
+                    return reader.ReadAsync(at, buffer.AsMemory(0, length), retries);
+                });
+                copy.Write(at, buffer.AsSpan(0, length));
+            }
+
+            _remains = copy;
+        }
+        finally
+        {
+            if (_remains != copy)
+                copy.Dispose();
+        }
+    }
+
+    public void Dispose()
+    {
+        if (Changes is not null)
+            node.Cached = null;
+        DropChanges();
+        _remains?.Dispose();
+    }
+
+    private async Task RepeatAsync(EosClient client, Func<Retries, Task> attempt)
+    {
+        var retries = new Retries(client);
+        while (true)
+        {
+            try
+            {
+                await attempt(retries);
+                return;
+            }
+            catch (Exception failure) when (failure is EosException or TransferFault)
+            {
+                await retries.AfterAsync(failure);
+                await parts.Nodes.LocateAsync(node, client);
+            }
+        }
+    }
+
+    private Changes ChangesOf(EosClient writer)
+    {
+        Locks.RefuseIfLost();
+        Changes ??= new Changes(new Spool(parts.Options.Spool), writer);
+        Changes.Writer = writer;
+        return Changes;
+    }
+
+    private void DropChanges()
+    {
+        Changes?.Dispose();
+        Changes = null;
+    }
+}

@@ -1,0 +1,137 @@
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Mount;
+
+/// <summary>One `open` of a program.</summary>
+internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool Writes)
+{
+    public EosClient Client => Reader.Client;
+
+    /// <summary>This open has made the file.</summary>
+    public bool IsNew { get; set; }
+}
+
+/// <summary>The open files of a mount. It commits those that wait long or fill the spool, and renews locks.</summary>
+internal sealed class OpenFiles(MountParts parts)
+{
+    /// <summary>With more bytes in the spool, writers wait for commits.</summary>
+    private const long MostSpooled = 1 << 30;
+
+    private const int MostRanges = 65_536;
+
+    /// <summary>As long as Linux keeps written pages from a disk.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
+
+    private readonly HashSet<OpenFile> _files = [];
+    private readonly Dictionary<ulong, Handle> _handles = [];
+    private ulong _lastId;
+    private long _writtenSinceCount;
+
+    public Handle this[ulong id] => _handles[id];
+
+    public Handle Open(Node node, EosClient client, OpenFlags flags)
+    {
+        var file = node.Open ??= new OpenFile(node, parts);
+        _files.Add(file);
+        file.Users++;
+        var writes = (flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) != 0;
+        var handle = new Handle(++_lastId, file, new StoredReader(node, client), writes);
+        if (!flags.HasFlag(OpenFlags.WriteOnly))
+            file.Readers.Add(handle.Reader);
+        return _handles[handle.Id] = handle;
+    }
+
+    /// <summary>Nobody is told of a failure here: a program hears it from `close`, which comes before.</summary>
+    public async Task CloseAsync(Handle handle)
+    {
+        var file = handle.File;
+        _handles.Remove(handle.Id);
+        file.Readers.Remove(handle.Reader);
+        await LoggedAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
+
+        using var turn = await file.Turns.TakeAsync();
+        handle.Reader.Dispose();
+        if (handle.Writes || file.Users == 1)
+            await LoggedAsync(file, file.CommitAsync);
+        if (handle.IsNew)
+            await LoggedAsync(file, () => file.PlaceEmptyAsync(handle.Client));
+        if (--file.Users > 0)
+            return;
+
+        if (file.Changes is not null && !file.Node.IsRemoved)
+        {
+            parts.Log(
+                $"{NodeTable.PathOf(file.Node)}: it is closed, and the changes that could not be stored are lost"
+            );
+            parts.Channel.ExpireAttributes(file.Node.Id);
+        }
+
+        _files.Remove(file);
+        file.Node.Open = null;
+        file.Dispose();
+    }
+
+    /// <summary>Runs something in the file's turn, whether a program has it open or not.</summary>
+    public async Task UseAsync(Node node, EosClient client, Func<OpenFile, Task> use)
+    {
+        var handle = Open(node, client, OpenFlags.WriteOnly) with { Writes = false };
+        try
+        {
+            using var turn = await handle.File.Turns.TakeAsync();
+            await use(handle.File);
+        }
+        finally
+        {
+            await CloseAsync(handle);
+        }
+    }
+
+    /// <summary>Called in the file's turn before a write, so that a failure refuses that write.</summary>
+    public async Task MakeRoomAsync(OpenFile file, int bytes)
+    {
+        if (file.Changes?.Written.All.Count >= MostRanges)
+            await file.CommitAsync();
+        if ((_writtenSinceCount += bytes) < MostSpooled / 64)
+            return;
+
+        _writtenSinceCount = 0;
+        if (_files.Where(one => !one.Node.IsRemoved).Sum(one => one.Changes?.Written.Bytes ?? 0) > MostSpooled)
+            await file.CommitAsync();
+    }
+
+    /// <summary>What is due without a request.</summary>
+    public IEnumerable<Task> Tend() =>
+        [
+            .. _files
+                .Where(file => file.Locks.NeedRenewal)
+                .ToList()
+                .Select(file => LoggedAsync(file, file.Locks.ConfirmAsync)),
+            .. _files.Where(IsOverdue).ToList().Select(CommitAsync),
+        ];
+
+    /// <summary>The mount ends: what programs have written is stored, and their locks end.</summary>
+    public Task CloseAllAsync() => Task.WhenAll(_handles.Values.ToList().Select(CloseAsync));
+
+    private static bool IsOverdue(OpenFile file) =>
+        file is { Turns.IsFree: true, Node.IsRemoved: false }
+        && SystemClock.Instance.Now - file.Changes?.WaitingSince > LongestWait;
+
+    private async Task CommitAsync(OpenFile file)
+    {
+        using var turn = await file.Turns.TakeAsync();
+        await LoggedAsync(file, file.CommitAsync);
+    }
+
+    private async Task LoggedAsync(OpenFile file, Func<Task> act)
+    {
+        try
+        {
+            await act();
+        }
+        catch (Exception failure) when (failure is EosException or IOException)
+        {
+            parts.Log($"{NodeTable.PathOf(file.Node)}: {failure.Message}");
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Mount;
+
+/// <summary>The tries of one read or commit: a program waits while nodes fail over, and then gets an error.</summary>
+internal sealed class Retries(EosClient client)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <summary>Failures that look final, but may be those of one server, or of a file that is being renamed.</summary>
+    private const int MostDoubtful = 12;
+
+    private readonly long _began = TimeProvider.System.GetTimestamp();
+    private readonly HashSet<FsId> _failed = [];
+    private int _tries;
+    private int _doubtful;
+
+    /// <summary>The filesystems that the next try should not use.</summary>
+    public ImmutableArray<FsId> Avoided => [.. client.Suspects.Now.Union(_failed)];
+
+    /// <summary>Waits until the next try, or throws the failure.</summary>
+    public async Task AfterAsync(Exception failure)
+    {
+        var error = failure as EosException ?? ((TransferFault)failure).ForCaller();
+        var mayPass = failure is TransferFault fault ? Judge(fault) : Judge(error.Why);
+        if (!mayPass)
+            throw error;
+        if (TimeProvider.System.GetElapsedTime(_began) > Patience)
+            throw new EosException(Errno.InputOutput, error.Message);
+
+        // two mounts that take a file from each other must not keep in step
+        var spread = 0.5 + ((uint)HashCode.Combine(this, _tries) % 100 / 100.0);
+        await Task.Delay(TimeSpan.FromMilliseconds(((1 << Math.Min(_tries++, 8)) - 1) * 4 * spread));
+    }
+
+    private bool Judge(TransferFault fault)
+    {
+        if (fault.Why is Errno.Communication or Errno.TimedOut)
+            client.Suspects.Add(fault.Fs);
+        if (fault.IsOfServer)
+            _failed.Add(fault.Fs);
+        return Passes(fault.Why) || (fault.IsOfServer && ++_doubtful <= MostDoubtful);
+    }
+
+    private bool Judge(Errno why)
+    {
+        if (why is Errno.NetworkUnreachable or Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain && !Avoided.IsEmpty)
+        {
+            client.Suspects.Forget();
+            _failed.Clear();
+            return true;
+        }
+
+        return Passes(why)
+            || (why is Errno.NoEntry or Errno.NotADirectory or Errno.IsADirectory && ++_doubtful <= MostDoubtful);
+    }
+
+    private static bool Passes(Errno why) =>
+        why
+            is Errno.Busy
+                or Errno.Stale
+                or Errno.TryAgain
+                or Errno.Communication
+                or Errno.TimedOut
+                or Errno.NetworkUnreachable
+                or Errno.NoNetwork;
+}

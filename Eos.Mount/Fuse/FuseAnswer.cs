@@ -1,0 +1,73 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using Eos.Api;
+using Eos.Kernel;
+
+namespace Eos.Mount;
+
+/// <summary>What `stat` says.</summary>
+/// <param name="Mode">With the bits of the type.</param>
+internal sealed record FuseAttributes(
+    ulong Inode,
+    uint Mode,
+    ulong Size,
+    ulong Links,
+    Owner Owner,
+    Times Times,
+    Instant Accessed,
+    uint Device
+);
+
+/// <summary>The body of an answer to the kernel. Its fields are written in the order of `linux/fuse.h`.</summary>
+internal sealed class FuseAnswer
+{
+    public const int EntrySize = 128;
+
+    /// <summary>Programs size their buffers by it.</summary>
+    private const uint BlockSize = 128 << 10;
+
+    private readonly ArrayBufferWriter<byte> _bytes = new();
+
+    public ReadOnlySpan<byte> Bytes => _bytes.WrittenSpan;
+
+    public FuseAnswer U32(uint value) => Add(MemoryMarshal.AsBytes([value]));
+
+    public FuseAnswer U64(ulong value) => Add(MemoryMarshal.AsBytes([value]));
+
+    public FuseAnswer Zeros(int count) => Add(stackalloc byte[count]);
+
+    public FuseAnswer Add(ReadOnlySpan<byte> bytes)
+    {
+        _bytes.Write(bytes);
+        return this;
+    }
+
+    /// <summary>`fuse_entry_out`: a name has this node.</summary>
+    /// <param name="life">How long the kernel believes it.</param>
+    public FuseAnswer Entry(ulong node, FuseAttributes attributes, TimeSpan life)
+    {
+        var (seconds, nanoseconds) = Split(life);
+        return U64(node).U64(0).U64(seconds).U64(seconds).U32(nanoseconds).U32(nanoseconds).Add(attributes);
+    }
+
+    /// <summary>`fuse_attr_out`.</summary>
+    public FuseAnswer Attributes(FuseAttributes attributes, TimeSpan life)
+    {
+        var (seconds, nanoseconds) = Split(life);
+        return U64(seconds).U32(nanoseconds).U32(0).Add(attributes);
+    }
+
+    private FuseAnswer Add(FuseAttributes a)
+    {
+        ReadOnlySpan<Instant> times = [a.Accessed, a.Times.Modified, a.Times.Changed];
+        U64(a.Inode).U64(a.Size).U64((a.Size + 511) / 512);
+        foreach (var time in times)
+            U64((ulong)time.Seconds);
+        foreach (var time in times)
+            U32((uint)time.NanosecondOfSecond);
+        return U32(a.Mode).U32((uint)a.Links).U32(a.Owner.Uid).U32(a.Owner.Gid).U32(a.Device).U32(BlockSize).U32(0);
+    }
+
+    private static (ulong Seconds, uint Nanoseconds) Split(TimeSpan life) =>
+        ((ulong)life.TotalSeconds, (uint)(life.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick));
+}

@@ -1,0 +1,140 @@
+using System.Runtime.InteropServices;
+using Eos.Kernel;
+using Microsoft.Win32.SafeHandles;
+
+namespace Eos.Mount;
+
+/// <summary>The calls of Linux that .NET does not offer, on machines of 64 bits.</summary>
+internal static unsafe partial class Libc
+{
+    private const int UnixFamily = 1,
+        StreamSocket = 1,
+        SetDescriptorFlags = 2,
+        CloseOnExec = 1,
+        ReceiveCloseOnExec = 0x40000000;
+
+    public static uint Uid => GetUid();
+
+    public static uint Gid => GetGid();
+
+    /// <summary>Two connected sockets. Programs that this one starts inherit the second.</summary>
+    public static (SafeFileHandle Own, SafeFileHandle Inherited) SocketPair()
+    {
+        var pair = stackalloc int[2];
+        if (
+            SocketPair(UnixFamily, StreamSocket, 0, pair) != 0
+            || Control(pair[0], SetDescriptorFlags, CloseOnExec) != 0
+        )
+            throw new EosException((Errno)Marshal.GetLastPInvokeError(), Marshal.GetLastPInvokeErrorMessage());
+        return (new SafeFileHandle(pair[0], ownsHandle: true), new SafeFileHandle(pair[1], ownsHandle: true));
+    }
+
+    /// <summary>The descriptor that the other end has sent; null: none.</summary>
+    public static SafeFileHandle? ReceiveDescriptor(SafeFileHandle socket)
+    {
+        byte data;
+        var control = default(DescriptorMessage);
+        var piece = new Piece(&data, 1);
+        var message = new Message
+        {
+            Pieces = &piece,
+            PieceCount = 1,
+            Control = &control,
+            ControlLength = (nuint)sizeof(DescriptorMessage),
+        };
+        return ReceiveMessage(socket, &message, ReceiveCloseOnExec) > 0 && message.ControlLength > 0
+            ? new SafeFileHandle(control.Descriptor, ownsHandle: true)
+            : null;
+    }
+
+    /// <summary>Leaves the terminal and the pipes of whoever has started this process.</summary>
+    public static void Detach()
+    {
+        StartSession();
+        using var nothing = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        for (var standard = 0; standard < 3; standard++)
+            Duplicate(nothing, standard);
+    }
+
+    /// <summary>Writes a warning into the log of the system.</summary>
+    public static void Log(string text) => SystemLog(28, "%s", text);
+
+    /// <summary>Why a path can't be opened as a directory; <see cref="Errno.None"/>: it can.</summary>
+    public static Errno TryDirectory(string path)
+    {
+        var directory = OpenDirectory(path);
+        if (directory == 0)
+            return (Errno)Marshal.GetLastPInvokeError();
+        CloseDirectory(directory);
+        return Errno.None;
+    }
+
+    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
+    public static partial nint Read(SafeFileHandle file, Span<byte> into, nint length);
+
+    [LibraryImport("libc", EntryPoint = "writev", SetLastError = true)]
+    public static partial nint Write(SafeFileHandle file, Piece* pieces, int count);
+
+    [LibraryImport("libc", EntryPoint = "socketpair", SetLastError = true)]
+    private static partial int SocketPair(int family, int type, int protocol, int* pair);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(int descriptor, int command, int value);
+
+    [LibraryImport("libc", EntryPoint = "recvmsg")]
+    private static partial nint ReceiveMessage(SafeFileHandle socket, Message* message, int flags);
+
+    [LibraryImport("libc", EntryPoint = "opendir", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint OpenDirectory(string path);
+
+    [LibraryImport("libc", EntryPoint = "closedir")]
+    private static partial void CloseDirectory(nint directory);
+
+    [LibraryImport("libc", EntryPoint = "setsid")]
+    private static partial void StartSession();
+
+    [LibraryImport("libc", EntryPoint = "dup2")]
+    private static partial void Duplicate(SafeFileHandle file, int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "syslog", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial void SystemLog(int priority, string format, string text);
+
+    [LibraryImport("libc", EntryPoint = "getuid")]
+    private static partial uint GetUid();
+
+    [LibraryImport("libc", EntryPoint = "getgid")]
+    private static partial uint GetGid();
+
+    /// <summary>`struct iovec`.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public readonly struct Piece(byte* bytes, int length)
+    {
+        private readonly byte* _bytes = bytes;
+        private readonly nint _length = length;
+    }
+
+    /// <summary>`struct msghdr`.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 56)]
+    private struct Message
+    {
+        [FieldOffset(16)]
+        public Piece* Pieces;
+
+        [FieldOffset(24)]
+        public nuint PieceCount;
+
+        [FieldOffset(32)]
+        public DescriptorMessage* Control;
+
+        [FieldOffset(40)]
+        public nuint ControlLength;
+    }
+
+    /// <summary>`struct cmsghdr` with one descriptor.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 24)]
+    private struct DescriptorMessage
+    {
+        [FieldOffset(16)]
+        public int Descriptor;
+    }
+}

@@ -1,0 +1,53 @@
+namespace Eos.Mount;
+
+/// <summary>The requests of Linux's FUSE protocol that a mount serves. All others are answered ENOSYS.</summary>
+internal enum Opcode : uint
+{
+    Lookup = 1,
+    Forget = 2,
+    GetAttributes = 3,
+    SetAttributes = 4,
+    ReadLink = 5,
+    MakeSymbolicLink = 6,
+    MakeNode = 8,
+    MakeDirectory = 9,
+    Unlink = 10,
+    RemoveDirectory = 11,
+    Rename = 12,
+    Link = 13,
+    Open = 14,
+    Read = 15,
+    Write = 16,
+    StatFilesystem = 17,
+    Release = 18,
+    Sync = 20,
+    SetExtended = 21,
+    GetExtended = 22,
+    ListExtended = 23,
+    RemoveExtended = 24,
+    Flush = 25,
+    Initialize = 26,
+    OpenDirectory = 27,
+    ReleaseDirectory = 29,
+    GetLock = 31,
+    SetLock = 32,
+    AwaitLock = 33,
+    Access = 34,
+    Create = 35,
+    Interrupt = 36,
+    ForgetMany = 42,
+    ReadDirectory = 44,
+    RenameWithFlags = 45,
+}
+
+/// <summary>The flags of `open(2)` that matter here. They are the same on x64 and arm64.</summary>
+[Flags]
+internal enum OpenFlags : uint
+{
+    ReadOnly = 0,
+    WriteOnly = 1,
+    ReadWrite = 2,
+    Exclusive = 0x80,
+    Truncate = 0x200,
+    Append = 0x400,
+}

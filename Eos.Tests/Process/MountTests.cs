@@ -1,0 +1,168 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Programs on two real mounts of three nodes.</summary>
+public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInstance>
+{
+    private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py";
+
+    [FuseFact("git", "make", "gcc", "rsync")]
+    public Task Git_tar_make_and_rsync_work() =>
+        eos.RunAsync(
+            """
+            mkdir -p tree/src; cp $REPOSITORY/docs/d*.md tree/; : > tree/empty; ln -s src/x.c tree/link
+            echo 'int main() { return 7; }' > tree/src/x.c; ln tree/src/x.c tree/src/same.c
+            touch -d '2001-02-03 04:05:06.123456789' tree/src/x.c tree/empty; chmod 700 tree/src
+            tar -c --format=posix tree | tar -x -C $A
+            list() { (cd $1; find tree -printf '%p %y %m %n %l %T@\n' | sort); }
+            is "$(list .)" "$(list $B)"; diff -r tree $B/tree
+            soon eos cp -r $E/tree/ copied; cmp tree/empty copied/*/empty || cmp tree/empty copied/empty
+
+            cd $A/tree; git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm one
+            git clone -q $B/tree $B/clone; cd $A/clone; git fsck --strict; is "" "$(git status --short)"
+            make -s src/x; make -q src/x; is 7 "$($B/clone/src/x || echo $?)"
+            cd $L; rsync -aH tree/ $A/synced; is "" "$(rsync -aHci tree/ $B/synced)"
+            rm -rf $A/*; is "" "$(eos ls $E)"
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task Random_changes_give_what_a_model_has_in_replicas_and_in_stripes() =>
+        eos.RunAsync(
+            $"""
+            {Calls} random_changes f
+            mkdir $A/coded; eos attr set sys.forced.layout=rs:2+1 $E/coded
+            {Calls} random_changes coded/f; eos fileinfo $E/coded/f | grep -c 'Stripes: 3'
+            echo end | dd of=$A/sparse bs=1 seek=100G status=none
+            is "107374182404 end" "$(stat -c %s $B/sparse) $(tail -c 4 $B/sparse)"
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task Open_files_outlive_their_names_and_follow_renames() => eos.RunAsync($"{Calls} open_files");
+
+    [FuseFact("python3", "sqlite3")]
+    public Task Locks_and_appends_hold_between_mounts() =>
+        eos.RunAsync(
+            $$"""
+            {{Calls}} locks
+            flock $A/l sh -c '! flock -n $B/l true && ! flock -n $A/l true'; flock -w 60 $B/l true
+
+            sqlite3 $A/db 'create table t(n); insert into t values (0)'
+            work() {
+              for i in $(seq 10); do
+                sqlite3 -cmd '.timeout 200000' $1/db 'begin immediate; update t set n = n + 1; commit'
+                echo same >> $1/log
+              done
+            }
+            work $A & one=$!; work $B; wait $one
+            is "20 ok" "$(sqlite3 $B/db 'select n from t; pragma integrity_check' | xargs)"
+            is 20 "$(grep -c '^same$' $A/log)"
+            """
+        );
+
+    [FuseFact("getfattr")]
+    public Task Names_and_attributes_are_those_of_the_instance() =>
+        eos.RunAsync(
+            """
+            cd $A; echo one > f; inode=$(stat -c %i f); chmod 640 f; is one "$(cat $B/f)"
+            echo other > f; is "other 640 $inode" "$(cat $B/f) $(stat -c '%a %i' $B/f)"
+            echo third | eos cp - $E/f; is third "$(cat f)"
+            mkfifo pipe; is fifo "$(stat -c %F $B/pipe)"
+            setfattr -n user.bytes -v 0x00ff f; is 'user.bytes=0x00ff' "$(getfattr -d -e hex $B/f 2>&1 | grep user)"
+            is "$E/f" "$(getfattr --only-values -n eos.name f)"
+            mkdir d; ln f g; fails 'cross-device' ln f d/g; is third "$(eos cat $E/g)"
+            fails 'File name too long' touch $(printf '%0256d' 0); fails 'Invalid argument' touch $'\xff'
+            mkdir many; (cd many; seq 300 | xargs mkfifo); is 300 "$(ls $B/many | sort -u | wc -l)"
+            fails 'not empty' rmdir many
+            eos attr set sys.versioning=2 $E/d; echo 1 > d/v; echo 2 > d/v
+            is "v 1 2" "$(ls -A d) $(cat d/.sys.v#.v/* d/v | xargs)"
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task Each_user_has_his_own_rights_and_hears_of_a_refusal_at_the_close() =>
+        eos.RunAsync(
+            """
+            as 4001 mkdir -m 700 $A/own; as 4001 sh -c 'echo secret > $A/own/f'; is 4001 "$(stat -c %u $B/own/f)"
+            fails 'Permission denied' as 4002 cat $A/own/f; fails 'Permission denied' as 4002 ls $A/own
+            fails 'Permission denied' as 4002 touch $A/own/g; fails 'not permitted' as 4002 chmod 777 $A/own
+            eos acl --sys u:4002=rx $E/own; soon as 4002 grep -q secret $A/own/f
+            fails 'Permission denied' as 4002 truncate -s 0 $A/own/f; fails 'Permission denied' as 4002 ls $B
+            echo private > $A/p; chmod 600 $A/p; as 4002 cat $A/p
+            mkdir m; eos mount m --path $E --allow-other --check-modes
+            fails 'Permission denied' as 4002 cat m/p; eos umount m
+
+            eos attr set sys.forced.maxsize=10 $E; echo small > $A/f; seq 100 > large
+            fails 'File too large' cp large $A/f; soon grep -qx small $A/f
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task Programs_go_on_when_the_node_of_their_mount_is_killed() =>
+        eos.RunAsync(
+            $"""
+            {Calls} through_a_failure $(eos status | sed -n 's/^node1 pid=\([0-9]*\).*/\1/p')
+            eos up
+            """
+        );
+
+    [FuseFact("sftp")]
+    public Task Two_users_share_files_by_sftp() =>
+        eos.RunAsync(
+            """
+            by() { printf '%s\n' "${@:2}" | as $1 sftp -b - -D "/usr/lib/openssh/sftp-server -d $A"; }
+            seq 50000 > first; echo second > second
+            by 1 'put first f' 'mkdir own' 'put first own/f'
+            by 65534 'put second f' 'rename f g' 'put second h' 'rm h'
+            fails 'Permission denied' by 65534 'rm own/f'
+            cmp first $B/own/f; is "g own second 1" "$(ls $B | xargs) $(cat $B/g) $(stat -c %u $B/g)"
+            """
+        );
+
+    [FuseFact("smbclient", "smbpasswd")]
+    public Task Two_users_share_files_by_samba() =>
+        eos.RunAsync(
+            $$"""
+            { sed "s,^path = .*,path = $A," $REPOSITORY/deploy/smb.conf
+              printf '%s\n' '[global]' 'interfaces = 127.0.0.1' 'bind interfaces only = yes' 'smb ports = {{FreePort.Take(
+                1
+            )[0]}}'
+              for folder in private\ dir {lock,state,cache,pid}\ directory ncalrpc\ dir; do echo "$folder = $L"; done
+              echo "log file = $L/log"
+            } > smb.conf
+            for user in daemon bin; do printf 'pw\npw\n' | smbpasswd -c smb.conf -s -a $user; done
+            setsid smbd -F --no-process-group -s smb.conf & trap "kill -- -$!" EXIT
+            by() { smbclient -s smb.conf -p $(sed -n 's/^smb ports = //p' smb.conf) -U $1%pw //127.0.0.1/eos -c "$2"; }
+            seq 50000 > first; echo second > second
+            soon by daemon ls; by daemon 'put first f; mkdir own; put second f; put first own/f'
+            by bin 'rename f g; put second h; del h; get own/f back'
+            fails ACCESS_DENIED by bin 'put second own/f'
+            cmp first back; is "g own second 1" "$(ls $B | xargs) $(cat $B/g) $(stat -c %u $B/g)"
+            """
+        );
+
+    [FuseFact]
+    public Task A_mount_begins_ends_and_takes_the_place_of_a_dead_one() =>
+        eos.RunAsync(
+            """
+            mkdir m; echo kept > $A/f
+            fails 'No such file' eos mount none; fails 'no such file' eos mount m --path /eos/none
+            fails '0 to 3600' eos mount m --cache soon; fails 'no mount of Eos' eos umount m
+            fails 'sudoer' eos mount m --allow-other --mgm http://$(eos status | grep -oPm1 ' http=\K\S+')
+            fails 'unknown option' sh $REPOSITORY/deploy/mount.fuse.eos $E m -o sideways
+
+            eos mount m --path $E --foreground & server=$!; soon test -e m/f
+            fails 'mounted already' eos mount m
+            mkfifo more; cat more > m/open & exec 3> more; echo unsynced >&3; soon test -s m/open
+            fails 'busy' eos umount m
+            kill $server; wait $server; exec 3>&-; is "unsynced" "$(cat $B/open)$(ls m)"
+
+            eos mount m --path $E --foreground & server=$!; soon test -e m/f
+            kill -9 $server; wait $server || true; fails 'not connected' ls m
+            is kept "$(sh $REPOSITORY/deploy/mount.fuse.eos $E m -n -o ro,_netdev,cache=0 2>&1; cat m/f)"
+            fails 'Read-only' touch m/g; eos umount m; is "" "$(ls m)"
+            """
+        );
+}

@@ -1,0 +1,105 @@
+namespace Eos.Tests.Support;
+
+/// <summary>A test that mounts, and runs programs there.</summary>
+public sealed class FuseFactAttribute : FactAttribute
+{
+    public FuseFactAttribute(params string[] programs) =>
+        Skip = MountedInstance.CanMount
+            ? Child.Missing(
+                $"needs the programs {string.Join(", ", ["fusermount3", .. programs])}",
+                ["fusermount3", .. programs]
+            )
+            : "needs root and /dev/fuse";
+}
+
+/// <summary>
+/// Three nodes, and `/eos/dev` mounted twice: at `$A` by the first node, and at `$B` by the HTTP ports, with a token.
+/// </summary>
+public sealed class MountedInstance : IAsyncLifetime
+{
+    private const string Start = """
+        chmod 755 .; mkdir a b
+        eos up --nodes 3 > up.log
+        eos mount a --path /eos/dev --allow-other
+        token=$(eos token --path /eos/dev/ --tree --permission rwxm --owner root --group root --expires $((EPOCHSECONDS + 9000)))
+        EOSAUTHZ=$token eos mount b --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | sed 's, http=,http://,' | paste -sd,)"
+        """;
+
+    private StartScript? _script;
+
+    public static bool CanMount { get; } = Environment.IsPrivilegedProcess && CanOpenDevice();
+
+    public async Task InitializeAsync()
+    {
+        if (!CanMount || Child.Missing("", "fusermount3") is not null)
+            return;
+
+        _script = StartScript.OfThisBuild();
+        _script["XDG_STATE_HOME"] = _script.Of("state");
+        _script["EOS_DATA"] = _script.Of("data");
+        _script["ROOT"] = _script.Of(".");
+        _script["REPOSITORY"] = Path.GetDirectoryName(RepositoryFile.Path("eos"))!;
+        try
+        {
+            await RunScriptAsync(Start);
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
+    }
+
+    public async Task DisposeAsync()
+    {
+        if (_script is null)
+            return;
+
+        await _script.RunAsync(
+            "grep -o \"$PWD/[^ ]* fuse.eos\" /proc/mounts | while read -r at _; do fusermount3 -uz $at; done; eos down"
+        );
+        _script.Dispose();
+        _script = null;
+    }
+
+    /// <summary>
+    /// Runs lines of bash, all of which must succeed, in a new directory: `$A` and `$B` on the mounts, `$E` in the
+    /// instance. They begin in the empty local folder `$L`.
+    /// </summary>
+    public Task RunAsync(string lines, [System.Runtime.CompilerServices.CallerLineNumber] int line = 0) =>
+        RunScriptAsync(
+            $$"""
+            export L=$(mktemp -d $PWD/t{{line}}-XXXX); N=${L##*/}; export A=$PWD/a/$N B=$PWD/b/$N E=/eos/dev/$N
+            chmod 755 $L; mkdir -m 777 $A; cd $L
+            is() { [ "$1" = "$2" ] || { echo "line ${BASH_LINENO[0]}: '$2' is not '$1'" >&2; exit 1; }; }
+            fails() { local why=$1; shift; ! said=$("$@" 2>&1) && [[ $said = *"$why"* ]] || is "$why" "$said"; }
+            soon() { for _ in $(seq 600); do ! "$@" || return 0; sleep 0.1; done; "$@"; }
+            as() { setpriv --reuid "$1" --regid "$1" --clear-groups "${@:2}"; }
+            {{lines}}
+            """
+        );
+
+    private static bool CanOpenDevice()
+    {
+        try
+        {
+            File.OpenHandle("/dev/fuse", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private async Task RunScriptAsync(string text)
+    {
+        const string strict = """
+            set -eEuo pipefail; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+            export LC_ALL=C PATH=$PWD/artifacts/host:$PATH:/usr/sbin
+            """;
+        await File.WriteAllTextAsync(_script!.Of("lines"), $"{strict}\n{text}\n");
+        var outcome = await _script.RunAsync("timeout -s KILL 150 bash lines");
+        Assert.True(outcome.Code == 0, $"{outcome.Code}: {outcome.Error}\n{outcome.Output}");
+    }
+}

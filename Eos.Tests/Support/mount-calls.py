@@ -1,0 +1,166 @@
+"""Calls of programs on a mount, for MountTests. The first word names a function; A and B are two mounts."""
+import errno, fcntl, mmap, os, random, signal, sys, threading, time
+
+A, B = os.environ["A"], os.environ["B"]
+
+
+def fails(number, call, *arguments):
+    try:
+        call(*arguments)
+    except OSError as error:
+        assert error.errno == number, error
+    else:
+        raise AssertionError(f"{call} did not fail")
+
+
+def read(path):
+    with open(path, "rb") as file:
+        return file.read()
+
+
+def write(path, content):
+    with open(path, "wb") as file:
+        file.write(content)
+
+
+def random_changes(name):
+    """One file against a model. After each close the other mount must have the same."""
+    chance, model = random.Random(1), bytearray()
+    file = os.open(f"{A}/{name}", os.O_RDWR | os.O_CREAT)
+    for _ in range(400):
+        at, size, step = chance.randrange(300_000), chance.randrange(1, 70_000), chance.randrange(16)
+        if step < 5:
+            model.extend(bytes(max(0, at - len(model))))
+            model[at:at + size] = chance.randbytes(size)
+            os.pwrite(file, model[at:at + size], at)
+        elif step < 7:
+            at *= chance.randrange(4) > 0
+            model = model[:at].ljust(at, b"\0")
+            os.ftruncate(file, at)
+        elif step == 7 and at + size <= len(model):
+            model[at:at + size] = chance.randbytes(size)
+            with mmap.mmap(file, len(model)) as mapped:
+                mapped[at:at + size] = model[at:at + size]
+        elif step == 8:
+            os.close(file)
+            assert read(f"{B}/{name}") == model
+            file = os.open(f"{A}/{name}", os.O_RDWR)
+        else:
+            os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)
+            assert os.pread(file, size, at) == model[at:at + size]
+        assert os.fstat(file).st_size == len(model)
+    os.close(file)
+
+
+def open_files():
+    """They outlive their names, and follow renames on any mount."""
+    write(f"{A}/f", b"old bytes")
+    old = os.open(f"{A}/f", os.O_RDWR)
+    write(f"{A}/new", b"new")
+    os.rename(f"{A}/new", f"{A}/f")
+    os.pwrite(old, b"OLD", 0)
+    assert (os.pread(old, 99, 0), os.fstat(old).st_nlink) == (b"OLD bytes", 0)
+    os.close(old)
+    assert (read(f"{B}/f"), os.listdir(B)) == (b"new", ["f"])
+
+    moved = os.open(f"{A}/f", os.O_WRONLY)
+    os.mkdir(f"{B}/d")
+    os.rename(f"{B}/f", f"{B}/d/g")
+    write(f"{B}/f", b"another")
+    os.pwrite(moved, b"N", 0)
+    os.close(moved)
+    assert (read(f"{B}/d/g"), read(f"{B}/f")) == (b"New", b"another")
+
+    reader, writer = os.open(f"{A}/f", os.O_RDONLY), os.open(f"{A}/d/g", os.O_WRONLY)
+    os.rename(f"{B}/d/g", f"{B}/f")
+    os.unlink(f"{B}/f")
+    assert os.read(reader, 99) == b"another"
+    os.write(writer, b"late")
+    fails(errno.ESTALE, os.close, writer)
+
+    spared = os.open(f"{A}/h", os.O_WRONLY | os.O_CREAT)
+    os.rename(f"{B}/h", f"{B}/d/h")
+    write(f"{B}/h", b"another")
+    os.unlink(f"{A}/h")
+    os.write(spared, b"kept")
+    os.close(spared)
+    assert read(f"{B}/d/h") == b"kept"
+
+    write(f"{A}/again", b"1")
+    os.unlink(f"{B}/again")
+    write(f"{A}/again", b"2")
+
+    first, second = (os.open(f"{mount}/both", os.O_WRONLY | os.O_CREAT) for mount in (A, B))
+    os.pwrite(first, b"aa", 0)
+    os.pwrite(second, b"bb", 2)
+    os.close(second)
+    os.close(first)
+    assert read(f"{A}/both") == b"aabb"
+
+
+def locks():
+    write(f"{A}/f", b"0")
+    a, b = os.open(f"{A}/f", os.O_RDWR), os.open(f"{B}/f", os.O_RDWR)
+    assert os.pread(b, 9, 0) == b"0"
+    fcntl.lockf(a, fcntl.LOCK_EX, 30, 0)
+    fcntl.lockf(a, fcntl.LOCK_UN, 10, 10)
+    fcntl.lockf(b, fcntl.LOCK_EX | fcntl.LOCK_NB, 10, 10)
+    for taken in (9, 20):
+        fails(errno.EAGAIN, fcntl.lockf, b, fcntl.LOCK_SH | fcntl.LOCK_NB, 1, taken)
+    os.lseek(b, 0, os.SEEK_SET)
+    fails(errno.EACCES, os.lockf, b, os.F_TEST, 1)
+
+    def interrupt(*_):
+        raise InterruptedError(errno.EINTR, "alarm")
+
+    signal.signal(signal.SIGALRM, interrupt)
+    signal.setitimer(signal.ITIMER_REAL, 0.2)
+    fails(errno.EINTR, fcntl.lockf, b, fcntl.LOCK_EX, 1, 0)
+
+    os.pwrite(a, b"12", 0)
+    threading.Timer(0.1, fcntl.lockf, (a, fcntl.LOCK_UN)).start()
+    fcntl.lockf(b, fcntl.LOCK_EX)
+    assert os.pread(b, 9, 0) == b"12"
+    os.close(os.dup(b))
+    fcntl.lockf(a, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+
+def through_a_failure(pid):
+    """Files that are being read and written, and a lock, while that process is killed."""
+    content = random.Random(2).randbytes(24 << 20)
+    for name in "rst":
+        write(f"{B}/{name}", content)
+    readers = [open(f"{A}/{name}", "rb") for name in "rst"]
+    starts = [reader.read(1 << 20) for reader in readers]
+    writer = open(f"{A}/w", "wb", buffering=0)
+    fcntl.lockf(writer, fcntl.LOCK_EX)
+    writer.write(content[:1 << 20])
+    os.fsync(writer)
+    done, lines = threading.Event(), []
+
+    def append():
+        while not done.is_set():
+            line = b"%d\n" % len(lines)
+            with open(f"{A}/log", "ab") as log:
+                log.write(line)
+            lines.append(line)
+        lines.append(b"")
+
+    appender = threading.Thread(target=append, daemon=True)
+    appender.start()
+    while len(lines) < 5 and appender.is_alive():
+        time.sleep(0.01)
+    os.kill(int(pid), signal.SIGKILL)
+    for start, reader in zip(starts, readers):
+        assert start + reader.read() == content
+    writer.write(content[1 << 20:2 << 20])
+    with open(f"{B}/w", "rb") as other:
+        fails(errno.EAGAIN, fcntl.lockf, other, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    writer.close()
+    done.set()
+    appender.join()
+    assert lines[-1] == b"", "an append has failed"
+    assert (read(f"{B}/w"), read(f"{B}/log")) == (content[:2 << 20], b"".join(lines))
+
+
+globals()[sys.argv[1]](*sys.argv[2:])

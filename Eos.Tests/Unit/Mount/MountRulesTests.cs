@@ -1,0 +1,169 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Mount;
+using Eos.Tests.Support;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Mount;
+
+/// <summary>What the namespace does for mounts: new files, their bytes, times and locks.</summary>
+public sealed class MountRulesTests
+{
+    private const string D = "/eos/dev/d",
+        F = $"{D}/f";
+
+    private const uint Ann = 1001,
+        Bob = 1002;
+
+    private readonly NamespaceInMemory _eos = new();
+
+    public MountRulesTests()
+    {
+        _eos.Must(h => new MakeDirectory(h, D, false, 0x1ff));
+        _eos.Must(h => new TouchFile(h, F, true, false) { NewMode = 0xde8 }, Ann);
+    }
+
+    private Entry File => Assert.IsType<Status>(_eos.Do(h => new Look(h, F, MountProtocol.Rights.None))).Entry;
+
+    [Fact]
+    public void A_file_that_is_continued_keeps_owner_mode_and_inode()
+    {
+        var before = File;
+        Assert.Equal(Errno.Exists, _eos.Refusal(h => new TouchFile(h, F, true, false) { NewMode = 0 }));
+
+        Continue(Bob, 5);
+        Continue(Bob, 6);
+
+        Assert.Equal((Ann, 0x1e8u, 6ul), (File.Attributes.Owner.Uid, File.Attributes.Mode, File.Size));
+        Assert.Equal(Node.InodeOf(before), Node.InodeOf(File));
+    }
+
+    [Fact]
+    public void Only_bytes_become_a_version_and_that_keeps_its_inode()
+    {
+        Set("sys.versioning", "3");
+        Continue(Ann, 5);
+        Assert.Equal(["f"], _eos.Ls(D));
+        var first = File;
+
+        Continue(Ann, 6);
+
+        Assert.Single(_eos.Ls($"{D}/.sys.v#.f"));
+        Assert.NotEqual(Node.InodeOf(first), Node.InodeOf(File));
+        Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new Look(h, $"fid:{first.Id}", MountProtocol.Rights.None)));
+    }
+
+    [Fact]
+    public void Where_files_are_written_once_their_maker_gives_them_their_first_bytes_and_no_more()
+    {
+        Set("sys.acl", "z:!u");
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new Look(h, F, MountProtocol.Rights.Write), Bob));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => Upload(h, 5), Bob));
+
+        Continue(Ann, 5);
+
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => Upload(h, 6), Ann));
+    }
+
+    [Fact]
+    public void Times_are_set_apart_by_the_owner_and_by_who_may_write()
+    {
+        _eos.Must(h => new ChangeTimes(h, F, new Instant(7), new Instant(-8)), Bob);
+        _eos.Must(h => new ChangeMode(h, D, 0x1ed));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new ChangeTimes(h, F, null, new Instant(1)), Bob));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new ChangeTimes(h, D, null, new Instant(1)), Bob));
+        _eos.Must(h => new ChangeTimes(h, F, new Instant(9), null), Ann);
+
+        Assert.Equal((9, -8), (File.Accessed.Nanoseconds, File.Attributes.Times.Modified.Nanoseconds));
+    }
+
+    [Fact]
+    public void Locks_of_two_mounts_exclude_each_other_where_they_overlap()
+    {
+        var before = File;
+        _eos.Must(h => Hold(h, 1, new(LockKind.Write, 0, 9), new(LockKind.Read, 10, 19)));
+        _eos.Must(h => Hold(h, 2, new(LockKind.Read, 10, 99), new(LockKind.Exclusive, 0, long.MaxValue)));
+
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => Hold(h, 2, new RangeLock(LockKind.Read, 9, 9))));
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => Hold(h, 1, new RangeLock(LockKind.Shared, 0, long.MaxValue))));
+        Assert.Equal(Errno.Invalid, _eos.Refusal(h => Hold(h, 3, new RangeLock(LockKind.Read, 200, 100))));
+        Assert.Equal(2, Assert.IsType<Locks>(_eos.Do(h => new ReadLocks(h, F, 1))).Held.Length);
+        _eos.Must(h => Hold(h, 1));
+        _eos.Must(h => Hold(h, 2, new RangeLock(LockKind.Write, 0, 99)));
+        Assert.Equal(before.Attributes.Times, File.Attributes.Times);
+    }
+
+    [Fact]
+    public void A_silent_mount_loses_its_locks_only_if_another_has_come_and_then_hears_so()
+    {
+        var all = new RangeLock(LockKind.Write, 0, long.MaxValue);
+        _eos.Must(h => Hold(h, 1, all));
+        Continue(Ann, 5);
+        _eos.Now += LockClaim.Life;
+        _eos.Must(Renew);
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => Hold(h, 2, all)));
+
+        _eos.Now += LockClaim.Life;
+        _eos.Must(h => Hold(h, 2, all));
+        _eos.Must(h => Hold(h, 2));
+
+        Assert.Equal(Errno.TimedOut, _eos.Refusal(Renew));
+
+        IRequest Renew(Head head) => Hold(head, 1) with { Claim = new LockClaim(1, [all], IsRenewal: true) };
+    }
+
+    [Fact]
+    public void Who_may_neither_read_nor_write_takes_no_lock()
+    {
+        _eos.Must(h => new ChangeMode(h, D, 0x1c9));
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => Hold(h, 1, new RangeLock(LockKind.Read, 0, 0)), Bob));
+    }
+
+    [Fact]
+    public void Extents_are_the_bytes_that_were_added_and_not_cut()
+    {
+        var random = new Random(1);
+        var extents = new Extents();
+        var model = new SortedSet<long>();
+        for (var step = 0; step < 3000; step++)
+        {
+            var start = random.Next(200);
+            var end = start + 1 + random.Next(12);
+            if (random.Next(12) == 0)
+            {
+                extents.Cut(start);
+                model.RemoveWhere(at => at >= start);
+            }
+            else
+            {
+                extents.Add(start, end);
+                model.UnionWith(Bytes((start, end)));
+            }
+
+            Assert.Equal(model.Count, extents.Bytes);
+            Assert.Equal(model.Count(at => !model.Contains(at + 1)), extents.All.Count);
+            Assert.Equal(
+                model.GetViewBetween(start / 2, end - 1).ToList(),
+                extents.Within(start / 2, end).SelectMany(Bytes)
+            );
+        }
+
+        static IEnumerable<long> Bytes((long Start, long End) range) =>
+            Enumerable.Range((int)range.Start, (int)(range.End - range.Start)).Select(at => (long)at);
+    }
+
+    private HoldLocks Hold(Head head, ulong mount, params RangeLock[] locks) =>
+        new(head, F, Node.FileInodeOf(File), new LockClaim(mount, [.. locks], IsRenewal: false));
+
+    private OpenWrite Upload(Head head, ulong size) =>
+        new(head, F, size, true, null) { Replaces = new FileId(File.Id), Continues = true };
+
+    private void Continue(uint uid, ulong size) =>
+        Assert.IsType<Eos.Fst.FstProtocol.Committed>(
+            _eos.Commit(Assert.IsType<Redirect>(_eos.Do(h => Upload(h, size), uid)), size)
+        );
+
+    private void Set(string key, string value) =>
+        _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add(key, value), "", false));
+}
