@@ -76,7 +76,8 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
             directory = there.Self;
         }
 
-        var isOwnAndEmpty = file is { File.Content: { Size: 0, Locations.IsEmpty: true } } && file.File.Owner.Uid == Who.Uid;
+        var isOwnAndEmpty =
+            file is { File.Content: { Size: 0, Locations.IsEmpty: true } } && file.File.Owner.Uid == Who.Uid;
         var refusal = Check(Rights.Enter, Intent.Enter)
             ?? Check(Rights.Read, Intent.Read)
             ?? Check(Rights.Write, file is null || isOwnAndEmpty ? Intent.Create : Intent.Update)
