@@ -366,6 +366,12 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <inheritdoc cref="OpenWrite.Continues"/>
     internal bool Continues { get; init; }
 
+    /// <summary>
+    /// Stores the bytes without a connection if their first place is on this node, else gives null. A place that fails
+    /// is a <see cref="TransferFault"/>.
+    /// </summary>
+    internal Func<Redirect, Stream, Task<Stored>?>? StoreHere { get; init; }
+
     /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
     public FileId? Replaces { get; init; }
 }

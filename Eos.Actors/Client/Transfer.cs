@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -89,7 +90,8 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
     {
         await using var body = await response.Content.ReadAsStreamAsync(cancel);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var buffer = new byte[BufferSize];
+        using var rented = MemoryPool<byte>.Shared.Rent(BufferSize);
+        var buffer = rented.Memory;
         while (true)
         {
             int read;
@@ -118,7 +120,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
 
             if (read == 0)
                 return;
-            await take(buffer.AsMemory(0, read));
+            await take(buffer[..read]);
         }
     }
 
@@ -243,12 +245,13 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
             CancellationToken cancel
         )
         {
-            var buffer = new byte[BufferSize];
+            using var rented = MemoryPool<byte>.Shared.Rent(BufferSize);
+            var buffer = rented.Memory;
             Sent = 0;
             while (await ReadAsync(buffer, cancel) is var read and > 0)
             {
                 request.CancelAfter(patience);
-                await stream.WriteAsync(buffer.AsMemory(0, read), cancel);
+                await stream.WriteAsync(buffer[..read], cancel);
                 request.CancelAfter(Timeout.InfiniteTimeSpan);
                 Sent += read;
                 progress?.Report(Sent);

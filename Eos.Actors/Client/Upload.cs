@@ -46,7 +46,10 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             {
                 _tried.Add(redirect.File);
                 var length = wanted.Opening == Opening.Join ? null : wanted.Size; // a join sends the names of its parts
-                return await transfer.PutAsync(redirect, source, length, progress, cancel);
+                return await (
+                    wanted.StoreHere?.Invoke(redirect, source)
+                    ?? transfer.PutAsync(redirect, source, length, progress, cancel)
+                );
             }
             catch (TransferFault fault)
             {

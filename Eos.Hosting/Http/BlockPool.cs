@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Buffers of one large size for the data port: one system call moves a block, where the server's own pool would take
+/// Buffers of one large size for the ports of HTTP: one system call moves a block, where the server's own pool would take
 /// one for 4 KiB.
 /// </summary>
 /// <remarks>

@@ -11,7 +11,8 @@ namespace Eos.Host.Http;
 /// <summary>
 /// Follows the redirection for a client that does not: passes its request on to the data port, and the answer back.
 /// </summary>
-internal sealed class ContentsRelay(TimeSpan patience) : IDisposable
+/// <param name="local">Gives this node's data server; null: it has none.</param>
+internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> local) : IDisposable
 {
     /// <summary>Data ports that may fail before a byte has moved.</summary>
     private const int MostTries = 3;
@@ -44,6 +45,17 @@ internal sealed class ContentsRelay(TimeSpan patience) : IDisposable
         for (ImmutableArray<FsId> failed = []; ; )
         {
             var to = await open(failed);
+            if (local() is { } here && here.Serves(to, isRead: body is null))
+            {
+                http.Response.OnStarting(() =>
+                {
+                    FileHeaders.WriteOwnCloudSum(http.Response);
+                    return Task.CompletedTask;
+                });
+                await here.AnswerAsync(http, to, query);
+                return;
+            }
+
             try
             {
                 using var answer = await SendAsync(http, to, query, body);

@@ -50,6 +50,26 @@ internal sealed class DataDoor(
         await HttpFailure.AnswerAsync(http, refusal.Why, refusal.Text, refusal.Failed);
     }
 
+    /// <summary>Null: another server writes a file that counts there.</summary>
+    /// <exception cref="EosException">EAGAIN: too many files are open.</exception>
+    public IDisposable? TakeShare(HttpContext http, ChainGrant grant)
+    {
+        var capability = grant.Capability;
+        var isRead = capability.Operation == CapabilityOperation.Read;
+        if (!isRead && (grant.Position > 0 || capability.Handle is null))
+            return null;
+        var length = isRead ? (long?)capability.Content.Size : http.Request.ContentLength;
+        var client = CallerProof.HostOf(http.Connection.RemoteIpAddress!);
+        try
+        {
+            return OpenFileBudget.OfProcess.Take(capability, client, Math.Min(length ?? buffers, buffers));
+        }
+        catch (EosException tooMany)
+        {
+            throw new EosException(Errno.TryAgain, tooMany.Message);
+        }
+    }
+
     /// <summary>Null: it is answered.</summary>
     private async Task<TransferRefusal?> DispatchAsync(HttpContext http)
     {
@@ -76,7 +96,8 @@ internal sealed class DataDoor(
             return null;
         }
 
-        using var share = TakeShare(http, admission.Grant, isOfPlace: place is not null);
+        var isOfPeer = operation == CapabilityOperation.Read && place is not null;
+        using var share = isOfPeer ? null : TakeShare(http, admission.Grant);
         if (operation == CapabilityOperation.Read)
             return await DownloadAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
         // a place behind the head gets its bytes at the client's pace, which the head judges
@@ -98,26 +119,6 @@ internal sealed class DataDoor(
         finally
         {
             handles.EndRead(from);
-        }
-    }
-
-    /// <summary>Null: another server asks, for a file that counts there.</summary>
-    /// <exception cref="EosException">EAGAIN: too many files are open.</exception>
-    private IDisposable? TakeShare(HttpContext http, ChainGrant grant, bool isOfPlace)
-    {
-        var capability = grant.Capability;
-        var isRead = capability.Operation == CapabilityOperation.Read;
-        if (isRead ? isOfPlace : grant.Position > 0 || capability.Handle is null)
-            return null;
-        var length = isRead ? (long?)capability.Content.Size : http.Request.ContentLength;
-        var client = CallerProof.HostOf(http.Connection.RemoteIpAddress!);
-        try
-        {
-            return OpenFileBudget.OfProcess.Take(capability, client, Math.Min(length ?? buffers, buffers));
-        }
-        catch (EosException tooMany)
-        {
-            throw new EosException(Errno.TryAgain, tooMany.Message);
         }
     }
 

@@ -9,7 +9,6 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -31,13 +30,19 @@ public sealed class HttpDoors : IAsyncDisposable
     private readonly List<WebApplication> _servers = [];
     private readonly List<RootListener> _listeners = [];
     private readonly StalledReaders _stalled;
+    private readonly BlockPool _blocks;
     private PeerPort? _peers;
     private ContentsRelay? _relay;
     private NodeLogins? _logins;
     private WaitingFiles? _waiting;
     private HandleKeeper? _handles;
+    private volatile LocalContents? _local;
 
-    private HttpDoors(TimeSpan clientTimeout) => _stalled = new StalledReaders(clientTimeout);
+    private HttpDoors(HttpSettings settings)
+    {
+        _stalled = new StalledReaders(settings.ClientTimeout);
+        _blocks = new BlockPool(settings.BlockSize, BlocksKept);
+    }
 
     /// <summary>The namespace port that was bound; 0 without the role.</summary>
     public int MgmPort { get; private set; }
@@ -91,7 +96,7 @@ public sealed class HttpDoors : IAsyncDisposable
         // transfers block threads of the pool in disk calls; the pool must not wait to grow before it serves others
         ThreadPool.GetMinThreads(out var workers, out var ports);
         ThreadPool.SetMinThreads(Math.Max(workers, LeastThreads), ports);
-        var doors = new HttpDoors(settings.ClientTimeout);
+        var doors = new HttpDoors(settings);
         // a ticket counts a little longer than its request is pursued
         var tickets = ticketKey is null
             ? null
@@ -161,16 +166,19 @@ public sealed class HttpDoors : IAsyncDisposable
         var logins = _logins = new NodeLogins(settings, root, loginLog);
         var callers = new CallerResolver(tickets, logins.Issuers);
         var ports = new NamespacePorts(settings, logins.Certificates);
-        var server = new KestrelServers(settings, _stalled, log).Build(ports.All);
+        var server = new KestrelServers(settings, _stalled, _blocks, log).Build(ports.All);
         var tape = new TapeDoor(client, callers, logins.OfHttp, _meter);
-        _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout);
+        _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
         var door = new NamespaceDoor(client, callers, logins.OfHttp, contents, copies, _meter, server.Logger);
         var users = new ClientDoor(() => Clients, logins.OfHttp, server.Logger, server.Lifetime.ApplicationStopping);
         if (settings.S3 is { } s3)
         {
-            var parts = new S3Parts(s3, client, callers, settings.EncryptsContents, SystemClock.Instance);
+            var parts = new S3Parts(s3, client, callers, settings.EncryptsContents, SystemClock.Instance)
+            {
+                Local = () => _local,
+            };
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Door(parts, _meter, server.Logger).RunAsync));
         }
 
@@ -254,14 +262,11 @@ public sealed class HttpDoors : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var pool = new BlockPool(settings.BlockSize, BlocksKept);
         var tls = settings.EncryptsContents ? new ContentsTls(settings, data.Ring) : null;
         var port = new HttpPort(new IPEndPoint(IPAddress.Parse(settings.Bind), settings.FstPort), listen =>
             tls?.AddTo(listen)
         );
-        var server = new KestrelServers(settings, _stalled, log).Build([port], services =>
-            services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(pool))
-        );
+        var server = new KestrelServers(settings, _stalled, _blocks, log).Build([port]);
         var parts = data.With(_peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring }, server.Logger);
         var files = new DataServer(parts, settings.Transfers);
         var handleParts = data.ForHandles(parts, settings.Transfers);
@@ -281,6 +286,7 @@ public sealed class HttpDoors : IAsyncDisposable
             }
         );
         await StartAsync(server, cancel);
+        _local = new LocalContents(door, files, handles.Server, data);
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),

@@ -1,6 +1,7 @@
 using System.Net;
 using Eos.Host.Callers;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -27,9 +28,14 @@ internal sealed class HttpPort(IPEndPoint place, Action<ListenOptions>? prepare 
 }
 
 /// <summary>Makes web servers with the limits of a node.</summary>
-internal sealed class KestrelServers(HttpSettings settings, StalledReaders stalled, ILoggerProvider? log)
+internal sealed class KestrelServers(
+    HttpSettings settings,
+    StalledReaders stalled,
+    BlockPool blocks,
+    ILoggerProvider? log
+)
 {
-    public WebApplication Build(IReadOnlyList<HttpPort> ports, Action<IServiceCollection>? more = null)
+    public WebApplication Build(IReadOnlyList<HttpPort> ports)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
@@ -47,7 +53,7 @@ internal sealed class KestrelServers(HttpSettings settings, StalledReaders stall
             sockets.CreateBoundListenSocket = place =>
                 (place as UsualEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place)
         );
-        more?.Invoke(builder.Services);
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
         server.Use(HttpConnections.RefuseOrServeAsync);
         return server;

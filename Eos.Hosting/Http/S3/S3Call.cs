@@ -20,6 +20,9 @@ internal sealed record S3Parts(
     IClock Clock
 )
 {
+    /// <summary>Gives this node's data server; null: it has none.</summary>
+    public Func<LocalContents?> Local { get; init; } = () => null;
+
     /// <summary>Root's, for what is read before the caller is known.</summary>
     public EosClient Own => CallerResolver.OwnClient(Node(), "s3");
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
@@ -61,6 +62,31 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         }
 
         throw new EosException(Errno.Stale, $"{Path} was replaced");
+    }
+
+    /// <summary>Writes the bytes to the body of the answer.</summary>
+    /// <param name="part">Null: all.</param>
+    public async Task SendAsync(S3Call call, ByteSpan? part)
+    {
+        Redirect? known = null;
+        if (call.Parts.Local() is { } here)
+        {
+            known = await OpenAsync([], call.Cancel);
+            if (here.Serves(known, isRead: true) && await here.SendAsync(call.Http, known, part))
+                return;
+        }
+
+        await Client
+            .DownloadBy(excluded =>
+                known is not null && excluded.IsEmpty ? Task.FromResult(known) : OpenAsync(excluded, call.Cancel)
+            )
+            .RunAsync(
+                Path,
+                call.Response.Body,
+                part is { } some ? new ByteRange(some.First, some.Last) : null,
+                null,
+                call.Cancel
+            );
     }
 
     /// <param name="range">Null: all bytes.</param>

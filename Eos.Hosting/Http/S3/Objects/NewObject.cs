@@ -33,7 +33,12 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
     public Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes) =>
         StoreAsync(async path =>
         {
-            var options = new PutOptions((ulong?)bytes.Announced) { Beside = Beside, Replay = Replay };
+            var options = new PutOptions((ulong?)bytes.Announced)
+            {
+                Beside = Beside,
+                Replay = Replay,
+                StoreHere = (to, source) => Call.Parts.Local()?.Store(Call.Http, to, source),
+            };
             var stored = await Client.PutAsync(path, bytes, options, cancel: Call.Cancel);
             await bytes.FinishAsync(Call.Cancel);
             var all = attributes.SetItem(ObjectAttributes.ETag, bytes.Md5!);

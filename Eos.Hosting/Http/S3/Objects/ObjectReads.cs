@@ -97,11 +97,7 @@ internal static class ObjectReads
         if (HttpMethods.IsHead(request.Method) || response.ContentLength == 0)
             return;
         call.RequireTls();
-        await found.CopyToAsync(
-            response.Body,
-            span is { } some ? new ByteRange(some.First, some.Last) : null,
-            call.Cancel
-        );
+        await found.SendAsync(call, span);
     }
 
     /// <summary>Null: all bytes, also for several ranges, as at AWS.</summary>
