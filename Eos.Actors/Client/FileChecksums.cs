@@ -11,12 +11,13 @@ internal static class FileChecksums
         this EosClient client,
         string path,
         ChecksumType type,
-        CancellationToken cancel
+        CancellationToken cancel,
+        IProgress<long>? progress = null
     )
     {
         using var sum = ChecksumStream.Create(type);
         await using var sink = new Sink(sum);
-        await client.GetAsync(path, sink, cancel: cancel);
+        await client.GetAsync(path, sink, progress: progress, cancel: cancel);
         return sum.FinishValue();
     }
 

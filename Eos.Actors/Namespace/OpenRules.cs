@@ -96,7 +96,8 @@ public static class OpenRules
         if (open.Plan.Converts is not null)
             return ConversionRules.Commit(s, c, open, facts);
         var entry = s.Entries.Find(open.Name);
-        if (AgainstReplacing(s, c, open, entry) is { } refusal)
+        var locked = RetentionRules.AgainstCommit((entry as FileEntry)?.File, facts.Now);
+        if ((AgainstReplacing(s, c, open, entry) ?? locked) is { } refusal)
             return Refuse(c, refusal);
 
         var stamp = new Stamp(c.Op, 0, facts.Now);

@@ -126,6 +126,8 @@ public sealed class GridCopyTests(GridSites grid)
             copy 202 -H "Source: $WEB/short" $HERE/kept; ends 'failure: the source'
             copy 412 -H "Source: $WEB/summed" -H 'Repr-Digest: adler=:AAAAAQ==:' $HERE/kept
             copy 412 -H "Destination: $WEB/never" -H 'Repr-Digest: adler=:AAAAAQ==:' $HERE/kept
+            copy 202 -H "Destination: $WEB/never" -H 'Digest: md5=AAAAAAAAAAAAAAAAAAAAAA==' $HERE/kept
+            ends 'failure: checksum mismatch'
             copy 202 -H "Destination: $WEB/spoils" $HERE/kept; ends 'failure: checksum mismatch'
             own 200 $HERE/kept; cmp f body
             copy 202 -H "Source: $WEB/summed" -H 'RequireChecksumVerification: true' $HERE/kept; ends success

@@ -56,6 +56,36 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_link_makes_a_bucket_only_if_the_owner_of_the_directory_or_root_has_made_it()
+    {
+        await Ann.PutAsync(B, "f", "text");
+        await MustAsync("-r", "2001", "2001", "ln", $"{Folder}-own", Folder);
+        await MustAsync("-r", "2002", "2002", "ln", $"{Folder}-other", Folder);
+        await MustAsync("ln", $"{Folder}-root", Folder);
+        await MustAsync("ln", $"{Folder}-twice", $"{Folder}-other");
+
+        Assert.Equal("text", await Ann.ReadAsync($"{B}-own", "f"));
+        Assert.Equal("text", await Ann.ReadAsync($"{B}-root", "f"));
+        await RefusedAsync("NoSuchBucket", Ann.ReadAsync($"{B}-other", "f"));
+        await RefusedAsync("NoSuchBucket", Ann.ReadAsync($"{B}-twice", "f"));
+    }
+
+    [Theory]
+    [InlineData("partNumber=1&uploadId=X", true)]
+    [InlineData("partNumber=1%26uploadId%3DX", false)]
+    public async Task A_url_of_version_2_for_a_part_is_for_nothing_else(string query, bool isValid)
+    {
+        var end = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds();
+        var signature = Host.Http.SignatureV2.Sign(Ann.Secret, $"PUT\n\n\n{end}\n/{B}/f?partNumber=1&uploadId=X");
+        var place = (await UrlAsync(HttpVerb.PUT, "f")).Split('?')[0];
+        var url = $"{place}?{query}&AWSAccessKeyId={Ann.Id}&Expires={end}&Signature={Uri.EscapeDataString(signature)}";
+
+        using var answer = await Http.PutAsync(url, new ByteArrayContent([1]));
+
+        Assert.Contains(isValid ? "NoSuchUpload" : "SignatureDoesNotMatch", await answer.Content.ReadAsStringAsync());
+    }
+
+    [Fact]
     public async Task A_key_is_its_users_secret_and_ends_when_it_is_removed()
     {
         (await Node.CliAsync("-r", "2002", "2002", "s3", "key", "show", Ann.Id)).MustBe(Errno.NoEntry, "");

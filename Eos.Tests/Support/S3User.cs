@@ -20,6 +20,8 @@ internal sealed class S3User(string place, AWSCredentials key)
 {
     public string Id { get; } = key is BasicAWSCredentials ? key.GetCredentials().AccessKey : "";
 
+    public string Secret { get; } = key is BasicAWSCredentials ? key.GetCredentials().SecretKey : "";
+
     public static S3User Nobody(EosProcess node) => new(node.Status.S3, new AnonymousAWSCredentials());
 
     public static async Task<S3User> CreateAsync(EosProcess node, uint uid)

@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -176,6 +177,77 @@ public sealed class KeyTests
         Assert.Equal(isBypassed, _bucket.Change("f", bypass) is KeyFound);
         Eos.Now += TimeSpan.FromSeconds(101);
         Assert.Equal(key == ObjectAttributes.Retention, _bucket.Remove("f", id) is KeyFound);
+    }
+
+    [Fact]
+    public void An_upload_that_began_before_a_lock_does_not_replace_the_file()
+    {
+        var early = Assert.IsType<Redirect>(Eos.Do(h => new OpenWrite(h, $"{B}/f", 9, true, null), Owner));
+        _bucket.Put("f", 1, (ObjectAttributes.LegalHold, "ON"));
+
+        Assert.Equal(Errno.NotPermitted, Assert.IsType<FstProtocol.CommitRefused>(Eos.Commit(early, 9)).Why);
+        Assert.Equal(1ul, _bucket.Find("f")!.Content.Size);
+    }
+
+    [Fact]
+    public void Only_the_owner_of_the_bucket_bypasses_governance()
+    {
+        _bucket.Versioning = BucketVersioning.Enabled;
+        _bucket.Put("x/f", 1, (ObjectAttributes.Retention, "GOVERNANCE,1700000100000"));
+        Eos.Must(h => new ChangeOwner(h, $"{B}/x", "8", "8", false));
+        Eos.Must(h => new ChangeMode(h, $"{B}/x", 0x1ff));
+        var bypass = new KeyChange(KeyAction.Remove, BucketVersioning.Enabled)
+        {
+            Version = _bucket.Find("x/f")!.VersionId(),
+            BypassesGovernance = true,
+        };
+
+        Assert.Equal(Errno.NotPermitted, Why(_bucket.Change("x/f", bypass, 8)));
+        Assert.IsType<KeyFound>(_bucket.Change("x/f", bypass));
+    }
+
+    [Fact]
+    public void An_upload_that_began_before_versions_were_kept_leaves_them()
+    {
+        _bucket.Versioning = BucketVersioning.Enabled;
+        _bucket.Put("f", 1);
+
+        _bucket.Versioning = BucketVersioning.Off;
+        _bucket.Put("f", 2);
+
+        Assert.Equal([2ul, 1ul], _bucket.List(versions: true).Select(row => row.File!.Content.Size));
+    }
+
+    [Fact]
+    public void A_listing_goes_on_where_the_way_down_takes_all_questions()
+    {
+        var folder = "";
+        for (var level = 0; level < 130; level++, folder += "a/")
+        {
+            for (var sibling = 0; sibling < 15; sibling++)
+                Eos.Do(h => new PrepareKey(h, _bucket.At($"{folder}b{sibling}/f")), Owner);
+        }
+
+        _bucket.Put($"{folder}f");
+
+        var page = _bucket.Page("", "", new KeyRange(folder, "", 1000, false));
+        Assert.Equal($"{folder}f", Assert.Single(page.Rows).Key);
+    }
+
+    [Fact]
+    public void A_lifecycle_keeps_the_newest_versions_of_a_key_that_fills_pages()
+    {
+        _bucket.Versioning = BucketVersioning.Enabled;
+        const string rules =
+            "<LifecycleConfiguration><Rule><ID>1</ID><Status>Enabled</Status><Filter/><NoncurrentVersionExpiration>"
+            + "<NoncurrentDays>1</NoncurrentDays><NewerNoncurrentVersions>2</NewerNoncurrentVersions>"
+            + "</NoncurrentVersionExpiration></Rule></LifecycleConfiguration>";
+        var settings = NoOptions.Add(ObjectAttributes.Lifecycle, rules).Add(ObjectAttributes.Versioning, "Enabled");
+        Eos.Must(h => new ChangeAttributes(h, B, settings, "", false), Owner);
+        for (ulong size = 1; size <= 1010; size++)
+            _bucket.Put("f", size);
+
+        Assert.Equal(("1010 1009 1008", 0), AfterDays(3));
     }
 
     [Fact]

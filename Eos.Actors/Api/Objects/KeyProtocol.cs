@@ -135,6 +135,6 @@ internal sealed record KeyChange(KeyAction Action, BucketVersioning Versioning)
 
     public ImmutableSortedDictionary<string, string> Attributes { get; init; } = NoOptions;
 
-    /// <summary>Counts for root and for the owner of the directory.</summary>
+    /// <summary>Counts for root and for the owner of the bucket.</summary>
     public bool BypassesGovernance { get; init; }
 }

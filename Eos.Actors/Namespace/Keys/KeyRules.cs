@@ -71,6 +71,10 @@ internal static class KeyRules
     {
         if (FindUpload(s, c) is not { } upload)
             return c.Refuse(Errno.NoEntry, "the upload is gone");
+        // the bucket may have begun to keep versions while the bytes came
+        var hasVersions = key.Current?.File.IsNullVersion() == false || key.Earlier.Any();
+        if (c.Change.Versioning == BucketVersioning.Off && hasVersions)
+            c = c with { Change = c.Change with { Versioning = BucketVersioning.Suspended } };
         var (decision, refusal) = MakeRoom(s, c, key, Intent.Update, facts);
         if ((refusal ?? (key.Current is null ? AgainstName(s, key.Place) : null)) is { } no)
             return c.Refuse(no);
@@ -139,7 +143,7 @@ internal static class KeyRules
     /// <summary>If it was the latest, the one before it is the key's file again.</summary>
     private static Decision RemoveVersion(DirectoryState s, AlterKey c, StoredKey key, FileEntry version, Facts facts)
     {
-        var file = RetentionRules.AsJudged(version.File, Bypasses(s, c), facts.Now);
+        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.Now);
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
             return c.Refuse(denied);
 
@@ -161,7 +165,7 @@ internal static class KeyRules
             return c.Refuse(denied);
         if (wanted.Keys.Any(OfOwner.Contains) && !Owns(caller, s.Self!.Owner) && !Owns(caller, version.File.Owner))
             return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory shares or locks it");
-        var file = RetentionRules.AsJudged(version.File, Bypasses(s, c), facts.Now);
+        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.Now);
         if (
             wanted.ContainsKey(ObjectAttributes.Retention)
             && RetentionRules.AgainstChange(file, Retention.Of(wanted)) is { } kept
@@ -216,9 +220,6 @@ internal static class KeyRules
             : null;
     }
 
-    private static bool Owns(Caller caller, Owner owner) =>
+    public static bool Owns(Caller caller, Owner owner) =>
         caller.IsRoot || (caller.Token is null && caller.Uid == owner.Uid);
-
-    private static bool Bypasses(DirectoryState s, AlterKey c) =>
-        c.Change.BypassesGovernance && Owns(c.Call.Caller, s.Self!.Owner);
 }

@@ -12,16 +12,11 @@ internal static class RetentionRules
     /// <summary>Whether the text of a refusal is that of a lock.</summary>
     public static bool IsLocked(string refusal) => refusal.Contains(Locked, StringComparison.Ordinal);
 
-    public static Refusal? Against(Caller caller, Intent intent, FileRecord? file)
-    {
-        if (file is null || file.Attributes.IsEmpty || caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read)
-            return null;
-        if (file.Attributes.GetValueOrDefault(ObjectAttributes.LegalHold) == "ON")
-            return new Refusal(Errno.NotPermitted, $"{Locked} the file is under a legal hold");
-        return Retention.Of(file.Attributes) is { } kept && kept.HoldsAt(caller.AsksAt)
-            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained until {kept.End:u}")
-            : null;
-    }
+    public static Refusal? Against(Caller caller, Intent intent, FileRecord? file) =>
+        caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read ? null : At(caller.AsksAt, file);
+
+    /// <summary>The lock may have come after the open.</summary>
+    public static Refusal? AgainstCommit(FileRecord? file, Instant now) => At(now.Seconds, file);
 
     /// <summary>For the rights to steps that keep the bytes.</summary>
     public static FileRecord Unlocked(FileRecord file) =>
@@ -47,4 +42,15 @@ internal static class RetentionRules
         && (wanted is null || wanted.Until < kept.Until || wanted.IsCompliance != kept.IsCompliance)
             ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained in mode {kept.Mode} until {kept.End:u}")
             : null;
+
+    private static Refusal? At(long second, FileRecord? file)
+    {
+        if (file is null || file.Attributes.IsEmpty)
+            return null;
+        if (file.Attributes.GetValueOrDefault(ObjectAttributes.LegalHold) == "ON")
+            return new Refusal(Errno.NotPermitted, $"{Locked} the file is under a legal hold");
+        return Retention.Of(file.Attributes) is { } kept && kept.HoldsAt(second)
+            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained until {kept.End:u}")
+            : null;
+    }
 }

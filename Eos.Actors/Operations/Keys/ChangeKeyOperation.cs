@@ -13,10 +13,18 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 {
     private const int MostTries = 8;
 
-    private KeyChange Change => request.Change;
+    private KeyChange Change { get; set; } = request.Change;
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
+        if (Change.BypassesGovernance)
+        {
+            var (bucket, end) = await KnowEffectiveAsync(Bucket);
+            if (end is not null)
+                return end;
+            Change = Change with { BypassesGovernance = KeyRules.Owns(Caller, bucket.Record.Owner) };
+        }
+
         var answer = Change switch
         {
             { Action: KeyAction.Publish } => await PublishAsync(),

@@ -34,7 +34,11 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
 
     private string Prefix => request.At.Key;
 
-    private bool IsFull => _rows.Count >= _limit || _weight > KeyOrder.MostWeight || _questions > MostQuestions;
+    private bool IsFull =>
+        _rows.Count >= _limit || _weight > KeyOrder.MostWeight || (_questions > MostQuestions && HasMoved);
+
+    /// <summary>The way down to the least key may take more questions than an answer has.</summary>
+    private bool HasMoved => (_from, _afterVersion) != (request.Range.From, request.Range.AfterVersion);
 
     protected override async Task<IFinal> RunInBucketAsync()
     {

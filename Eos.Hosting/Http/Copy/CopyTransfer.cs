@@ -98,6 +98,12 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         RequireSame(order.Sums, own, call.Path);
         if (!order.Overwrites)
             await RequireAbsentAsync(cancel);
+        foreach (var sum in order.Sums.Except(own))
+            RequireSame(
+                [sum],
+                [await call.Client.ComputeChecksumAsync(call.Path, sum.Type, cancel, progress)],
+                call.Path
+            );
 
         Checksum[] sums = [.. own.Union(order.Sums)];
         using (var answer = await remote.SendAsync(HttpMethod.Put, request => Offer(request, file, sums), cancel))

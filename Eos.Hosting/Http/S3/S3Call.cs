@@ -67,9 +67,13 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
         var path = $"{parts.Settings.Buckets}/{name}";
         try
         {
-            return await parts.Own.InfoAsync($"{path}/", cancel) is DirectoryInformation found
-                ? new(name, path, found.Directory)
-                : null;
+            var found = await parts.Own.InfoAsync(path, cancel) switch
+            {
+                DirectoryInformation directory => directory.Directory,
+                FileInformation { File: { IsLink: true } link } => await FollowAsync(parts.Own, path, link, cancel),
+                _ => null,
+            };
+            return found is null ? null : new(name, path, found);
         }
         catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.Loop)
         {
@@ -78,6 +82,25 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     }
 
     public static S3Error Missing() => new(404, "NoSuchBucket", "there is no such bucket");
+
+    /// <summary>
+    /// Grants act as the directory's owner, so only he makes a bucket of it, or root, by a path without further links.
+    /// </summary>
+    private static async Task<DirectoryRecord?> FollowAsync(
+        EosClient root,
+        string path,
+        FileRecord link,
+        CancellationToken cancel
+    )
+    {
+        if (await root.InfoAsync($"{path}/", cancel) is not DirectoryInformation { Directory: var target })
+            return null;
+        if (link.Owner.Uid == target.Owner.Uid)
+            return target;
+        var real = await root.AskAsync<Status>(head => new Stat(head, $"{path}/") { IsOfStored = true }, cancel);
+        var isNamed = real.Entry.Id == target.Id.Value && real.RealPath.TrimEnd('/') == link.Link.TrimEnd('/');
+        return link.Owner.Uid == 0 && isNamed ? target : null;
+    }
 }
 
 /// <summary>One request of S3 whose caller is known.</summary>

@@ -71,6 +71,9 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
 
     public long? Announced => terms.Length;
 
+    /// <summary>Some bytes were read, and can't be read again.</summary>
+    public bool HasBegun => _count > 0;
+
     /// <summary>In hexadecimal digits, once the bytes have ended.</summary>
     public string? Md5 { get; private set; }
 

@@ -20,7 +20,10 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
     /// <summary>Filesystems to prefer.</summary>
     public ImmutableArray<FsId> Beside { get; init; } = [];
 
-    private BucketVersioning Versioning => At.Upload.Length > 0 ? BucketVersioning.Off : Call.Bucket.Versioning;
+    /// <summary>The directory of a part, without symbolic links; null: it is an object.</summary>
+    public string? PartsFolder { get; init; }
+
+    private BucketVersioning Versioning => PartsFolder is not null ? BucketVersioning.Off : Call.Bucket.Versioning;
 
     /// <summary>The object of a request, with its conditions.</summary>
     public static NewObject Of(S3Call call, string key) =>
@@ -33,6 +36,8 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
     public Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes) =>
         StoreAsync(async path =>
         {
+            if (bytes.HasBegun)
+                throw new EosException(Errno.TryAgain, "the key's directory was removed while the bytes came");
             var options = new PutOptions((ulong?)bytes.Announced)
             {
                 Beside = Beside,
@@ -58,6 +63,8 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
         try
         {
             var (stored, attributes) = await UploadAsync(change.Source, upload);
+            if (PartsFolder is null)
+                attributes = ObjectLock.WithDefault(Call, attributes);
             await PublishAsync(change with { Attributes = attributes, Expects = expected });
             if (Versioning == BucketVersioning.Enabled)
                 attributes = attributes.SetItem(ObjectAttributes.Versioned, "1");
@@ -99,8 +106,8 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
     /// <summary>Another request may remove the directory as empty before the upload has begun.</summary>
     private async Task<T> UploadAsync<T>(string name, Func<string, Task<T>> upload)
     {
-        if (At.Upload.Length > 0)
-            return await upload($"{At.Bucket}/{ObjectNames.Parts}{At.Upload}/{name}");
+        if (PartsFolder is not null)
+            return await upload($"{PartsFolder}/{name}");
         for (var left = FoundObject.MostTries; ; left--)
         {
             try

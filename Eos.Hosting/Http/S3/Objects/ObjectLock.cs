@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Xml.Linq;
 using Eos.Api;
@@ -55,7 +56,7 @@ internal static class ObjectLock
             throw S3Error.Request("the bucket has no object lock");
     }
 
-    /// <summary>The attributes that the headers of a new version ask for, or the bucket's default.</summary>
+    /// <summary>The attributes that the headers of a new version ask for.</summary>
     public static IEnumerable<KeyValuePair<string, string>> For(
         S3Call call,
         IReadOnlyDictionary<string, string> headers
@@ -70,16 +71,24 @@ internal static class ObjectLock
             yield return new(ObjectAttributes.LegalHold, HoldOf(hold));
         if ((mode ?? until) is not null)
             yield return new(ObjectAttributes.Retention, RetentionOf(mode, until, call.Now).Text);
-        else if (DefaultOf(call.Bucket[Key] ?? "") is var (usual, unit, count))
-        {
-            var end = unit == "Days" ? call.Now.AddDays(count) : call.Now.AddYears(count);
-            yield return new(
-                ObjectAttributes.Retention,
-                new Retention(usual == Retention.Compliance, end.ToUnixTimeMilliseconds()).Text
-            );
-        }
 
         string? Header(string name) => headers.GetValueOrDefault(HeaderPrefix + name);
+    }
+
+    /// <summary>A version without a retention gets the bucket's, which counts from now.</summary>
+    public static ImmutableSortedDictionary<string, string> WithDefault(
+        S3Call call,
+        ImmutableSortedDictionary<string, string> attributes
+    )
+    {
+        if (
+            attributes.ContainsKey(ObjectAttributes.Retention)
+            || DefaultOf(call.Bucket[Key] ?? "") is not var (mode, unit, count)
+        )
+            return attributes;
+        var end = unit == "Days" ? call.Now.AddDays(count) : call.Now.AddYears(count);
+        var retention = new Retention(mode == Retention.Compliance, end.ToUnixTimeMilliseconds());
+        return attributes.Add(ObjectAttributes.Retention, retention.Text);
     }
 
     public static string HoldOf(string? status) =>

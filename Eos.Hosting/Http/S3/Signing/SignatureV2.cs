@@ -45,6 +45,9 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
 
     public void Check(S3Request request, string secret)
     {
+        // values are signed as they are, so one could swallow the next pair
+        if (request.Pairs.Any(pair => IsCovered(pair.Name) && HoldsPair(pair.Value ?? "")))
+            throw S3Error.Mismatch();
         var headers = request
             .Headers.Where(header => header.Key.StartsWith("x-amz-", StringComparison.Ordinal))
             .OrderBy(header => header.Key, StringComparer.Ordinal)
@@ -65,6 +68,8 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
 
         bool IsOf(string resource) => Signer.AreEqual(Value, Sign(secret, head + resource + query));
     }
+
+    private static bool HoldsPair(string value) => value.Split('&').Skip(1).Any(pair => IsCovered(pair.Split('=')[0]));
 
     private static bool IsCovered(string name) =>
         S3Routes.Subresources.Contains(name)

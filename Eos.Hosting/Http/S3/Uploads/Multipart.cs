@@ -30,14 +30,14 @@ internal static class Multipart
         // ids are in the order of time
         var id = $"{call.Now.ToUnixTimeMilliseconds():x12}{RandomNumberGenerator.GetHexString(20, lowercase: true)}";
         var (client, at) = (call.ClientFor(S3Right.WRITE), call.Bucket.At(request.Key) with { Upload = id });
-        await client.PrepareKeyAsync(at, call.Cancel);
+        var folder = await client.PrepareKeyAsync(at, call.Cancel);
         try
         {
             await using var nothing = new Payload(Stream.Null, new PayloadTerms { Length = 0 });
-            await new NewObject(call, client, at with { Key = OpenUpload.PlanName }).StoreAsync(
-                nothing,
-                OpenUpload.PlanOf(request.Key, attributes)
-            );
+            await new NewObject(call, client, at with { Key = OpenUpload.PlanName })
+            {
+                PartsFolder = folder,
+            }.StoreAsync(nothing, OpenUpload.PlanOf(request.Key, attributes));
         }
         catch (EosException)
         {

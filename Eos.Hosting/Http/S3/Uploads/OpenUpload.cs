@@ -78,7 +78,7 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
         ];
 
     public NewObject Part(S3Call call, int number) =>
-        new(call, Client, At with { Key = NameOf(number) }) { Beside = Plan.Content.Locations };
+        new(call, Client, At with { Key = NameOf(number) }) { PartsFolder = Folder, Beside = Plan.Content.Locations };
 
     /// <summary>What can't be removed now expires.</summary>
     public async Task DropAsync()
