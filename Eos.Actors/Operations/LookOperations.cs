@@ -148,8 +148,7 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
         var content = file.Record.Content;
         var findings = content.Locations.IsEmpty ? [] : await ServiceRows.ReadFindingsAsync(Context, file.Record.Id);
         var health = Facts.Places.Judge(content, findings);
-        var views = ViewRules.Filesystems(Facts.View(), Facts.Now, Facts.Settings.OfflineAfter);
-        var replicas = file.Record.Content.Locations.SelectMany(fs => views.Where(view => view.Id == fs));
+        var replicas = ViewRules.Filesystems(Facts.View(), content.Locations, Facts.Now, Facts.Settings.OfflineAfter);
         return new FileInformation(Op, path.ToString(), file.Parent, file.Record, [.. replicas])
         {
             Unlinked = file.Entry.Unlinked,

@@ -238,7 +238,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return (choice, near, null);
         if (request.Opening == Opening.Join)
             return (choice, [], new(Errno.CrossDevice, "the file can't lie where its parts are"));
-        var (chosen, full) = UploadPlacement.Choose(wanted, Facts.Candidates, [.. request.Excluded, .. Lost]);
+        var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
         return (choice, chosen, full);
     }
 
@@ -247,16 +247,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     {
         if (request.Beside.IsEmpty || choice.Layout.IsCoded)
             return [];
-        var usable = request.Beside.Except(request.Excluded).Except(Lost).ToHashSet();
-        var others = Facts.Candidates.Select(one => one.Fs).Where(fs => !usable.Contains(fs));
-        var (near, refusal) = UploadPlacement.Choose(
-            wanted with
-            {
-                Excluded = [.. wanted.Excluded, .. others],
-            },
-            Facts.Candidates,
-            []
-        );
+        var usable = Facts.CandidatesAmong(request.Beside.Except(request.Excluded).Except(Lost));
+        var (near, refusal) = UploadPlacement.Choose(wanted, [.. usable], []);
         return refusal is null && near.Length == choice.Stripes ? near : [];
     }
 
@@ -331,7 +323,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Warning = Placement.Weakness(
                 PlacementRequest.For(choice.Space, plan.Layout, 0, 0),
                 plan.Locations,
-                Facts.Candidates
+                Facts.CandidatesAmong(plan.Locations)
             ),
         };
     }

@@ -73,6 +73,16 @@ public sealed record OperationFacts(
     /// <summary>Filesystems for new files, as they are now.</summary>
     public ImmutableArray<Candidate> Candidates => Placement.Candidates(View(), Now);
 
+    /// <summary>The same of only these.</summary>
+    internal IEnumerable<Candidate> CandidatesAmong(IEnumerable<FsId> filesystems) =>
+        ViewRules.Candidates(View(), filesystems, Now, Settings.OfflineAfter);
+
+    /// <inheritdoc cref="UploadPlacement.Choose"/>
+    internal (ImmutableArray<FsId> Chosen, Refusal? Refusal) PlaceUpload(
+        PlacementRequest request,
+        IReadOnlyCollection<FsId> unreachable
+    ) => Placement.ChooseForUpload(View(), Now, request, unreachable);
+
     /// <summary>The filesystems of files, as they are now. Only the master knows whose grace time is over.</summary>
     internal Places Places => new(View(), Now, Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
 

@@ -96,10 +96,24 @@ public static class Placement
             .Where(g => there.Count == 0 || g.Any(there.Contains))
             .OrderBy(g => g.Key, GroupOrder.Instance)
             .ToList();
-        request = request with { Round = request.Turn / (ulong)Math.Max(1, groups.Count) };
+        return ChooseInTurn(request, groups.Count, index => groups[index], there);
+    }
+
+    /// <summary>From the group whose turn it is, else from the next that can take the file.</summary>
+    /// <param name="groupAt">Is asked only for groups that are tried.</param>
+    /// <param name="there">Filesystems that have the file already.</param>
+    internal static (ImmutableArray<FsId> Chosen, Refusal? Refusal) ChooseInTurn(
+        PlacementRequest request,
+        int count,
+        Func<int, IEnumerable<Candidate>> groupAt,
+        List<Candidate> there
+    )
+    {
+        request = request with { Round = request.Turn / (ulong)Math.Max(1, count) };
+        var groups = Enumerable.Range(0, count).Select(i => groupAt((int)((request.Turn + (ulong)i) % (ulong)count)));
         if (request.Parities > 0)
-            return StripePlacement.Choose(request, InTurn(groups, request.Turn), there);
-        foreach (var group in InTurn(groups, request.Turn))
+            return StripePlacement.Choose(request, groups, there);
+        foreach (var group in groups)
         {
             var fitting = group
                 .Where(c => Fits(c, request) && there.All(t => t.Node != c.Node))
@@ -114,9 +128,6 @@ public static class Placement
                 + $"room for {request.Size} bytes"
         );
     }
-
-    private static IEnumerable<T> InTurn<T>(List<T> groups, ulong turn) =>
-        Enumerable.Range(0, groups.Count).Select(i => groups[(int)((turn + (ulong)i) % (ulong)groups.Count)]);
 
     /// <summary>Why there are too few nodes for new files at this moment; null: there are enough.</summary>
     public static string? Shortage(PlacementRequest request, IEnumerable<Candidate> candidates)

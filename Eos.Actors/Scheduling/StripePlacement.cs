@@ -22,9 +22,10 @@ internal static class StripePlacement
         var chosen = groups
             .Select(group => group.Where(c => Placement.Fits(c, request)).OrderBy(c => c.Fs).ToList())
             .Where(fitting => fitting.Count >= request.Replicas)
-            .Select(fitting => Spread(fitting, there, request))
-            .ToList();
-        if (chosen.Count == 0)
+            .Select(fitting => Spread(fitting, there, request));
+        var best = chosen.FirstOrDefault(all => MostOnNode(there.Concat(all)).Stripes <= request.Parities)
+            ?? chosen.FirstOrDefault();
+        if (best is null)
             return (
                 [],
                 new Refusal(
@@ -33,7 +34,6 @@ internal static class StripePlacement
                         + $"{request.Size} bytes each"
                 )
             );
-        var best = chosen.Find(all => MostOnNode(there.Concat(all)).Stripes <= request.Parities) ?? chosen[0];
         return ([.. best.Select(c => c.Fs)], null);
     }
 

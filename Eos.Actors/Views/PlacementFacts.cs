@@ -5,40 +5,58 @@ using Eos.Scheduling;
 namespace Eos.Views;
 
 /// <summary>
-/// What placement needs to know of spaces and filesystems. There may be thousands of filesystems, so they are looked
-/// through once for each view that comes, and once a second, not for each new file. Lock-free.
+/// What placement needs to know of spaces and filesystems. There may be tens of thousands of filesystems, and each
+/// report makes a new view. So an upload looks at the groups whose turn it is, and at all only if none takes it whole.
+/// Lock-free.
 /// </summary>
 public sealed class PlacementFacts(TimeSpan offlineAfter)
 {
-    /// <summary>A filesystem that falls silent is noticed by the time, without a new view.</summary>
-    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);
+    private Known<ImmutableDictionary<string, SpaceFacts>>? _spaces;
+    private Known<ImmutableArray<Candidate>>? _candidates;
 
-    private Known? _last;
-
-    private sealed record Known(
-        ViewState View,
-        Instant Until,
-        ImmutableDictionary<string, SpaceFacts> Spaces,
-        ImmutableArray<Candidate> Candidates
-    );
+    private sealed record Known<T>(ViewState View, Instant Until, T Value);
 
     /// <summary>What policies need to know of the spaces.</summary>
-    public ImmutableDictionary<string, SpaceFacts> Spaces(ViewState view, Instant now) => Read(view, now).Spaces;
+    public ImmutableDictionary<string, SpaceFacts> Spaces(ViewState view, Instant now) =>
+        Read(ref _spaces, view, now, ViewRules.SpaceFacts);
 
     /// <summary>What placement chooses from.</summary>
-    public ImmutableArray<Candidate> Candidates(ViewState view, Instant now) => Read(view, now).Candidates;
+    public ImmutableArray<Candidate> Candidates(ViewState view, Instant now) =>
+        Read(ref _candidates, view, now, ViewRules.Candidates);
 
-    private Known Read(ViewState view, Instant now)
+    /// <inheritdoc cref="UploadPlacement.Choose"/>
+    internal (ImmutableArray<FsId> Chosen, Refusal? Refusal) ChooseForUpload(
+        ViewState view,
+        Instant now,
+        PlacementRequest request,
+        IReadOnlyCollection<FsId> unreachable
+    )
     {
-        if (Volatile.Read(ref _last) is { } last && ReferenceEquals(last.View, view) && now < last.Until)
-            return last;
-        var known = new Known(
-            view,
-            now + Lifetime,
-            ViewRules.SpaceFacts(view, now, offlineAfter),
-            ViewRules.Candidates(view, now, offlineAfter)
+        var space = view.Spaces.GetValueOrDefault(request.Space, SpaceMembers.None);
+        IReadOnlyList<string> groups =
+            request.Group.Length == 0
+                ? space.Groups
+                : [.. space.Groups.Intersect([request.Group, $"{request.Space}.{request.Group}"])];
+        var whole = Placement.ChooseInTurn(
+            request with
+            {
+                Excluded = [.. request.Excluded, .. unreachable],
+            },
+            groups.Count,
+            index =>
+                ViewRules.Candidates(view, space.ByGroup[groups[index]], now, offlineAfter).Where(c => !c.IsAvoided),
+            []
         );
-        Volatile.Write(ref _last, known);
-        return known;
+        return whole.Refusal is null ? whole : UploadPlacement.Choose(request, Candidates(view, now), unreachable);
+    }
+
+    /// <summary>Kept for a second only: a filesystem that falls silent is noticed without a new view.</summary>
+    private T Read<T>(ref Known<T>? kept, ViewState view, Instant now, Func<ViewState, Instant, TimeSpan, T> compute)
+    {
+        if (Volatile.Read(ref kept) is { } last && ReferenceEquals(last.View, view) && now < last.Until)
+            return last.Value;
+        var known = new Known<T>(view, now + TimeSpan.FromSeconds(1), compute(view, now, offlineAfter));
+        Volatile.Write(ref kept, known);
+        return known.Value;
     }
 }

@@ -14,12 +14,15 @@ public static class ViewRules
     private static readonly TimeSpan NeverHeard = TimeSpan.FromDays(365 * 50);
 
     public static ImmutableArray<FsView> Filesystems(ViewState s, Instant now, TimeSpan offlineAfter) =>
-        [
-            .. s.Filesystems.Values.Select(h => new FsView(h.Report, Active(h, now, offlineAfter))
-            {
-                Configured = h.Configured,
-            }),
-        ];
+        [.. s.Filesystems.Values.Select(h => ViewOf(h, now, offlineAfter))];
+
+    /// <summary>Only these, in their order; those that are not known are left out.</summary>
+    internal static IEnumerable<FsView> Filesystems(
+        ViewState s,
+        IEnumerable<FsId> wanted,
+        Instant now,
+        TimeSpan offlineAfter
+    ) => Find(s, wanted).Select(h => ViewOf(h, now, offlineAfter));
 
     /// <summary>
     /// Nodes by host and port, and those that are configured only. A node is as old as the youngest report of its
@@ -86,24 +89,36 @@ public static class ViewRules
     /// <summary>What policies need to know of the spaces.</summary>
     public static ImmutableDictionary<string, SpaceFacts> SpaceFacts(ViewState s, Instant now, TimeSpan offlineAfter)
     {
-        var members = s.Filesystems.Values.ToLookup(h => h.Report.Identity.Space, StringComparer.Ordinal);
+        var spaces = s.Spaces;
         return s
-            .Configuration.Spaces.Keys.Union(members.Select(g => g.Key), StringComparer.Ordinal)
+            .Configuration.Spaces.Keys.Union(spaces.Keys, StringComparer.Ordinal)
             .ToImmutableDictionary(
                 name => name,
-                name => new SpaceFacts(
-                    s.Configuration.Policies(name),
-                    IsFull(s.Configuration.SpaceKeys(name), members[name]),
-                    members[name].Any(h => IsWritable(h, now, offlineAfter))
-                )
+                name => FactsOf(name, spaces.GetValueOrDefault(name, SpaceMembers.None))
+            );
+
+        SpaceFacts FactsOf(string name, SpaceMembers members) =>
+            new(
+                s.Configuration.Policies(name),
+                IsFull(s.Configuration.SpaceKeys(name), members.Used),
+                members.Willing > 0 && Find(s, members.All).Any(h => IsWritable(h, now, offlineAfter))
             );
     }
 
     /// <summary>What placement chooses from.</summary>
-    public static ImmutableArray<Candidate> Candidates(ViewState s, Instant now, TimeSpan offlineAfter)
+    public static ImmutableArray<Candidate> Candidates(ViewState s, Instant now, TimeSpan offlineAfter) =>
+        [.. Candidates(s, s.Filesystems.Keys, now, offlineAfter)];
+
+    /// <summary>Only these; those that are not known are left out.</summary>
+    internal static IEnumerable<Candidate> Candidates(
+        ViewState s,
+        IEnumerable<FsId> wanted,
+        Instant now,
+        TimeSpan offlineAfter
+    )
     {
         var disabled = DisabledBranch.All(s.Configuration);
-        return [.. s.Filesystems.Values.Select(CandidateOf)];
+        return Find(s, wanted).Select(CandidateOf);
 
         Candidate CandidateOf(ViewState.Heard h)
         {
@@ -137,8 +152,8 @@ public static class ViewRules
         TimeSpan offlineAfter
     ) =>
         [
-            .. Filesystems(s, now, offlineAfter)
-                .Where(f => locations.Contains(f.Id) && IsReadable(f))
+            .. Filesystems(s, locations.Distinct().Order(), now, offlineAfter)
+                .Where(IsReadable)
                 .Select(f => new Holder(
                     f.Id,
                     f.Report.Identity.Geotag,
@@ -214,9 +229,14 @@ public static class ViewRules
         };
     }
 
-    private static bool IsFull(ImmutableSortedDictionary<string, string> keys, IEnumerable<ViewState.Heard> members) =>
-        ByteCount.Parse(keys.GetValueOrDefault("nominalsize", "")) is { } nominal and > 0
-        && members.Aggregate(0UL, (sum, h) => sum + h.Report.Usage.Used) > nominal;
+    private static IEnumerable<ViewState.Heard> Find(ViewState s, IEnumerable<FsId> wanted) =>
+        wanted.Select(fs => s.Filesystems.GetValueOrDefault(fs)).OfType<ViewState.Heard>();
+
+    private static FsView ViewOf(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
+        new(h.Report, Active(h, now, offlineAfter)) { Configured = h.Configured };
+
+    private static bool IsFull(ImmutableSortedDictionary<string, string> keys, ulong used) =>
+        ByteCount.Parse(keys.GetValueOrDefault("nominalsize", "")) is { } nominal and > 0 && used > nominal;
 
     internal static bool IsWritable(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
         Active(h, now, offlineAfter) == Activity.Online && TakesWrites(h);

@@ -27,6 +27,17 @@ public sealed record ViewState(
         0
     );
 
+    /// <summary>The spaces that have filesystems.</summary>
+    internal ImmutableDictionary<string, SpaceMembers> Spaces =>
+        Index is { } index && ReferenceEquals(index.Of, Filesystems)
+            ? index.Spaces
+            : Filesystems.Values.Aggregate(ImmutableDictionary<string, SpaceMembers>.Empty, (some, fs) =>
+                SpaceMembers.Change(some, null, fs)
+            );
+
+    /// <summary>It is of other filesystems in a view that was not made by the methods here.</summary>
+    private (object Of, ImmutableDictionary<string, SpaceMembers> Spaces)? Index { get; init; }
+
     /// <summary>By the clock of this node, so that clocks of other nodes do not matter.</summary>
     /// <param name="At">Null: it has not reported.</param>
     public sealed record Heard(FstProtocol.FsReport Report, Instant? At)
@@ -75,12 +86,7 @@ public sealed record ViewState(
             LostAt = report.Health.Boot == FstProtocol.BootStatus.Down ? now : null,
             IsHere = isHere,
         };
-        return this with
-        {
-            Reported = Reported.SetItem(id, heard),
-            Filesystems = With(Filesystems, id, As(Configuration, id, heard)),
-            Version = Version + 1,
-        };
+        return With(id, heard);
     }
 
     /// <summary>These filesystems serve nobody since that moment; null: they may serve again.</summary>
@@ -91,13 +97,7 @@ public sealed record ViewState(
         {
             if (!next.Reported.TryGetValue(id, out var heard) || heard.IsLost == since is not null)
                 continue;
-            heard = heard with { LostAt = since };
-            next = next with
-            {
-                Reported = next.Reported.SetItem(id, heard),
-                Filesystems = With(next.Filesystems, id, As(Configuration, id, heard)),
-                Version = next.Version + 1,
-            };
+            next = next.With(id, heard with { LostAt = since });
         }
         return next;
     }
@@ -110,12 +110,26 @@ public sealed record ViewState(
             .Aggregate(ImmutableSortedDictionary<FsId, Heard>.Empty, (some, id) =>
                 With(some, id, As(configuration, id, Reported.GetValueOrDefault(id)))
             );
-        return this with { Configuration = configuration, Filesystems = all, Version = Version + 1 };
+        var next = this with { Configuration = configuration, Filesystems = all, Version = Version + 1 };
+        return next with { Index = (all, next.Spaces) };
     }
 
     /// <summary>With this configuration, unless it has a newer one.</summary>
     public ViewState AtLeast(ViewConfiguration configuration) =>
         Configuration.Version >= configuration.Version ? this : Apply(configuration);
+
+    private ViewState With(FsId id, Heard heard)
+    {
+        var configured = As(Configuration, id, heard);
+        var all = With(Filesystems, id, configured);
+        return this with
+        {
+            Reported = Reported.SetItem(id, heard),
+            Filesystems = all,
+            Index = (all, SpaceMembers.Change(Spaces, Filesystems.GetValueOrDefault(id), configured)),
+            Version = Version + 1,
+        };
+    }
 
     private static ImmutableSortedDictionary<FsId, Heard> With(
         ImmutableSortedDictionary<FsId, Heard> all,

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Buffers of one large size for the ports of HTTP: one system call moves a block, where the server's own pool would take
-/// one for 4 KiB.
+/// Buffers of one large size for the ports of HTTP: one system call moves a block, where the server's own pool would
+/// take one for 4 KiB.
 /// </summary>
 /// <remarks>
 /// Blocks are pinned and kept for ever, at most <c>kept</c> of them; connections that wait hold none.

@@ -244,10 +244,10 @@ public sealed class KeyTests
             + "</NoncurrentVersionExpiration></Rule></LifecycleConfiguration>";
         var settings = NoOptions.Add(ObjectAttributes.Lifecycle, rules).Add(ObjectAttributes.Versioning, "Enabled");
         Eos.Must(h => new ChangeAttributes(h, B, settings, "", false), Owner);
-        for (ulong size = 1; size <= 1010; size++)
-            _bucket.Put("f", size);
+        for (ulong count = 1; count <= 1010; count++)
+            _bucket.Put("f", count % 100);
 
-        Assert.Equal(("1010 1009 1008", 0), AfterDays(3));
+        Assert.Equal(("10 9 8", 0), AfterDays(3));
     }
 
     [Fact]
@@ -275,6 +275,21 @@ public sealed class KeyTests
         Assert.Equal(("0 1 2 5 3", 0), AfterDays(1));
         Assert.Equal(("0 2 5 3", 0), AfterDays(2));
         Assert.Equal(("2 5 3", 0), AfterDays(0));
+    }
+
+    [Fact]
+    public void The_tracker_removes_an_upload_in_parts_that_was_left()
+    {
+        var at = _bucket.At("big") with { Upload = "1" };
+        var folder = Assert.IsType<KeyFound>(Eos.Do(h => new PrepareKey(h, at), Owner)).Path;
+        foreach (var name in (string[])["+plan", "00001", $"{ObjectNames.Unpublished}x"])
+            Eos.Put($"{folder}/{name}", Owner);
+        var item = new SourceItem(default, _bucket.Record.Id, null) { Name = $"{ObjectNames.Parts}1" };
+
+        Eos.Now += TimeSpan.FromDays(3);
+        Eos.Do(new LeftOverJob(item, Eos.Now, new JobStart(Eos.Head(), Eos.Facts, JobTerms.OfCommand)).RunAsync);
+
+        Assert.Empty(Eos.Ls(B));
     }
 
     private static Errno Why(IFinal answer) => Assert.IsType<Refused>(answer).Why;

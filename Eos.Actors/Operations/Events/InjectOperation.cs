@@ -34,7 +34,7 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
             named.Length > 0 ? named : Facts.Settings.Usual.Space
         );
         var wanted = PlacementRequest.For(space, content.Layout, content.Size, Facts.Turn) with { Excluded = unlinked };
-        var (chosen, full) = UploadPlacement.Choose(wanted, Facts.Candidates, request.Excluded);
+        var (chosen, full) = Facts.PlaceUpload(wanted, request.Excluded);
         if (full is not null)
             return unlinked.IsEmpty
                 ? Refuse(full, path)

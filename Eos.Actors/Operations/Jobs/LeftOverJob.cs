@@ -9,8 +9,8 @@ namespace Eos.Operations;
 /// <param name="oldest">What has changed since then stays.</param>
 internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart start) : LruJob(start)
 {
-    /// <summary>No upload has more.</summary>
-    private const int MostParts = 10_000;
+    /// <summary>No upload has more, with those that were sent twice.</summary>
+    private const int MostParts = 20_000;
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -29,8 +29,8 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
     }
 
     /// <summary>
-    /// Parts are files of the directory's owner, with numbers as names. Any other directory stays: a user could give
-    /// such a name to a directory that he may not empty.
+    /// Parts are files of the directory's owner, with numbers as names, or what S3 has put there. Any other directory
+    /// stays: a user could give such a name to a directory that he may not empty.
     /// </summary>
     private async Task<Refusal?> RemovePartsAsync(EosPath path)
     {
@@ -64,9 +64,12 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
         return await RemoveEmptyAsync(path);
     }
 
+    /// <summary>It has the key that it is for, in an attribute that users can't set.</summary>
+    private static bool IsOfS3(DirectoryRecord folder) =>
+        folder.Attributes.GetValueOrDefault(ObjectAttributes.Folder, "").Length > 0;
+
     private bool IsOldPart(DirectoryEntry entry, DirectoryRecord folder) =>
         entry is FileEntry { File: var file }
-        && entry.Name.All(char.IsAsciiDigit)
-        && file.Owner.Uid == folder.Owner.Uid
+        && (IsOfS3(folder) || (entry.Name.All(char.IsAsciiDigit) && file.Owner.Uid == folder.Owner.Uid))
         && file.Times.Changed <= oldest;
 }
