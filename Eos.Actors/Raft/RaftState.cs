@@ -139,8 +139,18 @@ public sealed record RaftState(
     /// <summary>
     /// Replicated time now, if this member's is the log: grows with this member's clock from the last entry on.
     /// </summary>
-    public TimeSpan LogTime(Instant now) =>
-        now > LogTimeBase.At ? LogTimeBase.Time + (now - LogTimeBase.At) : LogTimeBase.Time;
+    /// <remarks>
+    /// While the only voter stands still nobody can renew a lease, and no other leader goes on. So of the time between
+    /// two of its ticks, two heartbeats count at most.
+    /// </remarks>
+    public TimeSpan LogTime(Instant now)
+    {
+        var passed = now > LogTimeBase.At ? now - LogTimeBase.At : TimeSpan.Zero;
+        var most = 2 * Settings.Heartbeat;
+        return LogTimeBase.Time + (IsOnlyVoter && passed > most ? most : passed);
+    }
+
+    internal bool IsOnlyVoter => Membership.Voters.Count == 1 && IsVoter;
 
     /// <summary>A member that starts with what its disk has. It votes for nobody until a minimal election wait has
     /// passed. One that has always been alone stands at once: nobody else can hold a lease. One that knows of no term

@@ -63,6 +63,8 @@ public static class Replication
 
     public static Step OnTick(RaftState s, Instant now)
     {
+        if (s.IsOnlyVoter && now > s.LogTimeBase.At)
+            s = s with { LogTimeBase = (s.LogTime(now), now) };
         var lead = s.Lead!;
         if (s.DiskBroken)
             return Election.StepDown(s, now).And(new Note("the log's disk fails: stepping down"));

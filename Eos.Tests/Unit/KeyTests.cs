@@ -283,7 +283,7 @@ public sealed class KeyTests
         var at = _bucket.At("big") with { Upload = "1" };
         var folder = Assert.IsType<KeyFound>(Eos.Do(h => new PrepareKey(h, at), Owner)).Path;
         foreach (var name in (string[])["+plan", "00001", $"{ObjectNames.Unpublished}x"])
-            Eos.Put($"{folder}/{name}", Owner);
+            Eos.Must(h => new TouchFile(h, $"{folder}/{name}", true, Truncate: false), Owner);
         var item = new SourceItem(default, _bucket.Record.Id, null) { Name = $"{ObjectNames.Parts}1" };
 
         Eos.Now += TimeSpan.FromDays(3);

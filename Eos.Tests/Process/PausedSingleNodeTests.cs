@@ -1,0 +1,21 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+public sealed class PausedSingleNodeTests
+{
+    [Fact]
+    public async Task A_single_node_keeps_its_session_through_a_pause_that_is_longer()
+    {
+        await using var node = await EosProcess.StartedAsync();
+        (await node.CliAsync("mkdir", "/eos/dev/before")).MustBe(Errno.None, "");
+
+        await node.PauseAsync();
+        await Task.Delay(TimeSpan.FromSeconds(5));
+        await node.ContinueAsync();
+
+        (await node.CliAsync("mkdir", "/eos/dev/before/after")).MustBe(Errno.None, "");
+        Assert.DoesNotContain("is lost", node.Log, StringComparison.Ordinal);
+    }
+}
