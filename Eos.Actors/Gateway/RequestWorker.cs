@@ -22,6 +22,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     private readonly GatewaySettings _settings = parts.Settings;
     private GatewaySignals.Run? _request;
     private OpId _run;
+    private Instant _begun;
     private Task<IFinal> _running = null!;
     private IActorRef _client = ActorRefs.Nobody;
 
@@ -32,6 +33,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     private void StartRequest(GatewaySignals.Run request)
     {
         _request = request;
+        _begun = _parts.Clock.Now;
         _client = request.Client;
         _run = request.Facts.NewOp();
         _pause = _settings.RetryInterval;
@@ -151,7 +153,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             new GatewaySignals.Finished(
                 request.Op,
                 request.Command,
-                _parts.Clock.Now - request.Facts.Now,
+                _parts.Clock.Now - _begun,
                 result is not (Refused or Unknown),
                 (result as Refused)?.Why ?? Errno.None
             )
