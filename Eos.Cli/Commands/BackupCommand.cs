@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Eos.Cli.Render;
 using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
@@ -47,14 +48,17 @@ internal static class BackupCommand
                 };
                 if (verb.Length == 0 && parsed.GetResult("--keep") is { Tokens: [var keep] })
                     options["keep"] = keep.Value;
+                using var progress = new ProgressLine(session);
                 while (true)
                 {
                     var report = await session.Client.AdministerAsync("backup", verb, words, options, cancel);
                     if (report.Records is [var only] && only.ValueOf("running") is { Length: > 0 } place)
                     {
                         options["node"] = place;
+                        progress.ShowWaiting($"waiting for the job on {place}");
                         continue;
                     }
+                    progress.Clear();
                     Reports.Print(session, form, report with { Lines = report.Lines.RemoveAll(Reports.IsFailure) });
                     return Reports.Complain(session, report) == 0 ? 0 : (int)Errno.InputOutput;
                 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Eos.Cli.Render;
 using Eos.Gateway;
 using Eos.Kernel;
 
@@ -71,9 +72,11 @@ internal static class NsCheckCommand
     {
         var unsettled = 0;
         var example = "";
+        using var progress = new ProgressLine(session);
         try
         {
             var done = await session.Client.ResumeNamespaceCheckAsync(after, Take, cancel);
+            progress.Clear();
             if (unsettled > 0)
                 session.Terminal.Error.WriteLine(
                     $"info: the totals of {unsettled} directories are still on their way, such as {PlainText.Name(example)}"
@@ -85,6 +88,7 @@ internal static class NsCheckCommand
                 && end is OperationCanceledException or EosException { Why: not (Errno.Invalid or Errno.NotPermitted) }
             )
         {
+            progress.Clear();
             var quoted = after.Replace("'", @"'\''", StringComparison.Ordinal);
             session.Terminal.Error.WriteLine($"info: to go on, run: eos ns check --after '{PlainText.Name(quoted)}'");
             throw;
@@ -92,8 +96,10 @@ internal static class NsCheckCommand
 
         void Take(GatewayProtocol.TreePart part)
         {
+            progress.Clear();
             foreach (var fault in part.Faults)
                 print(fault.Text);
+            progress.Show($"checked {part.Files} files, {part.Directories} directories");
             unsettled += part.Rows.Length;
             example = part.Rows.IsEmpty ? example : part.Rows[0].Path;
             after = part.At;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Eos.Cli.Render;
 
 namespace Eos.Cli.Commands;
 
@@ -97,6 +98,7 @@ internal static class RosterCommands
         CancellationToken cancel
     )
     {
+        using var progress = new ProgressLine(session);
         var clock = Stopwatch.StartNew();
         for (var told = ""; ; await Task.Delay(Pause, cancel))
         {
@@ -106,7 +108,8 @@ internal static class RosterCommands
 
             if (step.ValueOf("begun") == "yes")
                 options["continued"] = "";
-            if (awaited == told || clock.Elapsed < QuietTime)
+            progress.ShowWaiting(awaited);
+            if (session.ShowsProgress || awaited == told || clock.Elapsed < QuietTime)
                 continue;
             await session.Terminal.Error.WriteLineAsync($"eos: {awaited}");
             told = awaited;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Eos.Cli;
+using Eos.Cli.Render;
 using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
@@ -58,11 +59,15 @@ internal static class ServiceCommand
     /// <exception cref="EosException">The job has failed.</exception>
     public static async Task WaitAsync(Session session, string service, string fxid, CancellationToken cancel)
     {
+        using var progress = new ProgressLine(session);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
         while (
             !(await session.Client.AdministerAsync("service", "queue", [service, fxid], null, cancel)).Records.IsEmpty
         )
+        {
+            progress.ShowWaiting($"waiting for {service} to finish fxid:{fxid}");
             await timer.WaitForNextTickAsync(cancel);
+        }
 
         var status = await session.Client.AdministerAsync("service", "status", [service], null, cancel);
         if (

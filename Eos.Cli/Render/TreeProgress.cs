@@ -7,7 +7,7 @@ namespace Eos.Cli.Render;
 /// </summary>
 internal sealed class TreeProgress(Session session, string done)
 {
-    private bool _shown;
+    private readonly ProgressLine _line = new(session);
 
     /// <summary>Does something with a tree and gives the exit code.</summary>
     public static async Task<int> ShowAsync(Session session, string done, Func<Action<TreePart>, Task<TreeDone>> work)
@@ -29,18 +29,9 @@ internal sealed class TreeProgress(Session session, string done)
             Clear();
         foreach (var fault in part.Faults)
             session.Terminal.WriteFailure(fault.Why, fault.Text);
-        if (!session.ShowsProgress)
-            return;
-        _shown = true;
-        session.Out.Write($"\r{done} {part.Files} files, {part.Directories} directories");
-        session.Out.Flush();
+        _line.Show($"{done} {part.Files} files, {part.Directories} directories");
     }
 
     /// <summary>Takes the line away.</summary>
-    public void Clear()
-    {
-        if (_shown)
-            session.Out.Write("\r\e[K");
-        _shown = false;
-    }
+    public void Clear() => _line.Clear();
 }
