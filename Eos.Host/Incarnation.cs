@@ -87,7 +87,7 @@ internal sealed class Incarnation(
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
             group = group with { Shards = await FormAsync() };
-            _roster = await NodeMembership.JoinAsync(system, options.Name, settings, folder, Ports.Fst, _ended.Token);
+            _roster = await NodeMembership.JoinAsync(system, options.Name, settings, folder, _doors!, _ended.Token);
             group = group with { Roster = _roster };
             var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
             NodeAdmin.Listen(system, _roster.Self.Place, admin.Task);
@@ -325,6 +325,7 @@ internal sealed class Incarnation(
     /// <summary>Looks at session and member, also while the node comes up: without space it may never be up.</summary>
     private async Task WatchAsync(IActorRef member)
     {
+        using var meter = new NodeMeter(system.Settings.Config, () => _member);
         using var timer = new PeriodicTimer(Watch);
         do
         {

@@ -70,6 +70,7 @@ internal static class ServerCommand
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         var node = new Node(options, folder);
         using var trimmer = MemoryTrimmer.Start(node.TrimAfter);
+        using var traces = node.Traces.StartExport(options.Name);
         await node.TakePortAsync();
         var loop = new NodeLoop(node.Start, node.RestartPause, e =>
             Console.Error.WriteLine($"the next incarnation could not start, will try again: {e.Message}")

@@ -75,6 +75,7 @@ internal static class SettingsCheck
             ("eos.routes", RouteSettings.From),
             ("eos.log", LogSettings.From),
             ("eos.io", TrafficSettings.From),
+            ("eos.traces", TraceSettings.From),
             ("eos.audit", AuditSettings.From),
             ("eos.workflow", WorkflowSettings.From),
             ("eos.configuration", InstanceSettings.From),

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Eos.Api;
+using Eos.Host.Http;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Remoting;
@@ -13,14 +14,13 @@ namespace Eos.Host;
 internal static class NodeMembership
 {
     /// <summary>Returns when the node has the keys and the format of the instance, which it then follows.</summary>
-    /// <param name="dataPort">0: the node has no filesystems.</param>
     /// <exception cref="EosException">ENOTSUP: this build does not know the format of the instance.</exception>
     public static async Task<NodeRoster> JoinAsync(
         ActorSystem system,
         string name,
         HostSettings settings,
         DataFolder folder,
-        int dataPort,
+        HttpDoors doors,
         CancellationToken ended
     )
     {
@@ -28,7 +28,8 @@ internal static class NodeMembership
         var node = Master.Incarnation.FromAddress(cluster.SelfUniqueAddress);
         var card = new NodeCard(node, name, NodeVersion.Server, Levels.OfThisBuild)
         {
-            DataPlace = dataPort == 0 ? "" : $"{settings.Host}:{dataPort}",
+            DataPlace = doors.FstPort == 0 ? "" : $"{settings.Host}:{doors.FstPort}",
+            ConsoleUrl = ConsoleUrlOf(settings.Host, doors),
             IsRedisOpen = cluster.SelfRoles.Contains(EosNode.Qdb) && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
             IsFolderOpen = !folder.IsPrivate,
         };
@@ -42,5 +43,11 @@ internal static class NodeMembership
         await roster.JoinAsync(ended);
         _ = roster.KeepAsync(settings.KeysInterval, ended);
         return roster;
+    }
+
+    private static string ConsoleUrlOf(string host, HttpDoors doors)
+    {
+        var (scheme, port) = doors.TlsPort == 0 ? ("http", doors.MgmPort) : ("https", doors.TlsPort);
+        return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleDoor.Path}/").Uri.AbsoluteUri;
     }
 }

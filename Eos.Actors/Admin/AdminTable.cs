@@ -10,6 +10,7 @@ public static class AdminTable
     public static readonly FrozenDictionary<(string Noun, string Verb), AdminVerb> All = new[]
     {
         ConfigVerbs.All,
+        ConsoleVerbs.All,
         MapVerbs.All,
         AccessKeyVerbs.All,
         QuotaVerbs.All,

@@ -25,6 +25,7 @@ internal static class IoVerbs
     public static readonly AdminVerb[] All =
     [
         new("io", "stat", AdminRight.Administrator, IoStatistics.Show),
+        new("io", "history", AdminRight.Administrator, IoHistory.Show),
         new("io", "enable", AdminRight.Root, f => Switch(f, isOn: true)),
         new("io", "disable", AdminRight.Root, f => Switch(f, isOn: false)),
         new("io", "report", AdminRight.Administrator, ReportsOfPath),

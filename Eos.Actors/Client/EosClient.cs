@@ -318,7 +318,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         try
         {
             var proved = await ProveAsync(either);
-            await foreach (var reply in HearAsync(request(new Head(op, op.Number, proved)), either))
+            var asked = request(new Head(op, op.Number, proved));
+            using var span = Traces.BeginStep("gateway")?.SetTag("eos.request", asked.GetType().Name);
+            await foreach (var reply in HearAsync(asked, either))
             {
                 if (reply is IFinal)
                     Operations.End(lane);

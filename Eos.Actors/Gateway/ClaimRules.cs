@@ -41,6 +41,13 @@ public static class ClaimRules
         var (credentials, refusal) = Proved(c, users, keys, facts.Now);
         if (refusal is not null)
             return No(refusal);
+        if (ConsoleSession.IsOne(c.Login))
+        {
+            var session = ConsoleSession.Find(c.Login, facts.Instance().Section(ConsoleSession.Section), facts.Now);
+            return session is null
+                ? No(new Refusal(Errno.AccessDenied, ConsoleSession.Ended))
+                : Mapping.Map(credentials, session, book, users);
+        }
         if (Macaroon.IsOne(credentials.Token))
         {
             (var bearer, refusal) = facts.OpenMacaroon(credentials.Token);

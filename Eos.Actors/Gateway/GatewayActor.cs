@@ -315,7 +315,12 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             return;
         }
         if (done.Command.Length > 0)
+        {
             _statistics.Add(done.Command, _parts.Clock.Now, done.Took, caller, done.IsDone);
+            // who was turned away at the door has no caller, and no errno either
+            var why = caller is null && !wasWorker ? Errno.AccessDenied : done.Why;
+            _parts.History?.Add(Traffic.Load.OfRequest(done.Took, done.IsDone, why), _parts.Clock.Now);
+        }
         if (done is { Why: Errno.QuotaExceeded, Command: "OpenWrite" or "Touch" })
             _statistics.Add("OpenFailedQuota", _parts.Clock.Now, done.Took, caller);
         Book(done);

@@ -55,6 +55,9 @@ public sealed record GatewayParts(
     /// <summary>The key that signs, and the one that counts beside it while keys are changed.</summary>
     internal CapabilityKeys AllKeys => Roster?.Signing.Keys ?? new CapabilityKeys(Keys(), null);
 
+    /// <summary>Counts the requests; null: nobody does.</summary>
+    internal Traffic.LoadHistory? History { get; init; }
+
     /// <summary>Takes the records of the audit log; null: there is none.</summary>
     internal IActorRef? Audit { get; init; }
 

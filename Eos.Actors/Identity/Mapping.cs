@@ -42,6 +42,14 @@ public static class Mapping
         return Scoped(c, who, bearer.Scopes, book);
     }
 
+    /// <summary>A browser is the user who has asked for its link, with the rights that he has now.</summary>
+    internal static Mapped Map(Credentials c, ConsoleSession session, VidBook book, UserBook users)
+    {
+        var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = Proof.Console };
+        var who = ToIdentity((session.Uid, session.Gid), nobody, users) with { Geotag = book.GeotagOf(c.Host) };
+        return Named(InRole(c, Allowed(who, book), IsSudoer(who, book), book, users));
+    }
+
     /// <summary>A bearer with scopes takes no role, and is never root, whose rights reach beyond paths.</summary>
     private static Mapped Scoped(Credentials c, VirtualIdentity who, Scopes scopes, VidBook book)
     {

@@ -42,6 +42,9 @@ public enum Proof
 
     /// <summary>The holder of a key of S3, by a signature.</summary>
     AccessKey = 13,
+
+    /// <summary>A browser that has logged in to the console.</summary>
+    Console = 20,
 }
 
 /// <summary>Who a request is run as: what permission depends on, and what is shown and logged of it.</summary>

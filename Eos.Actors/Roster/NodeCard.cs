@@ -12,6 +12,9 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
     /// <summary>The name of the node in `eos node ls`: its data port. Empty: it has no filesystems.</summary>
     public string DataPlace { get; init; } = "";
 
+    /// <summary>Where browsers find its console. Empty: it serves none.</summary>
+    public string ConsoleUrl { get; init; } = "";
+
     /// <summary>The format that its data folder is marked with.</summary>
     public int Format { get; init; }
 
@@ -57,6 +60,7 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
             ("problem", Problem),
             ("redis", IsRedisOpen ? "open" : ""),
             ("folder", IsFolderOpen ? "open" : ""),
+            ("console", ConsoleUrl),
         ];
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
@@ -70,6 +74,7 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
         return new NodeCard(node, Text("name"), Text("version"), levels)
         {
             DataPlace = Text("data"),
+            ConsoleUrl = Text("console"),
             Format = (int)Number("format"),
             ClusterKeys = new KeyPins(Text("keys")),
             Signs = Number("signs"),

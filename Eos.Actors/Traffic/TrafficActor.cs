@@ -24,6 +24,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
 
     private readonly TrafficParts _parts;
     private readonly TrafficBook _book;
+    private readonly LoadMeter _loadMeter;
     private readonly ReportFiles? _files;
     private readonly Dictionary<string, (Instant At, Dictionary<Flow, int> Transfers)> _others = [];
     private readonly Lazy<UdpClient> _udp = new(() => new UdpClient());
@@ -38,6 +39,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     {
         _parts = parts;
         _book = new TrafficBook(parts.Meter);
+        _loadMeter = new LoadMeter(parts.Meter.History);
         _files = parts.Settings.Folder.Length > 0 ? new ReportFiles(parts.Settings) : null;
         Receive<InstanceProtocol.Published>(p => Configure(IoConfiguration.Of(p.State)));
         Receive<Tick>(_ => Turn());
@@ -67,6 +69,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     {
         Sample();
         SaveTotals();
+        _loadMeter.Dispose();
         if (_udp.IsValueCreated)
             _udp.Value.Dispose();
     }

@@ -74,6 +74,7 @@ internal sealed class TrafficBook(TrafficMeter meter)
                 .Sum(ask.Text, now, (long)ask.Length, (long)ask.Ago)
                 .OrderByDescending(sum => BytesOf(sum.Value))
                 .Select(sum => new Row([sum.Key], [.. ValuesOf(sum.Value)])),
+            Subject.History => meter.History.Read((int)ask.Length, now),
             Subject.Durations => _durations.Where(one => now - one.At <= Lately).Select(one => one.Row),
             Subject.Popular => _popularity
                 .Of((int)ask.Length, now)
@@ -118,6 +119,12 @@ internal sealed class TrafficBook(TrafficMeter meter)
             return;
         if (isCounted)
             Ledger.Add(account.Facts.Keys, fresh, now);
+        var bytes = default(Load) with
+        {
+            BytesRead = (ulong)fresh.Of(IoCounter.BytesRead),
+            BytesWritten = (ulong)fresh.Of(IoCounter.BytesWritten),
+        };
+        meter.History.Add(bytes, now);
         fresh.Add(_active.GetValueOrDefault(account));
         _active[account] = fresh;
     }

@@ -19,6 +19,8 @@ internal sealed class TrafficMeter(IClock clock)
 
     public Shaper Shaper { get; } = new(TimeProvider.System);
 
+    public LoadHistory History { get; } = new();
+
     public IEnumerable<TransferAccount> Open => _open.Select(pair => pair.Key);
 
     /// <param name="hearsCalls">As <see cref="TransferAccount.HearsCalls"/>.</param>

@@ -39,6 +39,9 @@ internal static class TrafficProtocol
 
         /// <summary>By application and direction: rate, pressure in per cent, and the limit of the others.</summary>
         Pressure = 7,
+
+        /// <summary>By the start of a bin, over so many seconds: the values of <see cref="Load"/>.</summary>
+        History = 8,
     }
 
     public sealed record Ask(Subject Subject, string Text = "", ulong Length = 0, ulong Ago = 0);

@@ -28,6 +28,13 @@ internal static class IoCommand
                     Value("--si", "The seconds of that interval; default 60."),
                 ]
             ),
+            Reports.Verb(
+                session,
+                Noun,
+                "history",
+                "Print bytes, requests, latency and errors of the last hour, by ten seconds.",
+                flags: [Flag("--day", "Of the last day, by five minutes.")]
+            ),
             Reports.Verb(session, Noun, "enable", "Switch statistics on, or what the options name.", flags: Switches()),
             Reports.Verb(
                 session,

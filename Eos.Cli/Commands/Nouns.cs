@@ -34,6 +34,8 @@ internal static class Nouns
         new("group", GroupCommand.Build),
         new("space", SpaceCommand.Build),
         new("health", HealthCommand.Build),
+        new("console", ConsoleCommand.Build),
+        new("top", TopCommand.Build),
         new("service", ServiceCommand.Build),
         new("convert", ConvertCommand.Build),
         new("fsck", FsckCommand.Build),

@@ -23,7 +23,7 @@ internal static class NotThereYet
         ["squash"] = "",
         ["status"] = "'health' says how the instance is",
         ["transfer"] = "'cp' copies files",
-        ["tui"] = "",
+        ["tui"] = "'console' shows the instance in a browser, and 'top' its users",
     };
 
     /// <summary>ENOTSUP if the line calls for one of them; null: it does not.</summary>

@@ -34,9 +34,6 @@ internal static class ShellWords
             Quit(session),
             Word("history", "Print the lines typed so far.", () => PrintHistory(session)),
             Word("license", "Print the licence.", () => session.Out.Write(License())),
-            Word("console", "Not available; 'rtlog' prints what the nodes have logged.", () =>
-                throw new EosException(Errno.NotSupported, "console: 'rtlog' prints what the nodes have logged")
-            ),
             Role(session),
             Reconnect(session),
             Help(commands),

@@ -30,6 +30,7 @@ internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> loca
         "Host",
         "Keep-Alive",
         "TE",
+        Traces.ParentKey,
         "Transfer-Encoding",
         "Upgrade",
         "X-Gateway-Authorization"

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using Eos.Client;
@@ -98,6 +99,8 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
             return;
         }
 
+        if (Traces.AreCollected && Activity.Current is { } span)
+            query += $"&{Traces.ParentKey}={span.Id}";
         var redirect = await open([]);
         var response = call.Response;
         response.StatusCode = StatusCodes.Status307TemporaryRedirect;

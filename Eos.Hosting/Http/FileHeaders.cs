@@ -37,6 +37,7 @@ internal static class FileHeaders
     {
         response.Headers.ETag = Tag(file, checksum, modified);
         response.Headers.LastModified = Date(modified);
+        response.Headers.XContentTypeOptions = "nosniff"; // no page runs a user's file as its script
         WriteDigests(response, [checksum]);
     }
 

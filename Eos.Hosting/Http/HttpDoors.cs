@@ -26,7 +26,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private const int LeastThreads = 32;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private readonly HttpMeter _meter = new();
-    private readonly PrometheusExporter _exporter = new();
+    private readonly MetricsPage _metrics = new();
     private readonly List<WebApplication> _servers = [];
     private readonly List<RootListener> _listeners = [];
     private readonly StalledReaders _stalled;
@@ -80,7 +80,7 @@ public sealed class HttpDoors : IAsyncDisposable
     /// <param name="ticketKey">What tickets for callers with a proof are signed by; null: proofs count for
     ///     nothing.</param>
     /// <param name="root">Null: nothing is served by `root://`.</param>
-    /// <param name="commands">Runs commands that come by `root://`; null: none does.</param>
+    /// <param name="commands">Runs commands of `root://` and of the console; null: there are none.</param>
     public static async Task<HttpDoors> StartAsync(
         HttpSettings settings,
         Func<EosClient>? client,
@@ -147,7 +147,7 @@ public sealed class HttpDoors : IAsyncDisposable
         _peers?.Dispose();
         _relay?.Dispose();
         _logins?.Dispose();
-        _exporter.Dispose();
+        _metrics.Dispose();
         _meter.Dispose();
     }
 
@@ -182,15 +182,22 @@ public sealed class HttpDoors : IAsyncDisposable
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Door(parts, _meter, server.Logger).RunAsync));
         }
 
+        var console = commands is null
+            ? null
+            : new ConsoleDoor(new(settings, client, callers, logins.OfHttp, contents, commands), _meter);
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
             {
                 null => HttpFailure.AnswerForPeopleAsync(http, Errno.Invalid, RequestPath.Rule),
                 "/health" => HealthPage.AnswerAsync(http, health()),
-                "/metrics" => MetricsAsync(http),
+                "/metrics" => _metrics.AnswerAsync(http),
                 SocketFrames.HttpPath => users.RunAsync(http),
                 "/join" when Join is { } join => join(http),
+                var path when console is not null && NamespaceCall.IsWithin(path, ConsoleDoor.Path) => console.RunAsync(
+                    http,
+                    path
+                ),
                 var path when TapeDoor.Serves(path) => tape.RunAsync(http, path),
                 var path when NamespaceCall.IsWithin(path, "/eos") => door.RunAsync(http, path, ports.IsDav(http)),
                 "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => door.RunAsync(
@@ -201,7 +208,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 _ => HttpFailure.AnswerForPeopleAsync(
                     http,
                     Errno.NoEntry,
-                    "the namespace is below /eos/; see also /health and /metrics"
+                    "the namespace is below /eos/; see also /console, /health and /metrics"
                 ),
             }
         );
@@ -276,7 +283,9 @@ public sealed class HttpDoors : IAsyncDisposable
             http.Request.Path.Value switch
             {
                 "/health" => HealthPage.AnswerAsync(http, health()),
-                "/metrics" => MetricsAsync(http),
+                "/metrics" => _metrics.AnswerAsync(http),
+                ConsoleDoor.Path or $"{ConsoleDoor.Path}/" when !http.Request.QueryString.HasValue =>
+                    ConsoleDoor.RedirectAsync(http, data.Gateway),
                 _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.AnswerAsync(
                     http,
                     Errno.AccessDenied,
@@ -329,12 +338,6 @@ public sealed class HttpDoors : IAsyncDisposable
             Authorities = new SourceAuthorities(settings.Tls?.Authorities ?? ""),
             NeedsTls = settings.EncryptsContents,
         };
-    }
-
-    private Task MetricsAsync(HttpContext http)
-    {
-        http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        return http.Response.WriteAsync(_exporter.Write(), http.RequestAborted);
     }
 
     private Task StartAsync(WebApplication server, CancellationToken cancel)

@@ -17,6 +17,9 @@ internal sealed class HttpLogins(Authentications? logins)
     private const string Negotiate = "Negotiate";
     private const string Basic = "Basic";
 
+    /// <summary>The values of `WWW-Authenticate` that ask for a ticket; none: tickets do not count.</summary>
+    public string[] KerberosChallenge => TakesKerberos ? [Negotiate] : [];
+
     private bool TakesKerberos => logins?.TakesKerberos == true;
 
     /// <summary>
@@ -64,8 +67,9 @@ internal sealed class HttpLogins(Authentications? logins)
         var isDenied = refusal.Why is Errno.AccessDenied or Errno.NotPermitted;
         if (!isDenied || !(refusal.Message == ClaimRules.WrongPassword || (isDav && IsAnonymous(http))))
             return [];
-        string[] kerberos = TakesKerberos ? [Negotiate] : [];
-        return http.Request.IsHttps ? [.. kerberos, $"{Basic} realm=\"EOS\", charset=\"UTF-8\""] : kerberos;
+        return http.Request.IsHttps
+            ? [.. KerberosChallenge, $"{Basic} realm=\"EOS\", charset=\"UTF-8\""]
+            : KerberosChallenge;
     }
 
     private static bool IsAnonymous(HttpContext http) =>

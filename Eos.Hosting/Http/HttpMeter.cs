@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>Counts requests: how many, how long, how they ended, how many run now.</summary>
+/// <summary>Counts and traces requests: how many, how long, how they ended, how many run now.</summary>
 internal sealed class HttpMeter : IDisposable
 {
     private readonly Meter _meter = new("Eos.Http");
@@ -27,10 +28,26 @@ internal sealed class HttpMeter : IDisposable
     public Measured Begin(string port, HttpContext http)
     {
         _active.Add(1, new KeyValuePair<string, object?>("port", port));
-        return new Measured(this, port, http, Stopwatch.GetTimestamp());
+        return new Measured(
+            this,
+            port,
+            http,
+            Stopwatch.GetTimestamp(),
+            Traces.AreCollected ? Trace(port, http.Request) : null
+        );
     }
 
     public void Dispose() => _meter.Dispose();
+
+    /// <summary>A redirection has its span in the query, because clients pass on no headers of an answer.</summary>
+    private static Activity? Trace(string port, HttpRequest request)
+    {
+        var parent = request.Query[Traces.ParentKey].FirstOrDefault() ?? request.Headers.TraceParent.FirstOrDefault();
+        return Traces
+            .BeginRequest($"{port} {request.Method}", parent)
+            ?.SetTag("http.request.method", request.Method)
+            .SetTag("url.path", request.Path.Value);
+    }
 
     private void End(string port, HttpContext http, long began)
     {
@@ -41,8 +58,16 @@ internal sealed class HttpMeter : IDisposable
         _seconds.Record(Stopwatch.GetElapsedTime(began).TotalSeconds, portTag, methodTag);
     }
 
-    internal readonly struct Measured(HttpMeter meter, string port, HttpContext http, long began) : IDisposable
+    internal readonly struct Measured(HttpMeter meter, string port, HttpContext http, long began, Activity? span)
+        : IDisposable
     {
-        public void Dispose() => meter.End(port, http, began);
+        public void Dispose()
+        {
+            meter.End(port, http, began);
+            span?.SetTag("http.response.status_code", http.Response.StatusCode);
+            if (http.Response.StatusCode >= StatusCodes.Status500InternalServerError)
+                span?.SetStatus(ActivityStatusCode.Error);
+            span?.Dispose();
+        }
     }
 }

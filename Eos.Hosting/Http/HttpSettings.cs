@@ -42,6 +42,9 @@ public sealed record HttpSettings(
     /// <summary>The data ports move contents by TLS only.</summary>
     internal bool EncryptsContents { get; init; }
 
+    /// <summary>Browsers on other machines log in to the console by TLS only.</summary>
+    internal bool ConsoleNeedsTls { get; init; } = true;
+
     /// <summary>Null: there are no ports of WebDAV.</summary>
     internal DavSettings? Dav { get; init; }
 
@@ -87,6 +90,7 @@ public sealed record HttpSettings(
         {
             Tls = s.Flag("enable-ssl") ? tls : null,
             EncryptsContents = s.Flag("encrypt-contents"),
+            ConsoleNeedsTls = s.Flag("console-needs-tls"),
             StripePatience = s.Duration("stripe-patience"),
         };
         if (settings.Burst < TimeSpan.FromMilliseconds(1))

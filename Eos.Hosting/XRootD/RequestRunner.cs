@@ -34,6 +34,7 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
     /// <summary>Does the work, and turns its refusal or fault into an answer.</summary>
     public async Task<Reply?> ExplainAsync(Request request, Func<Task<Reply?>> work)
     {
+        using var span = Traces.AreCollected ? Traces.BeginRequest($"root {request.Code}") : null;
         try
         {
             // Disks and logins block their thread, and the client may have to be told.

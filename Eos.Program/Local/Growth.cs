@@ -21,14 +21,7 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
         var later = instance.Nodes.Where(node => File.Exists(node.Of(LocalInstance.LaterMark))).ToList();
         if (later.Count == 0 && !File.Exists(instance.ReplicasMark))
             return;
-        var options = new GlobalOptions
-        {
-            Endpoints = [instance.Node(1).Place],
-            KeyFile = instance.Node(1).Of("keytab"),
-            Timeout = instance.Patience,
-            Claim = GlobalOptions.ClaimOf("0", "0", "", Names.OfThisMachine),
-        };
-        await using var client = Connection.Open(options, _ => { });
+        await using var client = Connection.Open(instance.AsRoot, _ => { });
         await AddMembersAsync(client, later);
         if (File.Exists(instance.ReplicasMark))
             await AddReplicasAsync(client);

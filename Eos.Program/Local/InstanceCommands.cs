@@ -1,3 +1,5 @@
+using Eos.Cli;
+using Eos.Cli.Commands;
 using Eos.Host;
 using Eos.Kernel;
 
@@ -6,6 +8,8 @@ namespace Eos.Program;
 /// <summary>`up`, `status`, `down` and `restore`.</summary>
 internal sealed class InstanceCommands(Home home, TextWriter output)
 {
+    private static readonly TimeSpan LinkPatience = TimeSpan.FromSeconds(10);
+
     /// <summary>What a script does not want to hear.</summary>
     private readonly TextWriter _tell = Home.Variable("EOS_QUIET") is null ? output : TextWriter.Null;
 
@@ -32,6 +36,9 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         var s3 = instance.Node(1).Status?["s3"];
         output.WriteLine(
             $"""
+
+            The console, in a browser:
+                {await ConsoleLinkAsync(instance, $"http://127.0.0.1:{http?.Split(':')[^1]}")}
 
             Next:
                 {home.Command} cp {(home.Checkout is null ? "FILE" : "README.md")} /eos/dev/readme
@@ -87,6 +94,22 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
             );
             return 0;
         });
+    }
+
+    /// <summary>By the socket, which needs no actor system. The instance runs also if it makes no link.</summary>
+    private static async Task<string> ConsoleLinkAsync(LocalInstance instance, string origin)
+    {
+        var socket = instance.Node(1).Of("socket");
+        var options = instance.AsRoot with { Sockets = File.Exists(socket) ? [socket] : [], Timeout = LinkPatience };
+        try
+        {
+            await using var client = Connection.Open(options, _ => { });
+            return await ConsoleCommand.LinkAsync(client, origin, CancellationToken.None);
+        }
+        catch (EosException refusal)
+        {
+            return $"no link now: {refusal.Message}";
+        }
     }
 
     private LocalInstance Existing(string command, IReadOnlyList<string> words)

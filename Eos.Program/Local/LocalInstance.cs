@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Eos.Cli;
 using Eos.Host;
 using Eos.Kernel;
 
@@ -56,6 +57,16 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     private string[] Founders => TextFile.Read(Of("qdb.members"))?.Split('\n') ?? [];
 
     public LocalNode Node(int number) => new(Of($"node{number}"));
+
+    /// <summary>For a client, by the key of the first node.</summary>
+    public GlobalOptions AsRoot =>
+        new()
+        {
+            Endpoints = [Node(1).Place],
+            KeyFile = Node(1).Of("keytab"),
+            Timeout = patience,
+            Claim = GlobalOptions.ClaimOf("0", "0", "", Names.OfThisMachine),
+        };
 
     /// <summary>Starts those of the first nodes that do not run, and returns when all of them serve.</summary>
     public async Task UpAsync(int count, int? filesystems)

@@ -113,6 +113,9 @@ public sealed class GridLoginTests(GridSites grid)
             status 201 --anyauth -u : -T f $DAVS/by-ticket
             status 200 --negotiate -u : $HERE/by-ticket
             status 403 -H 'Authorization: Negotiate AAAA' $HERE/by-ticket; has 'no ticket'
+            api=${HERE%%/eos/*}/console/api
+            status 200 --anyauth -u : -c jar -H 'Content-Type: application/json' -d '{}' $api/session/login
+            status 200 -b jar $api/session; has '"uid":2001'
             """,
             user
         );

@@ -90,6 +90,28 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         (await UserAsync("whoami", foreign)).MustBe(Errno.AccessDenied, "does not accept the certificate");
     }
 
+    [Fact]
+    public async Task A_certificate_logs_in_to_the_console_and_the_metrics_say_when_that_of_the_node_expires()
+    {
+        await AdministerAsync("vid set map -https /DC=org/DC=example/CN=bob vuid:games");
+        var bob = secured.Authority.Sign("bob");
+        var handler = TrustingHandler();
+        handler.SslOptions.ClientCertificates = [bob.Certificate.CopyWithPrivateKey(bob.Key)];
+        using var console = new ConsoleClient($"https://localhost:{secured.TlsPort}", handler);
+
+        Assert.Equal("games", await console.UserAsync());
+        Assert.Equal(HttpStatusCode.OK, (await console.PostAsync("session/login", new { })).Status);
+        Assert.True(console.Cookies.GetAllCookies().Single().Secure);
+        Assert.StartsWith(
+            $"https://127.0.0.1:{secured.TlsPort}/console/#login=",
+            (await AdministerAsync("console")).Output
+        );
+        Assert.Matches(
+            @"eos_certificate_expiry_seconds\{port=""https""\} \d{10}\n",
+            await console.Http.GetStringAsync("/metrics")
+        );
+    }
+
     [KerberosFact]
     public async Task A_principal_of_Kerberos_is_its_user()
     {
@@ -138,13 +160,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     {
         await File.WriteAllTextAsync(Node.Scratch("public"), "hello");
         await AdministerAsync($"cp {Node.Scratch("public")} /eos/dev/public");
-        var handler = DirectHttp.Handler(Eventually.Patience);
-        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { secured.Authority.Own.Certificate },
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
+        var handler = TrustingHandler();
         using var http = new HttpClient(handler);
 
         var data = (await http.GetAsync($"https://localhost:{secured.TlsPort}/eos/dev/public")).Headers.Location!;
@@ -169,6 +185,18 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         await clear.SendAsync(Convert.FromHexString("00000000000000000000000000000004000007dc"));
         await clear.ReadAsync();
         Assert.Equal(TlsRequired, (await clear.AskAsync(Login)).Number);
+    }
+
+    private SocketsHttpHandler TrustingHandler()
+    {
+        var handler = DirectHttp.Handler(Eventually.Patience);
+        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { secured.Authority.Own.Certificate },
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
+        return handler;
     }
 
     private async Task StoreAndReadAsync(string path, params (string, string?)[] proof)

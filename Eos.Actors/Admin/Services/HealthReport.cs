@@ -4,6 +4,7 @@ using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Roster;
 using Eos.Scheduling;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
@@ -34,6 +35,17 @@ internal sealed record HealthReport(
 {
     /// <summary>The service that counts the files.</summary>
     public const string Service = "health";
+
+    /// <summary>The filesystems as they were judged.</summary>
+    public Places? Places { get; init; }
+
+    /// <summary>Those that do not serve.</summary>
+    public ImmutableArray<FsId> Absent { get; init; } = [];
+
+    /// <summary>Null: the instance keeps none.</summary>
+    public RosterState? Roster { get; init; }
+
+    public ImmutableArray<BackupNote> Backups { get; init; } = [];
 
     public HealthLevel Level => Problems.IsEmpty ? HealthLevel.Ok : Problems.Max(problem => problem.Level);
 
@@ -90,18 +102,21 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
 
     protected override async Task<IFinal> RunAsync()
     {
-        var report = new HealthReport(Op, await ServiceRows.ReadServicesAsync(Context) ?? [], []);
+        var services = await ServiceRows.ReadServicesAsync(Context) ?? [];
         var places = Facts.Places;
         var absent = await ReadAbsentAsync(Context, places);
+        var backups = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix));
+        var report = new HealthReport(Op, services, [])
+        {
+            Places = places,
+            Absent = absent,
+            Roster = Facts.Roster(),
+            Backups = backups is InstanceProtocol.Rows rows ? [.. BackupNote.Read(rows.Values)] : [],
+        };
         var problems = HealthRules
             .Problems(report, places, absent)
-            .Concat(Facts.Roster() is { } roster ? RosterHealth.Problems(roster) : [])
-            .ToList();
-        if (
-            await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix))
-            is InstanceProtocol.Rows rows
-        )
-            problems.AddRange(BackupNote.Problems([.. BackupNote.Read(rows.Values)], Facts.Now));
+            .Concat(report.Roster is { } roster ? RosterHealth.Problems(roster) : [])
+            .Concat(BackupNote.Problems(report.Backups, Facts.Now));
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }
 }

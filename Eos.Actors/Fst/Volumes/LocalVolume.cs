@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Enumeration;
 using Eos.Kernel;
 using Microsoft.Win32.SafeHandles;
@@ -105,10 +106,15 @@ internal sealed class LocalVolume : IVolume
 
         public long Length => RandomAccess.GetLength(handle);
 
-        public int Read(Span<byte> into, long at) => RandomAccess.Read(handle, into, at);
+        public int Read(Span<byte> into, long at)
+        {
+            using var span = Trace("disk read");
+            return RandomAccess.Read(handle, into, at);
+        }
 
         public void Write(ReadOnlySpan<byte> bytes, long at)
         {
+            using var span = Trace("disk write");
             try
             {
                 RandomAccess.Write(handle, bytes, at);
@@ -119,8 +125,11 @@ internal sealed class LocalVolume : IVolume
             }
         }
 
-        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at) =>
+        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
+        {
+            using var span = Trace("disk write");
             RandomAccess.Write(handle, pieces, at);
+        }
 
         public void SetLength(long length)
         {
@@ -134,7 +143,11 @@ internal sealed class LocalVolume : IVolume
             }
         }
 
-        public void Sync() => StableStorage.FlushFile(handle, path);
+        public void Sync()
+        {
+            using var span = Trace("disk sync");
+            StableStorage.FlushFile(handle, path);
+        }
 
         public bool Reserve(long at, long length) => OperatingSystem.IsLinux() && Posix.Reserve(handle, at, length);
 
@@ -154,6 +167,8 @@ internal sealed class LocalVolume : IVolume
         }
 
         public void Dispose() => handle.Dispose();
+
+        private Activity? Trace(string name) => Traces.BeginStep(name)?.SetTag("file.path", path);
 
         /// <param name="failure">What .NET makes of EFBIG.</param>
         private static DiskFault TooLarge(ArgumentOutOfRangeException failure) =>

@@ -56,6 +56,7 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
         Counter("eos_service_done", "Jobs of a service that are done", status => status.Done);
         Counter("eos_service_failed", "Jobs of a service that have failed", status => status.Failed);
         Counter("eos_service_bytes", "Bytes that a service has written", status => status.Bytes);
+        InstanceMeter.AddTo(_meter, last);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

@@ -16,20 +16,7 @@ internal static class ClientOnly
         ),
         (
             "it is a word of the client's shell",
-            [
-                "clear",
-                "console",
-                "help",
-                "history",
-                "json",
-                "license",
-                "pwd",
-                "quit",
-                "reconnect",
-                "role",
-                "silent",
-                "timing",
-            ]
+            ["clear", "help", "history", "json", "license", "pwd", "quit", "reconnect", "role", "silent", "timing"]
         ),
         (
             "its message is not understood here; use the eos command of this instance",
@@ -65,6 +52,10 @@ internal static class ClientOnly
                 "backup",
                 "backup ls",
                 "backup verify",
+                "console",
+                "console logout",
+                "io history",
+                "top",
                 "fs replace",
                 "fs retire",
                 "node replace",

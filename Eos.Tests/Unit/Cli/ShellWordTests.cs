@@ -127,7 +127,6 @@ public sealed class ShellWordTests : IDisposable
         Assert.Equal(0, await run.Line("help", "cp"));
         Assert.Contains("--no-overwrite", run.Output);
         Assert.Equal(0, await run.Line("quit"));
-        Assert.Equal(95, await run.Line("console"));
         Assert.Empty(_gateway.Asked);
     }
 

@@ -369,8 +369,8 @@ public sealed class UploadTests : IAsyncLifetime
         await _port.StoreAsync(1, Bytes(10));
         Assert.Contains("\"state\":\"up\"", await _port.Client.GetStringAsync("/health"));
         var metrics = await _port.Client.GetStringAsync("/metrics");
-        Assert.Matches("eos_http_requests_total\\{port=\"fst\",method=\"PUT\",status=\"201\"\\} [1-9]", metrics);
-        Assert.Contains("eos_http_request_seconds_bucket{port=\"fst\",method=\"PUT\",le=\"+Inf\"}", metrics);
+        Assert.Matches("eos_http_requests_total\\{method=\"PUT\",port=\"fst\",status=\"201\"\\} [1-9]", metrics);
+        Assert.Contains("eos_http_request_seconds_bucket{method=\"PUT\",port=\"fst\",le=\"+Inf\"}", metrics);
         Assert.Contains("process_resident_memory_bytes ", metrics);
     }
 

@@ -21,6 +21,9 @@ public sealed class RightsTableTests
     /// <summary>Commands that everybody may give, and that say more or less depending on who asks.</summary>
     private static readonly Dictionary<string, string> ForEverybody = new()
     {
+        ["console link"] = "[after a login](console.md#log-in); not with a token or password",
+        ["console logout"] = "the same; `--all`: root",
+        ["console status"] = "",
         ["macaroon"] = "[by HTTPS](grid.md#macaroons), after a login; not root, not with a token",
         ["map ls"] = "",
         ["member"] = "",

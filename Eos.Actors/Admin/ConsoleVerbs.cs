@@ -1,0 +1,132 @@
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`console link|login|logout|status`: sessions of browsers.</summary>
+internal static class ConsoleVerbs
+{
+    private const int MostOfUser = 100;
+    private const string UsedLink = "this link was used, or is older than ten minutes: run 'eos console' for a new one";
+
+    public static readonly AdminVerb[] All =
+    [
+        new("console", "link", AdminRight.Everybody, f => WithFacts(f, Link)),
+        // a port asks on its own account, because rules may keep out a caller who is still nobody
+        new("console", "login", AdminRight.Root, f => WithFacts(f, LogIn)),
+        new("console", "logout", AdminRight.Everybody, LogOut),
+        new("console", "status", AdminRight.Everybody, f => WithFacts(f, Status)),
+    ];
+
+    private static AdminVerdict WithFacts(AdminFacts f, Func<AdminFacts, OperationFacts, AdminVerdict> decide) =>
+        Run(facts => new AdminOperation(f.Request, decide(f, facts), f.Who, facts));
+
+    /// <summary>A token or password that has leaked must not lead to a full login.</summary>
+    private static AdminVerdict? AgainstCaller(AdminFacts f) =>
+        f.Who.Uid == VirtualIdentity.NobodyId
+        || f.Who.Caller.Token is not null
+        || f.Who.Proof is Proof.Password or Proof.AccessKey
+            ? Refuse(Errno.NotPermitted, "this needs a login, and neither a token nor a password is enough")
+            : null;
+
+    /// <summary>The link of a session leads to one that ends no later.</summary>
+    private static AdminVerdict Link(AdminFacts f, OperationFacts facts)
+    {
+        if (AgainstCaller(f) is { } refusal)
+            return refusal;
+        if (facts.SigningKeys() is not { } keys)
+            return Refuse(Errno.NotSupported, "this instance has no keys to sign a link with");
+
+        var ends = SessionOf(f)?.Ends ?? f.Now.Seconds + ConsoleSession.LifeSeconds;
+        var expires = Math.Min(ends, f.Now.Seconds + ConsoleLink.LifeSeconds);
+        var op = facts.NewOp();
+        var link = new ConsoleLink($"{op.Client:n}{op.Number:x}", f.Who.Uid, f.Who.Gid, expires, ends);
+        return Rows([AdminRecord.Empty.Add("code", link.Sign(keys.Current)), .. NodesOf(facts)]);
+    }
+
+    /// <summary>Options: `code`, the `digest` of the session's secret, and the browser's `host`.</summary>
+    private static AdminVerdict LogIn(AdminFacts f, OperationFacts facts)
+    {
+        if (facts.SigningKeys() is not { } keys || ConsoleLink.Open(f.Option("code"), keys) is not { } link)
+            return Refuse(Errno.AccessDenied, "this is no link of this instance: run 'eos console' for one");
+        if (link.Expires <= f.Now.Seconds)
+            return Refuse(Errno.KeyExpired, UsedLink);
+
+        var session = new ConsoleSession(link.Uid, link.Gid, link.Ends, f.Option("digest"));
+        var note = $"console: {f.Users.User(link.Uid)} has logged in from {f.Option("host")}";
+        return Change(now => Begin(now, link.Id, session, f.Now) with { Note = note }, link.Id);
+    }
+
+    /// <summary>Also removes the rows of sessions that are over.</summary>
+    private static Revision Begin(InstanceState instance, string id, ConsoleSession session, Instant now)
+    {
+        if (instance[ConsoleSession.Section, id] is not null)
+            return Revision.Refuse(Errno.KeyExpired, UsedLink);
+
+        // nodes whose clocks are behind still take the link of a session that has just ended
+        var isOver = RowsOf(instance).ToLookup(row => row.Session.Ends + ConsoleLink.LifeSeconds <= now.Seconds);
+        if (isOver[false].Count(row => row.Session.Uid == session.Uid) >= MostOfUser)
+            return Revision.Refuse(
+                Errno.QuotaExceeded,
+                $"a user has {MostOfUser} logins at most: run 'eos console logout', and wait twenty minutes"
+            );
+        return isOver[true]
+            .Aggregate(Revision.Set(ConsoleSession.Section, id, session.Write()), (revision, row) =>
+                revision.And(ConsoleSession.Section, row.Id, null)
+            );
+    }
+
+    /// <summary>Ends the session that asks; from elsewhere all of the caller, or with `all` of everybody.</summary>
+    private static AdminVerdict LogOut(AdminFacts f)
+    {
+        if (AgainstCaller(f) is { } refusal)
+            return refusal;
+        if (f.Has("all") && !f.Who.IsRoot)
+            return Refuse(Errno.NotPermitted, "only root ends the logins of others");
+
+        var own = ConsoleSession.IdOf(f.Request.Head.Claim.Login);
+        return Change(
+            now =>
+                RowsOf(now)
+                    .Where(row => !row.Session.IsLoggedOut)
+                    .Where(row => f.Has("all") || (own.Length > 0 ? row.Id == own : row.Session.Uid == f.Who.Uid))
+                    .Aggregate(Revision.None, (revision, row) =>
+                        revision.And(ConsoleSession.Section, row.Id, row.Session.LogOut(f.Now).Write())
+                    ),
+            "success: logged out"
+        );
+    }
+
+    /// <summary>The caller, then the nodes. It is answered also while the group is not.</summary>
+    private static AdminVerdict Status(AdminFacts f, OperationFacts facts)
+    {
+        var right = Enum.GetValues<AdminRight>().Last(right => AdminTable.May(right, f.Who));
+        var caller = AdminRecord
+            .Empty.Add("user", f.Who.Name)
+            .Add("uid", f.Who.Uid)
+            .Add("proof", f.Who.Caller.Token is null ? f.Who.Protocol : "token")
+            .Add("right", right.ToString().ToLowerInvariant())
+            .Add("instance", f.Settings.Instance);
+        return Rows([caller, .. NodesOf(facts)]);
+    }
+
+    private static IEnumerable<AdminRecord> NodesOf(OperationFacts facts) =>
+        facts.Roster() is { } roster
+            ? roster.Cards.Select(card =>
+                RosterAnswers.RecordOf(roster, card).Add("data", card.DataPlace).Add("console", card.ConsoleUrl)
+            )
+            : [];
+
+    private static ConsoleSession? SessionOf(AdminFacts f) =>
+        ConsoleSession.Parse(f.Instance[ConsoleSession.Section, ConsoleSession.IdOf(f.Request.Head.Claim.Login)]);
+
+    private static IEnumerable<(string Id, ConsoleSession Session)> RowsOf(InstanceState instance) =>
+        from pair in instance.Section(ConsoleSession.Section)
+        let session = ConsoleSession.Parse(pair.Value)
+        where session is not null
+        select (pair.Key, session);
+}

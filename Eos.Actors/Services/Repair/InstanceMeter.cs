@@ -1,0 +1,86 @@
+using System.Diagnostics.Metrics;
+using Eos.Admin;
+using Eos.Api;
+using Eos.Views;
+
+namespace Eos.Services;
+
+/// <summary>Disks, spaces, nodes and backups of the instance for `/metrics`, by its last report of health.</summary>
+internal static class InstanceMeter
+{
+    private static readonly string[] DrainStates =
+    [
+        DrainStatus.Prepare,
+        DrainStatus.Waiting,
+        DrainStatus.Draining,
+        DrainStatus.Stalling,
+        DrainStatus.Expired,
+        DrainStatus.HasFailed,
+    ];
+
+    public static void AddTo(Meter meter, LastHealth last)
+    {
+        Gauge("eos_filesystems", "Filesystems by state", Filesystems);
+        Gauge("eos_drains", "Filesystems that are being drained, by state", Drains);
+        Gauge("eos_filesystem_fullest_ratio", "Fill of the fullest filesystem, 0 to 1", Fullest);
+        Gauge("eos_space_capacity_bytes", "Bytes of the disks of a space", OfSpaces(sums => sums.Capacity));
+        Gauge("eos_space_used_bytes", "Bytes in use on the disks of a space", OfSpaces(sums => sums.Used));
+        Gauge("eos_space_writable_bytes", "Free bytes on disks that take files", OfSpaces(sums => sums.FreeRw));
+        Gauge("eos_node_up", "1: the node is in the cluster", report =>
+            report.Roster?.Cards.Select(card => Of(report.Roster.IsRunning(card) ? 1 : 0, "node", card.Name)) ?? []
+        );
+        Gauge("eos_service_on", "0: the service is switched off", report =>
+            report.Services.Select(status => Of(status.State == "off" ? 0 : 1, "service", status.Name))
+        );
+        Gauge("eos_backup_time_seconds", "When the last good backup was made, since 1970; 0: never", report =>
+            [new(report.Backups.Where(note => note.Folder.Length > 0).Select(note => note.Made).DefaultIfEmpty().Max())]
+        );
+        Gauge("eos_backups_failing", "Nodes whose last backup has failed", report =>
+            [new(report.Backups.Count(note => note.Trouble.Length > 0))]
+        );
+
+        void Gauge(string name, string description, Func<HealthReport, IEnumerable<Measurement<double>>> read) =>
+            meter.CreateObservableGauge(name, () => last.Report is { } report ? read(report) : [], null, description);
+    }
+
+    private static IEnumerable<Measurement<double>> Filesystems(HealthReport report)
+    {
+        var broken = DisksOf(report)
+            .Where(fs => fs.Report.Health.Error != Kernel.Errno.None)
+            .Select(fs => fs.Id)
+            .ToHashSet();
+        var offline = report.Absent.Except(broken).ToHashSet();
+        return
+        [
+            Of(DisksOf(report).Count(fs => !broken.Contains(fs.Id) && !offline.Contains(fs.Id)), "state", "online"),
+            Of(offline.Count, "state", "offline"),
+            Of(broken.Count, "state", "broken"),
+        ];
+    }
+
+    private static IEnumerable<Measurement<double>> Drains(HealthReport report)
+    {
+        var counts = DisksOf(report).CountBy(fs => DrainStatus.Of(fs.Configured).State).ToDictionary();
+        return DrainStates.Select(state => Of(counts.GetValueOrDefault(state), "state", state));
+    }
+
+    private static IEnumerable<Measurement<double>> Fullest(HealthReport report)
+    {
+        var usages = DisksOf(report).Select(fs => fs.Report.Usage).Where(usage => usage.Capacity > 0);
+        return [new(usages.Select(usage => 1 - ((double)usage.Free / usage.Capacity)).DefaultIfEmpty().Max())];
+    }
+
+    private static Func<HealthReport, IEnumerable<Measurement<double>>> OfSpaces(Func<ViewSums, ulong> read) =>
+        report =>
+            report.Places is { } places
+                ? ViewRules
+                    .Spaces(places.View, places.Now, places.OfflineAfter)
+                    .Select(space => Of(read(space.Sums), "space", space.Name))
+                : [];
+
+    private static IEnumerable<FsView> DisksOf(HealthReport report) =>
+        report.Places is { } places ? ViewRules.Filesystems(places.View, places.Now, places.OfflineAfter) : [];
+
+    private static Measurement<double> Of(double value, string label, string text) =>
+        new(value, new KeyValuePair<string, object?>(label, text));
+}

@@ -1,0 +1,78 @@
+using System.Diagnostics.Metrics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using static Eos.Raft.RaftNodeProtocol;
+
+namespace Eos.Host;
+
+/// <summary>This node's member of the metadata store, and its certificates, for `/metrics`.</summary>
+internal sealed class NodeMeter : IDisposable
+{
+    private readonly Meter _meter = new("Eos.Node");
+
+    /// <param name="member">Null: the node is no member.</param>
+    public NodeMeter(Config config, Func<MemberStatus?> member)
+    {
+        Gauge("eos_qdb_has_leader", "1: this member knows a leader", status =>
+            status.Leadership.Leader is null ? 0 : 1
+        );
+        Gauge("eos_qdb_is_leader", "1: this member leads", status => Leads(status) ? 1 : 0);
+        Gauge("eos_qdb_voters", "Members that vote", status => status.Membership.Voters.Count);
+        Gauge("eos_qdb_voters_current", "Voters that are up to date; only the leader says it", CurrentVoters);
+        Gauge("eos_qdb_trouble", "1: this member's disk refuses, or the member has stopped", status =>
+            status.Health.Trouble.Length + status.Health.Stopped.Length > 0 ? 1 : 0
+        );
+
+        // a port shows the certificate that it has read at the start, whatever happens to the file
+        Measurement<long>[] expiries =
+        [
+            .. config.GetBoolean("eos.http.enable-ssl") ? ExpiryOf("https", config, "eos.http.ssl") : [],
+            .. ExpiryOf("remoting", config, "akka.remote.dot-netty.tcp.ssl"),
+        ];
+        _meter.CreateObservableGauge(
+            "eos_certificate_expiry_seconds",
+            () => expiries.AsEnumerable(),
+            description: "When the certificate of a port expires, since 1970"
+        );
+
+        void Gauge(string name, string description, Func<MemberStatus, int> read) =>
+            _meter.CreateObservableGauge<int>(
+                name,
+                () => member() is { } status ? [new(read(status))] : Array.Empty<Measurement<int>>(),
+                description: description
+            );
+    }
+
+    public void Dispose() => _meter.Dispose();
+
+    private static bool Leads(MemberStatus status) => status.Leadership.Leader == status.Identity.Self;
+
+    private static int CurrentVoters(MemberStatus status)
+    {
+        var current = status.Replicas.Where(replica => replica.Standing == ReplicaStanding.UpToDate);
+        var members = current.Select(replica => replica.Member).Append(status.Identity.Self);
+        return Leads(status) ? status.Membership.Voters.Intersect(members).Count : 0;
+    }
+
+    /// <summary>None: the port has no file of its own, or has refused it.</summary>
+    private static Measurement<long>[] ExpiryOf(string port, Config config, string section)
+    {
+        var path = config.GetString($"{section}.certificate.path");
+        if (!File.Exists(path))
+            return [];
+        try
+        {
+            using var certificate = X509CertificateLoader.LoadPkcs12FromFile(
+                path,
+                config.GetString($"{section}.certificate.password")
+            );
+            var expiry = new DateTimeOffset(certificate.NotAfter).ToUnixTimeSeconds();
+            return [new(expiry, KeyValuePair.Create("port", (object?)port))];
+        }
+        catch (CryptographicException)
+        {
+            return [];
+        }
+    }
+}

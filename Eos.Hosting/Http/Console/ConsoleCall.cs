@@ -1,0 +1,86 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Eos.Client;
+using Eos.Host.Callers;
+using Eos.Host.XRootD.Commands;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>One request for a route of the console.</summary>
+/// <param name="Values">Of its parameters, checked.</param>
+/// <param name="Shown">What the request proves without its cookie. A ticket of Kerberos can be read only once.</param>
+/// <param name="Client">Acts for its caller.</param>
+internal sealed record ConsoleCall(
+    HttpContext Http,
+    ConsoleRoute Route,
+    IReadOnlyDictionary<string, string> Values,
+    CallerProof Shown,
+    EosClient Client,
+    ConsoleParts Parts
+)
+{
+    public CancellationToken Cancel => Http.RequestAborted;
+
+    /// <summary>Empty: it is not given.</summary>
+    public string this[string parameter] => Values.GetValueOrDefault(parameter, "");
+
+    public static JsonObject JsonOf(AdminRecord record) =>
+        new(
+            record.Pairs.Select(pair =>
+                KeyValuePair.Create(pair.Key, pair.IsNumber ? JsonNode.Parse(pair.Value) : pair.Value)
+            )
+        );
+
+    /// <summary>Runs the route's command. A GET is answered with its records, an action with its text.</summary>
+    public async Task RunAsync()
+    {
+        var words = Route.WordsFor(Values).All;
+        if (Route.Method != ConsoleRoutes.Get)
+        {
+            await TellAsync(await RunAsync(words, Cancel));
+            return;
+        }
+
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        deadline.CancelAfter(Parts.Settings.GatewayTimeout);
+        var printed = await RunAsync(["--json", .. words], deadline.Token);
+        using var json = JsonDocument.Parse(printed.Length > 0 ? printed : """{"result":[]}""");
+        JsonElement[] records = json.RootElement.TryGetProperty("result", out var all)
+            ? [.. all.EnumerateArray()]
+            : [json.RootElement];
+        // a list without records comes as the lines of its heading
+        await ListAsync(records.Where(record => !record.TryGetProperty("line", out _)));
+    }
+
+    /// <summary>What the command prints.</summary>
+    /// <exception cref="EosException">It has failed.</exception>
+    public async Task<string> RunAsync(IReadOnlyList<string> words, CancellationToken cancel)
+    {
+        using var output = new AnswerText(Parts.Budget);
+        using var errors = new AnswerText(Parts.Budget);
+        var place = $"{Http.Request.Host.Host}:{Http.Connection.LocalPort}";
+        var code = await Parts.Commands(Client, words, place, output, errors, cancel);
+        Cancel.ThrowIfCancellationRequested();
+        if (code == 0)
+            return Encoding.UTF8.GetString(output.Bytes.Span).TrimEnd('\n');
+        if (cancel.IsCancellationRequested)
+            throw new EosException(Errno.TryAgain, "the instance does not answer in time");
+
+        const string mark = "error: ";
+        var text = Encoding.UTF8.GetString(errors.Bytes.Span).TrimEnd('\n');
+        throw new EosException(
+            (Errno)code,
+            text.StartsWith(mark, StringComparison.Ordinal) ? text[mark.Length..] : text
+        );
+    }
+
+    /// <param name="next">The value of `after` for the next page; null: there is none.</param>
+    public Task ListAsync<T>(IEnumerable<T> records, string? next = null) =>
+        Http.Response.WriteAsJsonAsync(new { Records = records, Next = next }, Cancel);
+
+    public Task TellAsync(string message) => Http.Response.WriteAsJsonAsync(new { Message = message }, Cancel);
+}

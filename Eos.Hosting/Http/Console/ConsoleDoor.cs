@@ -1,0 +1,165 @@
+using System.Text.Json;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>`/console`: the pages, and below `api/` the routes that they call.</summary>
+internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
+{
+    public const string Path = "/console",
+        Api = $"{Path}/api/";
+
+    private const int LargestBody = 64 << 10;
+
+    /// <summary>Scripts can turn no text into markup, and load nothing from elsewhere.</summary>
+    private const string Policy =
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+        + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+    /// <summary>At a data port: sends the browser to a node that answers for names.</summary>
+    public static async Task RedirectAsync(HttpContext http, Func<EosClient> node)
+    {
+        try
+        {
+            var status = await node().AdministerAsync("console", "status", [], cancel: http.RequestAborted);
+            var url = status
+                .Records.Skip(1)
+                .Select(ConsoleCall.JsonOf)
+                .Where(card => (string?)card["state"] == "up")
+                .Select(card => (string?)card["console"])
+                .FirstOrDefault(url => url?.Length > 0);
+            http.Response.Redirect(url ?? throw new EosException(Errno.TryAgain, "no node serves the console now"));
+        }
+        catch (EosException refusal)
+        {
+            await HttpFailure.AnswerForPeopleAsync(http, refusal.Why, refusal.Message);
+        }
+    }
+
+    public async Task RunAsync(HttpContext http, string path)
+    {
+        using var measured = meter.Begin("console", http);
+        http.Response.OnStarting(() => ProtectAsync(http.Response.Headers));
+        try
+        {
+            if (path.StartsWith(Api, StringComparison.Ordinal))
+                await CallAsync(http, path[Api.Length..]);
+            else
+                await ConsolePages.AnswerAsync(http, path[Path.Length..]);
+        }
+        catch (EosException refusal)
+        {
+            var isOver = refusal.Message == ConsoleSession.Ended;
+            var status = isOver ? StatusCodes.Status401Unauthorized : HttpFailure.StatusOf(refusal.Why);
+            await RefuseAsync(http, status, refusal.Why, refusal.Message);
+        }
+        catch (HttpRefusal refusal)
+        {
+            await RefuseAsync(http, refusal.Status, refusal.Why, refusal.Message);
+        }
+        catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+        {
+            http.Abort(); // nobody is there to be answered
+        }
+    }
+
+    private static Task ProtectAsync(IHeaderDictionary headers)
+    {
+        headers.TryAdd("Content-Security-Policy", Policy);
+        headers.TryAdd("Cache-Control", "no-store");
+        headers.XContentTypeOptions = "nosniff";
+        headers["Referrer-Policy"] = "same-origin";
+        headers["Cross-Origin-Opener-Policy"] = "same-origin";
+        headers["Cross-Origin-Resource-Policy"] = "same-origin";
+        return Task.CompletedTask;
+    }
+
+    private async Task CallAsync(HttpContext http, string name)
+    {
+        var route = RouteOf(http, name);
+        RefuseOtherSites(http.Request);
+        var values = route.Method == ConsoleRoutes.Post ? await ReadBodyAsync(http.Request) : ReadQuery(http.Request);
+        route.Check(values);
+
+        var shown = await parts.Logins.ReadAsync(http) with { App = ConsoleLogins.App };
+        var proof = ConsoleLogins.WithCookie(shown, http, parts.Settings.ConsoleNeedsTls);
+        var client = parts.Callers.ClientFor(parts.Node(), proof);
+        var call = new ConsoleCall(http, route, values, shown, client, parts);
+        await (route.Answer is { } answer ? answer(call) : call.RunAsync());
+    }
+
+    private static ConsoleRoute RouteOf(HttpContext http, string name)
+    {
+        var routes = Array.FindAll(ConsoleRoutes.All, route => route.Name == name);
+        if (routes.Length == 0)
+            throw new EosException(Errno.NoEntry, $"there is no route '{name}': see {Path}/{ConsolePages.Document}");
+        if (Array.Find(routes, route => route.Method == http.Request.Method) is { } found)
+            return found;
+        var methods = string.Join(", ", routes.Select(route => route.Method));
+        http.Response.Headers.Allow = methods;
+        throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, $"{name} takes {methods}");
+    }
+
+    /// <summary>
+    /// Browsers send cookies, certificates and tickets for any page. They also say whose page it is; programs do not.
+    /// </summary>
+    private static void RefuseOtherSites(HttpRequest request)
+    {
+        var site = request.Headers["Sec-Fetch-Site"].ToString();
+        var origin = request.Headers.Origin.ToString();
+        var isOwn =
+            site.Length > 0
+                ? site is "same-origin" or "none"
+                : origin.Length == 0 || origin == $"{request.Scheme}://{request.Host}";
+        if (!isOwn)
+            throw new EosException(Errno.AccessDenied, "pages of other sites may not call the console");
+    }
+
+    private static Dictionary<string, string> ReadQuery(HttpRequest request) =>
+        request.Query.ToDictionary(pair => pair.Key, pair => pair.Value.ToString());
+
+    /// <summary>No form can send JSON, and no script of another site without asking first.</summary>
+    private static async Task<Dictionary<string, string>> ReadBodyAsync(HttpRequest request)
+    {
+        if (!request.HasJsonContentType())
+            throw new HttpRefusal(
+                StatusCodes.Status415UnsupportedMediaType,
+                Errno.Invalid,
+                "the body must be application/json"
+            );
+        var body = new byte[LargestBody + 1];
+        var length = await request.Body.ReadAtLeastAsync(body, body.Length, false, request.HttpContext.RequestAborted);
+        if (length > LargestBody)
+            throw new EosException(Errno.FileTooLarge, $"a body has {LargestBody} bytes at most");
+
+        try
+        {
+            using var json = JsonDocument.Parse(body.AsMemory(0, length), new() { AllowDuplicateProperties = false });
+            return json.RootElement.EnumerateObject().ToDictionary(pair => pair.Name, pair => TextOf(pair.Value));
+        }
+        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException)
+        {
+            throw new EosException(Errno.Invalid, """the body is not like {"name":"text","other":1}""");
+        }
+
+        static string TextOf(JsonElement value) =>
+            value.ValueKind == JsonValueKind.Number ? value.GetRawText() : value.GetString() ?? "";
+    }
+
+    private static Task RefuseAsync(HttpContext http, int status, Errno why, string text)
+    {
+        if (http.Response.HasStarted)
+        {
+            http.Abort();
+            return Task.CompletedTask;
+        }
+        http.Response.StatusCode = status;
+        http.Response.ContentLength = null;
+        http.Response.Headers[FstProtocol.ErrnoHeader] = $"{(int)why}";
+        return http.Response.WriteAsJsonAsync(new { Error = text, Errno = (int)why }, CancellationToken.None);
+    }
+}

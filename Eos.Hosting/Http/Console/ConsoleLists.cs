@@ -1,0 +1,79 @@
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>Lists that are too long as their commands print them: these come in pages, or with fewer keys.</summary>
+internal static class ConsoleLists
+{
+    private const int PageSize = 200;
+
+    /// <summary>A page of the index may hold only files that have healed meanwhile.</summary>
+    private const int MostPagesAtRisk = 20;
+
+    public static async Task DisksAsync(ConsoleCall call) =>
+        await call.ListAsync((await call.Client.FilesystemsAsync(call.Cancel)).Rows.Select(RecordOf));
+
+    public static async Task DirectoryAsync(ConsoleCall call)
+    {
+        var page = await call.Client.AskAsync<Listing>(
+            head => new List(head, call["path"], call["after"], Long: true),
+            call.Cancel
+        );
+        var users = await call.Parts.Names.ReadAsync();
+        var entries = page.Entries.Take(PageSize).ToList();
+        var records = entries
+            .Where(entry => !HiddenNames.IsHidden(entry.Name))
+            .Select(entry => new
+            {
+                entry.Name,
+                Type = entry.Kind.ToString().ToLowerInvariant(),
+                entry.Size,
+                entry.Attributes.Mode,
+                User = users.User(entry.Attributes.Owner.Uid),
+                Group = users.Group(entry.Attributes.Owner.Gid),
+                Modified = entry.Attributes.Times.Modified.Seconds,
+                entry.Target,
+            });
+        var hasMore = entries.Count > 0 && (page.More || page.Entries.Length > PageSize);
+        await call.ListAsync(records, hasMore ? entries[^1].Name : null);
+    }
+
+    public static async Task FilesAtRiskAsync(ConsoleCall call)
+    {
+        var records = new List<AdminRecord>();
+        string? after = "";
+        for (var pages = 0; after is not null && pages < MostPagesAtRisk && records.Count < PageSize; pages++)
+        {
+            var page = await call.Client.AdministerAsync("health", "files", [], [new("after", after)], call.Cancel);
+            records.AddRange(page.Records);
+            after = page.Lines.FirstOrDefault();
+        }
+        await call.ListAsync(records.Take(PageSize).Select(ConsoleCall.JsonOf));
+    }
+
+    private static object RecordOf(FsView fs)
+    {
+        var report = fs.Report;
+        var identity = report.Identity;
+        var drain = DrainStatus.Of(fs.Configured);
+        return new
+        {
+            Fsid = fs.Id.Value,
+            Node = $"{identity.Host}:{identity.Port}",
+            identity.Path,
+            identity.Group,
+            identity.Geotag,
+            Active = fs.Active.ToString().ToLowerInvariant(),
+            Status = FsConfiguration.WordOf(report.Status),
+            Error = report.Health.Error == Errno.None ? "" : $"{report.Health.Error.Text()}: {report.Health.Text}",
+            report.Usage.Capacity,
+            report.Usage.Free,
+            Files = report.Usage.Replicas,
+            Bad = report.Usage.Faults.Open,
+            Drain = drain.State,
+            Drained = drain.Progress(report.Usage),
+        };
+    }
+}

@@ -1,0 +1,125 @@
+using System.Net;
+using System.Security.Cryptography;
+using Eos.Api;
+using Eos.Host.Callers;
+using Eos.Identity;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>The console's cookie. It holds a session or a token, and only the gateway judges either.</summary>
+internal static class ConsoleLogins
+{
+    public const string Cookie = "eos-console",
+        App = "console";
+
+    /// <summary>Browsers drop larger cookies without a word.</summary>
+    private const int LongestToken = 4000;
+
+    /// <summary>The cookie counts before a certificate, and after what a request says in its headers.</summary>
+    /// <exception cref="EosException">EACCES.</exception>
+    public static CallerProof WithCookie(CallerProof proof, HttpContext http, bool needsTls)
+    {
+        if (
+            http.Request.Cookies[Cookie] is not { Length: > 0 } cookie
+            || proof is not { Token: "", Login: "", Key: "" }
+        )
+            return proof;
+        if (!ConsoleSession.IsOne(cookie))
+            return proof with { Token = cookie };
+        RequireTls(http, needsTls);
+        return proof with { Login = cookie };
+    }
+
+    public static async Task DescribeAsync(ConsoleCall call)
+    {
+        var report = await call.Client.AdministerAsync("console", "status", [], cancel: call.Cancel);
+        await call.ListAsync(report.Records.Select(ConsoleCall.JsonOf));
+    }
+
+    public static async Task LogInAsync(ConsoleCall call)
+    {
+        RequireTls(call.Http, call.Parts.Settings.ConsoleNeedsTls);
+        var cookie = call["token"].Length > 0 ? await CheckTokenAsync(call) : await BeginSessionAsync(call);
+        call.Http.Response.Cookies.Append(Cookie, cookie, OptionsOf(call.Http));
+        await call.TellAsync("success: logged in");
+    }
+
+    public static async Task LogOutAsync(ConsoleCall call)
+    {
+        try
+        {
+            if (ConsoleSession.IsOne(call.Client.Claim.Login))
+                await call.Client.AdministerAsync("console", "logout", [], cancel: call.Cancel);
+        }
+        catch (EosException over) when (over.Message == ConsoleSession.Ended)
+        {
+            // only the cookie is left of it
+        }
+        call.Http.Response.Cookies.Delete(Cookie, OptionsOf(call.Http));
+        await call.TellAsync("success: logged out");
+    }
+
+    private static async Task<string> CheckTokenAsync(ConsoleCall call)
+    {
+        var token = call["token"].Trim();
+        if (Uri.EscapeDataString(token).Length > LongestToken)
+            throw new EosException(Errno.TooBig, $"browsers keep no token of more than {LongestToken} characters");
+        var bearer = call.Parts.Callers.ClientFor(call.Parts.Node(), call.Shown with { Token = token });
+        await bearer.AdministerAsync("whoami", "", [], cancel: call.Cancel);
+        return token;
+    }
+
+    private static async Task<string> BeginSessionAsync(ConsoleCall call)
+    {
+        var secret = RandomNumberGenerator.GetHexString(40, lowercase: true);
+        KeyValuePair<string, string>[] options =
+        [
+            new("code", call["code"].Length > 0 ? call["code"] : await AskForCodeAsync(call)),
+            new("digest", Passwords.DigestOf(secret)),
+            new("host", call.Shown.Host),
+        ];
+        var own = CallerResolver.OwnClient(call.Parts.Node(), App);
+        var report = await own.AdministerAsync("console", "login", [], options, call.Cancel);
+        return ConsoleSession.LoginOf(report.Lines[0], secret);
+    }
+
+    /// <summary>Browsers send a ticket of Kerberos only when asked, so it is exchanged for a session.</summary>
+    private static async Task<string> AskForCodeAsync(ConsoleCall call)
+    {
+        if (call.Shown is { Identity.Proof: Proof.None, Key: "" })
+        {
+            call.Http.Response.Headers.WWWAuthenticate = call.Parts.Logins.KerberosChallenge;
+            throw new HttpRefusal(
+                StatusCodes.Status401Unauthorized,
+                Errno.AccessDenied,
+                "the browser has shown neither a certificate nor a ticket of Kerberos"
+            );
+        }
+        var caller = call.Parts.Callers.ClientFor(call.Parts.Node(), call.Shown);
+        var report = await caller.AdministerAsync("console", "link", [], cancel: call.Cancel);
+        return report.Records[0].Pairs[0].Value;
+    }
+
+    private static void RequireTls(HttpContext http, bool needsTls)
+    {
+        var browser = http.Connection.RemoteIpAddress!;
+        var isLocal = IPAddress.IsLoopback(browser) || browser.Equals(http.Connection.LocalIpAddress);
+        if (needsTls && !http.Request.IsHttps && !isLocal)
+            throw new EosException(
+                Errno.AccessDenied,
+                "from another machine, logins count by TLS only: use https, a tunnel of ssh, or set "
+                    + "eos.http.console-needs-tls = off"
+            );
+    }
+
+    private static CookieOptions OptionsOf(HttpContext http) =>
+        new()
+        {
+            Path = ConsoleDoor.Api,
+            HttpOnly = true,
+            SameSite = SameSiteMode.Strict,
+            Secure = http.Request.IsHttps,
+        };
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>The files of the folder `Pages`, which are embedded as they are, and the OpenAPI document.</summary>
+internal static class ConsolePages
+{
+    public const string Document = "openapi.json";
+
+    private static readonly Dictionary<string, string> Types = new()
+    {
+        [".html"] = "text/html; charset=utf-8",
+        [".js"] = "text/javascript; charset=utf-8",
+        [".css"] = "text/css; charset=utf-8",
+        [".svg"] = "image/svg+xml",
+        [".json"] = "application/json",
+        [".txt"] = "text/plain; charset=utf-8",
+    };
+
+    /// <param name="path">What follows `/console`.</param>
+    /// <exception cref="EosException">ENOENT.</exception>
+    public static async Task AnswerAsync(HttpContext http, string path)
+    {
+        var response = http.Response;
+        if (http.Request.Method is not ("GET" or "HEAD"))
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, "pages can only be read");
+        if (path.Length == 0)
+        {
+            response.Redirect($"{ConsoleDoor.Path}/");
+            return;
+        }
+
+        var name = path == "/" ? "index.html" : path[1..];
+        await using var file = Open(name) ?? throw new EosException(Errno.NoEntry, $"the console has no '{name}'");
+        response.ContentType = Types[Path.GetExtension(name)];
+        response.ContentLength = file.Length;
+        await file.CopyToAsync(response.Body, http.RequestAborted);
+    }
+
+    private static Stream? Open(string name) =>
+        name == Document
+            ? new MemoryStream(Encoding.UTF8.GetBytes(ConsoleOpenApi.Write().ToJsonString()))
+            : typeof(ConsolePages).Assembly.GetManifestResourceStream($"console/{name}");
+}

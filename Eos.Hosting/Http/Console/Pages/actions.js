@@ -1,0 +1,122 @@
+// Dialogs of actions: made of the route's description, with the command that does the same.
+import { act, commandOf, may, routeOf } from "./api.js";
+import { h, name, update } from "./dom.js";
+import { refreshPanels } from "./panels.js";
+
+const NOTICE_MS = 6000;
+
+export function notify(text) {
+    const notice = h("p", text);
+    document.querySelector("#notices").append(notice);
+    setTimeout(() => notice.remove(), NOTICE_MS);
+}
+
+/** A button that opens the dialog of a route; nothing if the caller may not. */
+export const action = (label, route, options = {}) =>
+    may(route) && h("button", { type: "button", onclick: () => ask(route, options) }, label);
+
+/**
+ * about: what it is done to.  given: values that are not asked for.  fields: what to change in the fields, by
+ * parameter, with "value" to begin with and "send" to convert what is typed.  keep: the sentence above an answer that
+ * stays, to be copied.  done: is called afterwards.
+ */
+export function ask(route, { title, about, given = {}, fields = {}, warning, keep, done }) {
+    const description = routeOf(route);
+    const schema = description.requestBody.content["application/json"].schema;
+    const inputs = Object.entries(schema.properties)
+        .filter(([key]) => !(key in given))
+        .map(([key, field]) => inputOf(key, { ...field, required: schema.required?.includes(key), ...fields[key] }));
+    const values = () => ({ ...given, ...Object.fromEntries(inputs.map((input) => input.read())) });
+    const command = h("code.command", commandOf(route, values()));
+    title ??= description.summary;
+
+    const dialog = confirm({
+        title,
+        warning: warning ?? description["x-eos-warning"],
+        about,
+        content: [inputs, command],
+        run: async () => {
+            const { message } = await act(route, values());
+            if (keep) showToCopy(keep, message);
+            else
+                notify(
+                    message
+                        .split("\n")
+                        .at(-1)
+                        .replace(/^success: /, "") || `${title}: done`,
+                );
+            done?.(values());
+            refreshPanels();
+        },
+    });
+    dialog.oninput = () => update(command, commandOf(route, values()));
+}
+
+/** Asks, and closes when run() has succeeded. After a warning and without fields, Enter alone cancels. */
+export function confirm({ title, about, warning, content, run }) {
+    const problem = h("p.problem", { role: "alert" });
+    const submit = h(`button.${warning ? "danger" : "primary"}`, title);
+    const cancel = h("button", { type: "button", onclick: () => dialog.close() }, "Cancel");
+    const buttons = h("div.buttons", cancel, submit);
+    const form = h(
+        "form",
+        { onsubmit },
+        h("h2", title),
+        about && h("p.about", name(about)),
+        warning && h("p.caution", warning),
+        content,
+        problem,
+        buttons,
+    );
+    const dialog = open(title, form);
+    (form.querySelector("input, select") ?? (warning ? cancel : submit)).focus();
+    return dialog;
+
+    async function onsubmit(event) {
+        event.preventDefault();
+        submit.disabled = true;
+        update(problem);
+        try {
+            await run();
+            dialog.close();
+        } catch (refusal) {
+            if (dialog.open) update(problem, refusal.message);
+            else notify(`${title}: ${refusal.message}`);
+        }
+        submit.disabled = false;
+    }
+}
+
+function inputOf(key, { title, description, enum: choices, required, value, send = (typed) => typed }) {
+    const input = choices
+        ? h(
+              "select",
+              { name: key },
+              choices.map((choice) => h("option", { selected: choice === value }, choice)),
+          )
+        : h("input", { name: key, value, required, autocomplete: "off", spellcheck: "false" });
+    const hint = description && h("small.quiet", description);
+    const label = h("label", h("span", title, !required && h("span.quiet", " (optional)")), input, hint);
+    label.read = () => [key, input.value && send(input.value)];
+    return label;
+}
+
+function showToCopy(sentence, text) {
+    const field = h("textarea", { readonly: true, rows: 5, "aria-label": sentence }, text);
+    const close = h("button", { type: "button", onclick: () => dialog.close() }, "Close");
+    const copy = navigator.clipboard && h("button.primary", { type: "button", onclick }, "Copy");
+    const dialog = open(sentence, h("p", sentence), field, h("div.buttons", close, copy));
+    field.select();
+
+    async function onclick() {
+        await navigator.clipboard.writeText(text);
+        update(copy, "Copied");
+    }
+}
+
+function open(title, ...content) {
+    const dialog = h("dialog", { "aria-label": title, onclose: () => dialog.remove() }, content);
+    document.body.append(dialog);
+    dialog.showModal();
+    return dialog;
+}

@@ -1,0 +1,114 @@
+// Elements and formats. Text only ever becomes text nodes, so no name of a user can be markup.
+
+const nodesOf = (children) => children.flat(Infinity).filter((child) => child || child === 0);
+
+/** h("a.quiet", { href }, "text"): the attributes may be left out; "onclick" and the like take functions. */
+export function h(name, ...children) {
+    const [tag, ...classes] = name.split(".");
+    const element = document.createElement(tag);
+    element.classList.add(...classes.filter(Boolean));
+    const attributes = children[0]?.constructor === Object ? children.shift() : {};
+    for (const [key, value] of Object.entries(attributes)) {
+        if (key.startsWith("on")) element[key] = value;
+        else if (value !== false && value !== undefined) element.setAttribute(key, value === true ? "" : value);
+    }
+    element.append(...nodesOf(children));
+    return element;
+}
+
+/** Gives an element other children in place, so that focus, selection and scrolling stay. */
+export function update(element, ...children) {
+    updateChildren(element, [...h("div", children).childNodes]);
+}
+
+function updateChildren(element, wanted) {
+    const present = [...element.childNodes];
+    wanted.forEach((node, index) => {
+        const old = present[index];
+        if (!old) element.append(node);
+        else if (old.nodeName !== node.nodeName) old.replaceWith(node);
+        else if (old instanceof Element) updateElement(old, node);
+        else if (old.data !== node.data) old.data = node.data;
+    });
+    present.slice(wanted.length).forEach((node) => node.remove());
+}
+
+function updateElement(old, wanted) {
+    for (const key of old.getAttributeNames()) if (!wanted.hasAttribute(key)) old.removeAttribute(key);
+    for (const { name, value } of wanted.attributes)
+        if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+    old.onclick = wanted.onclick;
+    updateChildren(old, [...wanted.childNodes]);
+}
+
+export const hashOf = (page, values = {}) => `#${page}?${new URLSearchParams(values)}`.replace(/\?$/, "");
+
+export const link = (text, page, values) => h("a", { href: hashOf(page, values) }, text);
+
+/** A user's text: it keeps its blanks, and can't turn the text around it from right to left. */
+export const name = (text) => h("bdi", String(text));
+
+/** level: "ok", "busy", "warning", "fail" or "off". */
+export const badge = (level, text) => h(`span.badge.${level}`, text);
+
+export const quiet = (...children) => h("p.quiet", children);
+
+export const bar = (part, whole) =>
+    h("meter", { value: part, max: whole || 1, low: 0.85 * whole, high: 0.95 * whole, optimum: 0 });
+
+/** columns: [title, cell of a row, class]. */
+export function table(columns, rows, none, most = 200) {
+    if (rows.length === 0) return quiet(none);
+    const head = h(
+        "tr",
+        columns.map(([title, , kind = ""]) => h(`th.${kind}`, { scope: "col" }, title)),
+    );
+    const lineOf = (row) =>
+        h(
+            "tr",
+            columns.map(([, cell, kind = ""]) => h(`td.${kind}`, [cell(row)])),
+        );
+    return [
+        h("div.scroll", h("table", h("thead", head), h("tbody", rows.slice(0, most).map(lineOf)))),
+        rows.length > most && quiet(`The first ${most} of ${number(rows.length)}.`),
+    ];
+}
+
+export const facts = (pairs) =>
+    h(
+        "dl",
+        pairs.filter(Boolean).map(([title, value]) => [h("dt", title), h("dd", [value])]),
+    );
+
+export const figure = (title, value, level) =>
+    h(`div.figure.${level || ""}`, h("span.quiet", title), h("strong", value));
+
+/** A field that narrows a list while one types. */
+export function searchField(label, onChange) {
+    const input = h("input", { type: "search", placeholder: label, "aria-label": label, oninput: onChange });
+    input.finds = (...texts) => texts.join(" ").toLowerCase().includes(input.value.trim().toLowerCase());
+    return input;
+}
+
+export const number = (value) => Number(value).toLocaleString("en", { maximumFractionDigits: 2 });
+
+export const count = (value, thing) => `${number(value)} ${thing}${value === 1 ? "" : "s"}`;
+
+export const sum = (rows, read) => rows.reduce((total, row) => total + Number(read(row)), 0);
+
+export function bytes(value) {
+    const units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
+    const power = Math.max(0, Math.floor(Math.log10((value || 1) / 0.9995) / 3));
+    return `${Number((value / 1000 ** power).toPrecision(3))}\u00a0${units[power]}`;
+}
+
+export function duration(seconds) {
+    if (seconds < 120) return `${Math.round(seconds)}\u00a0s`;
+    if (seconds < 2 * 3600) return `${Math.round(seconds / 60)}\u00a0min`;
+    if (seconds < 48 * 3600) return `${Math.round(seconds / 3600)}\u00a0h`;
+    return `${Math.round(seconds / 86400)}\u00a0days`;
+}
+
+/** Local time, as 2026-12-24 18:30. */
+export const time = (seconds) =>
+    new Date(Number(seconds) * 1000).toLocaleString("sv", { dateStyle: "short", timeStyle: "short" });

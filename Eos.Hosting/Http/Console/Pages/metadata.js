@@ -1,0 +1,88 @@
+import { action } from "./actions.js";
+import { badge, duration, h, name, number, table } from "./dom.js";
+import { panel } from "./panels.js";
+
+const UPGRADE = {
+    finished: "All nodes have the same version. To upgrade one: drain it, install and restart it, and resume it.",
+    mixed: "The nodes have different versions, and each can still go back.",
+    ready: "All nodes have the new version. Until you finish the upgrade, each can still go back.",
+};
+
+export function metadata() {
+    const invite = action("Add a node", "members/invite", { keep: "One more node can join with this:" });
+    return [
+        panel({ title: "Members", route: "members", tools: invite, draw: members }),
+        panel({ title: "Backups", route: "backups", tools: action("Back up now", "backups/make"), draw: backups }),
+        panel({ title: "Versions", route: "upgrade", draw: versions }),
+    ];
+}
+
+function members(all) {
+    const voters = all.filter((member) => member.role === "leader" || member.role === "voter");
+    const present = voters.filter((member) => member.state !== "offline").length;
+    const spare = present - Math.floor(voters.length / 2) - 1;
+    const lead = (member) =>
+        member.role === "voter" &&
+        member.state === "up-to-date" &&
+        action("Make leader", "members/lead", { about: member.name, given: { member: member.member } });
+    const levels = { "up-to-date": "ok", offline: "fail" };
+    return [
+        h("p", `${present} of ${voters.length} voters answer. `, spare > 0 ? `${spare} may fail.` : "None may fail."),
+        table(
+            [
+                ["Node", (member) => [member.name, h("small.quiet", member.member)]],
+                ["Role", (member) => (member.role === "leader" ? h("strong", "leader") : member.role)],
+                ["State", (member) => badge(levels[member.state] ?? "warning", member.state)],
+                ["Entries behind", (member) => number(member.behind), "number"],
+                ["", lead, "actions"],
+            ],
+            all.toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
+            "There are no members.",
+        ),
+    ];
+}
+
+const backups = (all) =>
+    table(
+        [
+            ["Node", (backup) => backup.node],
+            ["Last good backup", (backup) => (backup.folder ? `${duration(backup.age)} ago` : "never")],
+            ["Folder", (backup) => name(backup.folder), "text"],
+            [
+                "Last attempt",
+                (backup) => (backup.failure ? [badge("fail", "failed"), name(backup.failure)] : badge("ok", "good")),
+                "text",
+            ],
+        ],
+        all,
+        "The metadata have never been backed up.",
+    );
+
+function versions([summary, ...nodes]) {
+    const levels = { up: "ok", drained: "warning", away: "fail" };
+    const step = (node) => {
+        const options = { about: node.name, given: { node: node.name } };
+        return node.state === "up"
+            ? action("Drain for a restart", "upgrade/drain", options)
+            : action("Resume", "upgrade/resume", options);
+    };
+    return [
+        h(
+            "p",
+            UPGRADE[summary.state],
+            " ",
+            summary.state === "ready" && action("Finish the upgrade", "upgrade/finish"),
+        ),
+        table(
+            [
+                ["Node", (node) => [node.name, h("small.quiet", node.node)]],
+                ["State", (node) => badge(levels[node.state], node.state)],
+                ["Version", (node) => node.version],
+                ["Formats", (node) => node.formats],
+                ["", step, "actions"],
+            ],
+            nodes,
+            "There are no nodes.",
+        ),
+    ];
+}

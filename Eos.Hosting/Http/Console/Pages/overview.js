@@ -1,0 +1,151 @@
+import { session } from "./api.js";
+import { badge, bar, bytes, count, figure, h, hashOf, link, name, number, table, time } from "./dom.js";
+import { graphs } from "./graphs.js";
+import { panel } from "./panels.js";
+
+const PAGE_OF_PROBLEM = { files: "services", nodes: "disks", drain: "disks", placement: "disks", backup: "metadata" };
+
+export function overview(query) {
+    const span = query.get("span") === "day" ? "day" : "hour";
+    const atRisk = h("div.contents");
+    return [
+        panel({ route: "health", draw: (records) => health(records, atRisk) }),
+        panel({ title: "Capacity", route: "spaces", draw: capacity, pause: 5000 }),
+        load(span),
+        atRisk,
+        panel({ title: "Warnings of the last hour", route: "health/log", draw: log, pause: 15_000 }),
+    ];
+}
+
+function health([summary, ...findings], atRisk) {
+    const away = session.nodes.filter((node) => node.state === "away");
+    const problems = [...away.map(problemOfNode), ...findings.filter((finding) => finding.status !== "OK")];
+    const endangered = summary["files.lost"] + summary["files.offline"] + summary["files.degraded"];
+    const level = summary.status === "FAIL" ? "fail" : problems.length > 0 ? "warning" : "ok";
+
+    const ofFiles = (title, state, alarm) =>
+        figure(title, number(summary[`files.${state}`]), summary[`files.${state}`] > 0 && alarm);
+
+    // the list goes through an index, so it is asked for only once files are at risk
+    if (endangered > 0 && !atRisk.firstChild)
+        atRisk.append(panel({ title: "Files at risk", route: "health/files", draw: filesAtRisk, pause: 10_000 }));
+    atRisk.hidden = endangered === 0;
+
+    return [
+        h(`p.verdict.${level}`, sentenceOf(summary, problems)),
+        problems.length > 0 && h("ul.problems", problems.map(lineOf)),
+        h(
+            "div.figures",
+            figure(
+                "Nodes up",
+                `${session.nodes.length - away.length} of ${session.nodes.length}`,
+                away.length > 0 && "warning",
+            ),
+            ofFiles("Files lost", "lost", "fail"),
+            ofFiles("Unreadable now", "offline", "fail"),
+            ofFiles("Short of copies", "degraded", "warning"),
+        ),
+    ];
+}
+
+const problemOfNode = (node) => ({
+    type: "nodes",
+    status: "WARNING",
+    text: `node ${node.name} is away`,
+    advice: `Start it. If it is gone for good, run 'eos node forget ${node.name}'.`,
+});
+
+function sentenceOf(summary, problems) {
+    const are = (files) => `${count(files, "file")} ${files === 1 ? "is" : "are"}`;
+    if (summary["files.lost"] > 0) return `${are(summary["files.lost"])} lost.`;
+    if (summary["files.offline"] > 0) return `${are(summary["files.offline"])} unreadable until disks return.`;
+    if (summary.status === "FAIL") return sentence(problems.find((problem) => problem.status === "FAIL").text);
+    if (summary["files.degraded"] > 0)
+        return `All files can be read, but ${are(summary["files.degraded"])} short of copies.`;
+    if (problems.length > 0) return `No file is known to lack a copy, but ${problems[0].text}.`;
+    return "All files have their copies, and nothing needs a hand.";
+}
+
+const sentence = (text) => `${text[0].toUpperCase()}${text.slice(1)}.`;
+
+/** Advice has its commands in single quotes. */
+const lineOf = (problem) =>
+    h(
+        "li",
+        badge(problem.status.toLowerCase(), problem.status.toLowerCase()),
+        h(
+            "div",
+            link(sentence(problem.text), PAGE_OF_PROBLEM[problem.type] ?? "disks"),
+            " ",
+            problem.advice.split(/'(eos [^']*)'/).map((part, index) => (index % 2 ? h("code", part) : part)),
+        ),
+    );
+
+const filesAtRisk = (files) =>
+    table(
+        [
+            ["File", (file) => link(name(file.path), "entry", { path: file.path }), "text"],
+            [
+                "State",
+                (file) => badge(file.state === "lost" || file.state === "offline" ? "fail" : "warning", file.state),
+            ],
+            ["Good copies", (file) => `${file.good} of ${file.nstripes}`, "number"],
+            ["Faults by disk", (file) => file.faults, "minor"],
+        ],
+        files,
+        "None any more.",
+        10,
+    );
+
+function capacity(spaces) {
+    const used = (space) => space["sum.stat.statfs.usedbytes"];
+    const size = (space) => space["sum.stat.statfs.capacity"];
+    return table(
+        [
+            ["Space", (space) => space.name],
+            ["Fill", (space) => bar(used(space), size(space)), "fill"],
+            ["Used", (space) => bytes(used(space)), "number"],
+            ["Of", (space) => bytes(size(space)), "number"],
+            ["Writable", (space) => bytes(space["sum.stat.statfs.freebytes?configstatus@rw"]), "number"],
+            ["Disks", (space) => number(space.nofs), "number.minor"],
+            ["Copies", (space) => number(space["sum.stat.usedfiles"]), "number.minor"],
+        ],
+        spaces,
+        "There is no space yet.",
+    );
+}
+
+function load(span) {
+    const charts = graphs();
+    const choice = (other) =>
+        h(
+            "a.choice",
+            { href: hashOf("overview", { span: other }), "aria-current": other === span && "true" },
+            `Last ${other}`,
+        );
+    return panel({
+        title: "Load",
+        route: `load/${span}`,
+        tools: [choice("hour"), choice("day")],
+        fixed: charts,
+        draw: (records) => charts.show(records),
+        pause: 5000,
+    });
+}
+
+/** Lines that differ only in their numbers are shown once. */
+function log(lines) {
+    const newest = lines.toSorted((a, b) => b.time - a.time);
+    const kinds = [...Map.groupBy(newest, (line) => line.text.replace(/\d+/g, "")).values()];
+    return table(
+        [
+            ["Last", ([line]) => time(line.time)],
+            ["Node", ([line]) => session.nodes.find((node) => node.node === line.node)?.name ?? line.node, "minor"],
+            ["Times", (alike) => number(alike.length), "number.minor"],
+            ["Text", ([line]) => h("small", name(line.text.split("\n")[0].slice(0, 300))), "text"],
+        ],
+        kinds,
+        "None.",
+        6,
+    );
+}

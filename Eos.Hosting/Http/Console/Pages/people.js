@@ -1,0 +1,164 @@
+import { action } from "./actions.js";
+import { badge, bar, bytes, h, name, number, searchField, table } from "./dom.js";
+import { panel } from "./panels.js";
+
+const PAUSE_MS = 10_000;
+const KEY_FOR = "Give this to the program that uses S3:";
+
+export function people() {
+    const search = searchField("User, group or path", () => quotas.redraw());
+    const quotas = panel({
+        title: "Quota",
+        route: "quota",
+        tools: [search, action("Set a quota", "quota/set")],
+        draw: (all) => quota(all.filter((row) => search.finds(row.uid, row.gid, row.space))),
+        pause: PAUSE_MS,
+    });
+    const half = { pause: PAUSE_MS, wide: false };
+    return [
+        panel({ title: "Busiest in the last minute", route: "busiest", draw: busiest }),
+        quotas,
+        panel({
+            ...half,
+            title: "Mappings",
+            route: "mappings",
+            tools: action("Add a mapping", "mappings/add"),
+            draw: mappings,
+        }),
+        panel({ ...half, title: "Bans", route: "bans", tools: action("Ban", "bans/add"), draw: bans }),
+        panel({
+            ...half,
+            title: "Keys of S3",
+            route: "s3",
+            tools: action("Make a key", "s3/add", { keep: KEY_FOR }),
+            draw: keys,
+        }),
+        tokens(),
+    ];
+}
+
+const busiest = (rates) =>
+    table(
+        [
+            ["Who", (rate) => name(rate.id), "text"],
+            ["Kind", (rate) => (rate.type === "uid" ? "user" : "application")],
+            ["Reads", (rate) => `${bytes(rate.read_rate_bps)}/s`, "number"],
+            ["Writes", (rate) => `${bytes(rate.write_rate_bps)}/s`, "number"],
+            ["Calls", (rate) => `${number(rate.read_iops + rate.write_iops)}/s`, "number"],
+        ],
+        rates.toSorted((a, b) => b.read_rate_bps + b.write_rate_bps - a.read_rate_bps - a.write_rate_bps),
+        "Nobody has read or written.",
+        10,
+    );
+
+/** The fullest first. The rows "ALL" are sums. */
+function quota(all) {
+    const fill = (row) =>
+        Math.max(row.maxbytes && row.usedbytes / row.maxbytes, row.maxfiles && row.usedfiles / row.maxfiles);
+    const of = (used, most, format) => [format(used), most > 0 && h("small.quiet", `of ${format(most)}`)];
+    const steps = (row) => {
+        const given = {
+            path: row.space,
+            user: `${row.uid ?? ""}`,
+            group: row.gid === "project" ? "99" : `${row.gid ?? ""}`,
+        };
+        const about = `${whoOf(row)} in ${row.space}`;
+        const fields = { bytes: { value: row.maxbytes || "" }, files: { value: row.maxfiles || "" } };
+        return [
+            action("Change", "quota/set", { about, given, fields }),
+            row.maxbytes + row.maxfiles > 0 && action("Remove", "quota/remove", { about, given }),
+        ];
+    };
+    return table(
+        [
+            ["Who", (row) => name(whoOf(row))],
+            ["Below", (row) => name(row.space), "text"],
+            [
+                "Fill",
+                (row) =>
+                    fill(row) >= 1 ? badge("fail", "full") : row.maxbytes + row.maxfiles > 0 && bar(fill(row), 1),
+            ],
+            ["Bytes", (row) => of(row.usedbytes, row.maxbytes, bytes), "number"],
+            ["Files", (row) => of(row.usedfiles, row.maxfiles, number), "number"],
+            ["", steps, "actions"],
+        ],
+        all.filter((row) => (row.uid ?? row.gid) !== "ALL").sort((a, b) => fill(b) - fill(a)),
+        "There is no quota.",
+        50,
+    );
+}
+
+const whoOf = (row) => ("uid" in row ? `user ${row.uid}` : `group ${row.gid}`);
+
+const mappings = (rules) =>
+    table(
+        [
+            ["Rule", (one) => name(one.rule), "text"],
+            ["Value", (one) => name(one.value), "text"],
+            [
+                "",
+                ({ rule }) =>
+                    /:[ug]id$/.test(rule) && action("Remove", "mappings/remove", { about: rule, given: { key: rule } }),
+                "actions",
+            ],
+        ],
+        rules,
+        "There are no rules.",
+    );
+
+/** A ban is a record with one key, such as "user.banned". */
+const bans = (rules) =>
+    table(
+        [
+            ["Kind", (ban) => ban.kind],
+            ["Name", (ban) => name(ban.name), "text"],
+            ["", (ban) => action("Lift", "bans/remove", { about: ban.name, given: ban }), "actions"],
+        ],
+        rules
+            .flatMap(Object.entries)
+            .filter(([key]) => key.endsWith(".banned"))
+            .map(([key, value]) => ({ kind: key.split(".")[0], name: `${value}` })),
+        "Nobody is banned.",
+    );
+
+function keys(all) {
+    const steps = ({ id }) => {
+        const options = { about: id, given: { id } };
+        return [action("Show", "s3/show", { ...options, keep: KEY_FOR }), action("Remove", "s3/remove", options)];
+    };
+    return table(
+        [
+            ["Key", (key) => h("code", name(key.id)), "text"],
+            ["User", (key) => name(key.user)],
+            ["", steps, "actions"],
+        ],
+        all,
+        "There are no keys.",
+    );
+}
+
+function tokens() {
+    const now = () => Math.floor(Date.now() / 1000);
+    const issue = action("Issue a token", "tokens/issue", {
+        keep: "Whoever has this token has its rights until it expires:",
+        fields: {
+            path: { title: "Directory", send: (typed) => typed.replace(/\/?$/, "/") },
+            flags: { value: "rx" },
+            expires: {
+                title: "Days",
+                description: "How long it counts.",
+                value: "7",
+                send: (days) => `${now() + Math.round(days * 86400)}`,
+            },
+        },
+    });
+    const revoke = action("Revoke all", "tokens/revoke", { given: { value: `${now()}` } });
+    return h(
+        "section",
+        h("div.head", h("h2", "Tokens"), h("div.tools", [issue, revoke])),
+        h(
+            "p.quiet",
+            "A token gives rights in a directory for some time. Tokens are signed and not stored, so there is no list.",
+        ),
+    );
+}

@@ -1,0 +1,100 @@
+// Uploads, one after the other. They go on while another page is shown.
+import { Refusal, quote, read, urlOf } from "./api.js";
+import { confirm } from "./actions.js";
+import { badge, bytes, h, name, update } from "./dom.js";
+import { refreshPanels } from "./panels.js";
+
+const rows = h("div");
+const clear = h("button", { type: "button", onclick: clearEnded }, "Clear");
+const list = h("section.wide", { hidden: true }, h("div.head", h("h2", "Uploads"), clear), rows);
+let last = Promise.resolve();
+
+window.addEventListener("beforeunload", (event) => rows.querySelector("progress") && event.preventDefault());
+
+export function uploader(directory) {
+    const input = h("input", { type: "file", multiple: true, hidden: true, onchange: () => add(input.files) });
+
+    function add(files) {
+        [...files].forEach((file) => enqueue(file, `${directory.replace(/\/$/, "")}/${file.name}`));
+        input.value = "";
+    }
+
+    return {
+        list,
+        button: [h("button.primary", { type: "button", onclick: () => input.click() }, "Upload"), input],
+        takeDropsOn(element) {
+            element.ondragover = (event) => event.preventDefault();
+            element.ondrop = (event) => {
+                event.preventDefault();
+                add(event.dataTransfer.files);
+            };
+        },
+    };
+}
+
+function clearEnded() {
+    [...rows.children].filter((row) => !row.querySelector("progress")).forEach((row) => row.remove());
+    list.hidden = !rows.firstChild;
+}
+
+function enqueue(file, path) {
+    const stop = new AbortController();
+    const progress = h("progress", { value: 0, max: file.size || 1, "aria-label": file.name });
+    const state = h("span.tools", progress, h("button", { type: "button", onclick: () => stop.abort() }, "Cancel"));
+    const command = h("code.command", `eos cp ${quote(`./${file.name}`)} ${quote(path)}`);
+    rows.append(h("div.upload", h("span", name(file.name), h("span.quiet", ` ${bytes(file.size)}`)), state, command));
+    list.hidden = false;
+
+    last = last.then(async () => {
+        try {
+            const replaces = await exists(path);
+            if (replaces && !(await mayReplace(path))) stop.abort();
+            stop.signal.throwIfAborted();
+            await put(file, path, replaces, progress, stop.signal);
+            update(state, badge("ok", "stored"));
+            refreshPanels();
+        } catch (refusal) {
+            update(state, stop.signal.aborted ? badge("off", "cancelled") : [badge("fail", "failed"), refusal.message]);
+        }
+    });
+}
+
+/** Asked first, because a browser reads no refusal before it has sent all bytes. */
+const exists = (path) =>
+    read("files/info", { path }).then(
+        () => true,
+        () => false,
+    );
+
+function mayReplace(path) {
+    return new Promise((resolve) => {
+        const dialog = confirm({
+            title: "Replace the file",
+            warning: "A file has this name. Its contents are gone afterwards, unless its directory keeps versions.",
+            about: path,
+            run: () => resolve(true),
+        });
+        dialog.addEventListener("close", () => resolve(false));
+    });
+}
+
+/** fetch() tells nothing of its progress. */
+function put(file, path, replaces, progress, signal) {
+    return new Promise((resolve, reject) => {
+        const request = new XMLHttpRequest();
+        request.open("PUT", urlOf("files/contents", { path }));
+        if (!replaces) request.setRequestHeader("If-None-Match", "*");
+        request.upload.onprogress = (event) => (progress.value = event.loaded);
+        request.onloadend = () =>
+            request.status >= 200 && request.status < 300 ? resolve() : reject(refusalOf(request));
+        signal.onabort = () => request.abort();
+        request.send(file);
+    });
+}
+
+/** The data port refuses with plain text. */
+function refusalOf(request) {
+    const isJson = request.getResponseHeader("Content-Type")?.includes("json");
+    const text = isJson ? JSON.parse(request.responseText).error : request.responseText;
+    return new Refusal(request.status, text || "The connection has broken.");
+}

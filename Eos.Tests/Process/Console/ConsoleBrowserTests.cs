@@ -1,0 +1,281 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+using PuppeteerSharp;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>The console in Chromium, as administrators and users work with it.</summary>
+[Collection(ConsoleCollection.Name)]
+public sealed class ConsoleBrowserTests(ConsoleInstance eos)
+{
+    private const string Hostile = "<img src=x onerror=alert(1)>\"'&amp; $(id) *#?%2e";
+    private const string AllIsWell = "All files have their copies, and nothing needs a hand.";
+
+    [ChromiumFact]
+    public async Task A_link_logs_in_once_and_a_token_logs_in_too()
+    {
+        var link = await eos.LinkAsync();
+        await using var first = await eos.OpenAsync(link);
+        await first.SeesAsync(AllIsWell);
+        await first.SeesAsync("written", ".graphs");
+        Assert.DoesNotContain("login", first.Page.Url);
+        await first.ClickAsync("Log out");
+        await first.SeesAsync("eos console");
+
+        await using var second = await eos.OpenAsync(link);
+        await second.SeesAsync("this link was used");
+        await eos.EosAsync("mkdir", "-p", "/eos/dev/secret/inside");
+        await eos.EosAsync("chmod", "700", "/eos/dev/secret");
+        var token = await eos.EosAsync("token", "--path", "/eos/dev/secret/", "--expires", "4000000000");
+        await second.Page.TypeAsync("[name=token]", $"{token}\n");
+        await second.SeesAsync("Log out");
+        await second.GoAsync(Files("/eos/dev/secret"));
+        await second.SeesAsync("inside/");
+        Assert.Empty(first.Faults.Concat(second.Faults));
+    }
+
+    [ChromiumFact]
+    public async Task A_user_uploads_shares_renames_deletes_and_restores_and_is_offered_no_administration()
+    {
+        const string home = "/eos/dev/home";
+        await eos.EosAsync("mkdir", home);
+        await eos.EosAsync("chown", ConsoleInstance.User, home);
+        await eos.EosAsync("chmod", "700", home);
+        await eos.EosAsync("attr", "set", "sys.versioning=3", home);
+        await eos.EosAsync("recycle", "config", "--add-bin", home);
+        await using var tab = await eos.LogInAsync(ConsoleInstance.User);
+        Assert.Equal(["Disks", "Files", "People"], (await tab.TextOfAsync("nav a")).Split('\n'));
+
+        await tab.GoAsync(Files(home));
+        var bytes = HttpFiles.Bytes(1, 3 << 20);
+        await UploadAsync(tab, bytes);
+        await tab.SeesAsync("stored");
+        await tab.ClickAsync("Share", "report.html");
+        Assert.Equal($"eos file share {home}/report.html 1h", await tab.SubmitAsync(("lifetime", "1h")));
+        var shared = new Uri(await tab.TextOfAsync("dialog textarea"));
+        await tab.ClickAsync("Close");
+        using var stranger = new HttpFiles();
+        Assert.Equal(bytes, await stranger.ReadAsync(shared.Authority, shared.PathAndQuery));
+
+        await UploadAsync(tab, [1, 2, 3]);
+        await tab.ClickAsync("Replace the file");
+        await tab.SeesAsync("3\u00a0B", "[data-route=files]");
+        await tab.ClickAsync("report.html", "report.html");
+        await tab.SeesAsync("replica, 2");
+        await tab.ClickAsync("Restore");
+        await tab.SubmitAsync();
+        await tab.SeesAsync("3,145,728 bytes");
+
+        await tab.ClickAsync("Rename");
+        await tab.SubmitAsync(("to", $"{home}/final"));
+        await tab.ClickAsync("Delete", "final");
+        await tab.SeesAsync("gone for good", "dialog");
+        await tab.SubmitAsync();
+        await tab.SeesAsync("This directory is empty");
+        await tab.ClickAsync("Recycle bin");
+        await tab.ClickAsync("Restore", $"{home}/final");
+        await tab.SubmitAsync();
+        Assert.Contains("3145728", await eos.EosAsync("ls", "-l", $"{home}/final"));
+        Assert.Empty(tab.Faults);
+    }
+
+    [ChromiumFact]
+    public async Task A_disk_is_drained_to_its_end_and_used_again()
+    {
+        await eos.EosAsync("mkdir", "/eos/dev/drained");
+        for (var i = 0; i < 12; i++)
+            await eos.StoreAsync($"/eos/dev/drained/{i}");
+        var fsid = (await eos.EosAsync("fs", "ls", "-m")).Split(" id=")[1].Split(' ')[0];
+        await using var tab = await eos.LogInAsync();
+        await tab.GoAsync($"disks?find=%23{fsid}");
+
+        await tab.ClickAsync("Drain");
+        await tab.SeesAsync("all its files move to other disks", "dialog");
+        Assert.Equal($"eos fs config {fsid} configstatus=drain", await tab.SubmitAsync());
+        await tab.SeesAsync("drained", "td .badge");
+        Assert.DoesNotContain("/eos/dev/drained/", await eos.EosAsync("fs", "dumpmd", fsid, "--path"));
+
+        await tab.ClickAsync("Use again");
+        await tab.SubmitAsync();
+        await tab.SeesAsync("online", "td .badge");
+        Assert.Empty(tab.Faults);
+    }
+
+    [ChromiumFact]
+    public async Task When_its_node_is_killed_the_console_goes_on_at_another_and_names_it()
+    {
+        await eos.EosAsync("mkdir", "/eos/dev/risk");
+        for (var i = 0; i < 20; i++)
+            await eos.StoreAsync($"/eos/dev/risk/{i}");
+        await using var tab = await eos.LogInAsync(origin: eos.Origin(2).Replace("127.0.0.1", "localhost"));
+        await Eventually.Is(
+            () =>
+                tab.Page.EvaluateExpressionAsync<bool>(
+                    "performance.getEntries().some((one) => one.name.endsWith('session/link'))"
+                ),
+            hasSpareLink => hasSpareLink,
+            "the page has a link for another node"
+        );
+
+        await eos.Nodes[2].KillAsync();
+        try
+        {
+            await tab.SeesAsync("does not answer", "#silence");
+            await tab.ClickAsync("node1");
+            await tab.SeesAsync("Node node3 is away.");
+            await tab.SeesAsync("short of copies.", ".verdict");
+            await tab.SeesAsync("/eos/dev/", "[data-route='health/files']");
+            Assert.StartsWith(eos.Origin(0), tab.Page.Url);
+        }
+        finally
+        {
+            await eos.Nodes.StartAsync(2);
+        }
+        await tab.SeesAsync(AllIsWell);
+        Assert.Empty(tab.Faults);
+    }
+
+    [ChromiumFact]
+    public async Task Hostile_names_stay_text_on_every_page()
+    {
+        const string directory = $"/eos/dev/{Hostile}";
+        await using var tab = await eos.LogInAsync();
+        await tab.GoAsync(Files("/eos/dev"));
+        await tab.ClickAsync("New directory");
+        var command = await tab.SubmitAsync(("path", Hostile));
+        Assert.Equal(
+            $"{directory}\n",
+            (await Child.RunAsync("sh", ["-c", $"eos() {{ echo \"$2\"; }}; {command}"])).Output
+        );
+        await eos.EosAsync("recycle", "config", "--add-bin", directory);
+        await eos.EosAsync("attr", "set", $"user.note={Hostile}", directory);
+        await eos.EosAsync("quota", "set", "-u", ConsoleInstance.User, "-v", "1G", "-p", directory);
+        await eos.EosAsync("vid", "set", "map", "-https", "<img>", $"vuid:{ConsoleInstance.User}");
+        await eos.StoreAsync($"{directory}/{Hostile}");
+        await eos.StoreAsync($"{directory}/{Hostile.Replace("*", "other")}");
+        await tab.PretendAsync(
+            "health/log",
+            [
+                new
+                {
+                    time = 1,
+                    node = Hostile,
+                    text = Hostile,
+                },
+            ]
+        );
+        await tab.PretendAsync(
+            "services",
+            [
+                new
+                {
+                    service = "repair",
+                    state = "idle",
+                    lastfailure = Hostile,
+                },
+            ]
+        );
+        await tab.PretendAsync(
+            "backups",
+            [
+                new
+                {
+                    node = "node1",
+                    folder = Hostile,
+                    age = 1,
+                    failure = Hostile,
+                },
+            ]
+        );
+        await tab.PretendAsync("disks", [Disk(1, Hostile)]);
+
+        await ShowsAsText(Files(directory), "td");
+        await tab.ClickAsync("Delete", Hostile);
+        await tab.SeesAsync(Hostile, "dialog .about");
+        await tab.SubmitAsync();
+        Assert.Contains("other", await eos.EosAsync("ls", "--no-globbing", directory));
+        await ShowsAsText("bin", "td");
+        await ShowsAsText($"entry?path={Uri.EscapeDataString(directory)}", "td");
+        await ShowsAsText(Files($"{directory}/no {Hostile}"), ".problem");
+        await ShowsAsText("people", "[data-route=quota]");
+        await tab.SeesAsync("<img>", "[data-route=mappings]");
+        await ShowsAsText("overview", "[data-route='health/log']");
+        await ShowsAsText("disks", "[data-route=disks]");
+        await ShowsAsText("services", "[data-route=services]");
+        await ShowsAsText("metadata", "[data-route=backups]");
+        Assert.Empty(tab.Faults);
+
+        await Assert.ThrowsAsync<EvaluationFailedException>(() =>
+            tab.Page.EvaluateExpressionAsync("document.body.innerHTML = '<b>'")
+        );
+
+        async Task ShowsAsText(string hash, string selector)
+        {
+            await tab.GoAsync(hash);
+            await tab.SeesAsync(Hostile, selector);
+            Assert.Empty(await tab.Page.QuerySelectorAllAsync("main img"));
+        }
+    }
+
+    [ChromiumFact]
+    public async Task Of_5000_disks_the_broken_one_is_seen_first_also_on_a_narrow_screen()
+    {
+        await using var tab = await eos.LogInAsync();
+        await tab.Page.SetViewportAsync(new ViewPortOptions { Width = 380, Height = 800 });
+        await tab.PretendAsync(
+            "disks",
+            Enumerable.Range(1, 5000).Select(fsid => Disk(fsid, fsid == 4711 ? "no answer" : ""))
+        );
+        await tab.GoAsync("disks");
+
+        await tab.SeesAsync("4,999 in use");
+        Assert.StartsWith("#4711", await tab.TextOfAsync("tbody tr:first-child"));
+        Assert.StartsWith("default.111", await tab.TextOfAsync(".box:first-child"));
+        Assert.True(await tab.Page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+    }
+
+    [ChromiumFact]
+    public async Task A_page_at_another_port_of_the_same_host_gets_nothing_done()
+    {
+        await using var other = await WebServer.StartAsync();
+        other.Pages["/"] = http => http.Response.Body.WriteAsync("<html>another page"u8.ToArray()).AsTask();
+        var origin = eos.Origin().Replace("127.0.0.1", "localhost");
+        await using var tab = await eos.LogInAsync(origin: origin);
+        await tab.Page.GoToAsync(other.Url);
+
+        await tab.Page.EvaluateFunctionAsync(
+            """
+            (url, body) => Promise.allSettled(['no-cors', 'cors'].map((mode) =>
+              fetch(url, { method: 'POST', mode, body, credentials: 'include', headers: { 'Content-Type': 'application/json' } })))
+            """,
+            $"{origin}/console/api/files/mkdir",
+            """{"path":"/eos/dev/forged"}"""
+        );
+        (await eos.Nodes[0].CliAsync("ls", "/eos/dev/forged")).MustBe(Errno.NoEntry, "forged");
+    }
+
+    private static string Files(string path) => $"files?path={Uri.EscapeDataString(path)}";
+
+    private static object Disk(int fsid, string error) =>
+        new
+        {
+            fsid,
+            node = $"host{fsid / 25}:8001",
+            path = $"/data{fsid % 25}",
+            group = $"default.{fsid % 200}",
+            geotag = "",
+            active = "online",
+            status = "rw",
+            error,
+            capacity = 100,
+            free = 40,
+        };
+
+    private async Task UploadAsync(BrowserTab tab, byte[] bytes)
+    {
+        var file = eos.Nodes[0].Scratch("report.html");
+        await File.WriteAllBytesAsync(file, bytes);
+        await tab.SeesAsync("home", ".trail");
+        await (await tab.Page.QuerySelectorAsync("input[type=file]")).UploadFileAsync(file);
+    }
+}

@@ -1,0 +1,132 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Metrics, traces, `io history` and `top` of real nodes.</summary>
+[Collection(ConsoleCollection.Name)]
+public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
+{
+    private readonly HttpClient _http = DirectHttp.Client(Eventually.Patience);
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>Lines of that file are added, never removed: dashboards and alerts use them.</summary>
+    [Fact]
+    public async Task Every_metric_that_a_release_had_keeps_its_name_and_type()
+    {
+        await eos.StoreAsync("/eos/dev/measured");
+        var released = await File.ReadAllLinesAsync(RepositoryFile.Path("Eos.Tests/Golden/released-metrics.txt"));
+
+        await Eventually.Is(
+            async () =>
+                released
+                    .Except((await MetricsAsync()).Split('\n').Select(line => line.Replace("# TYPE ", "")))
+                    .ToList(),
+            missing => missing.Count == 0,
+            "no metric is missing"
+        );
+    }
+
+    [Fact]
+    public async Task Alerts_and_dashboard_use_metrics_that_exist()
+    {
+        await eos.StoreAsync("/eos/dev/alerted");
+        var dashboard = await File.ReadAllTextAsync(RepositoryFile.Path("deploy/grafana-dashboard.json"));
+        var queries = JsonNode.Parse(dashboard)!["panels"]!.AsArray().SelectMany(panel => panel!["targets"]!.AsArray());
+        var text =
+            string.Join('\n', queries.Select(query => query!["expr"]))
+            + await File.ReadAllTextAsync(RepositoryFile.Path("deploy/alerts.yml"));
+        // these nodes have no certificate
+        var used = Regex
+            .Matches(text, @"\b(eos|process)_\w+")
+            .Select(name => name.Value)
+            .Except(["eos_certificate_expiry_seconds"])
+            .ToList();
+
+        Assert.InRange(used.Count, 20, 100);
+        await Eventually.Is(
+            async () =>
+                used.Except((await MetricsAsync()).Split('\n').Select(line => line.Split(' ', '{')[0])).ToList(),
+            missing => missing.Count == 0,
+            "no metric is missing"
+        );
+    }
+
+    [Theory]
+    [InlineData("eos_filesystems{state=\"online\"} 3")]
+    [InlineData("eos_filesystems{state=\"offline\"} 0")]
+    [InlineData("eos_node_up{node=\"node2\"} 1")]
+    [InlineData("eos_qdb_voters_current 3")]
+    [InlineData("eos_service_on{service=\"repair\"} 1")]
+    [InlineData("eos_service_on{service=\"lru\"} 0")]
+    public Task Metrics_say_how_the_instance_is(string line) =>
+        Eventually.Is(MetricsAsync, metrics => metrics.Contains($"\n{line}\n"), line);
+
+    [Fact]
+    public async Task One_trace_leads_from_the_port_of_names_to_the_disks_of_both_replicas()
+    {
+        var trace = ActivityTraceId.CreateRandom().ToHexString();
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"{eos.Origin()}/eos/dev/traced")
+        {
+            Content = new StringContent("text"),
+            Headers = { { "traceparent", $"00-{trace}-00000000000000a1-01" } },
+        };
+        var data = (await _http.SendAsync(request)).Headers.Location;
+        (await _http.PutAsync(data, new StringContent("text"))).EnsureSuccessStatusCode();
+
+        // in OTLP a span begins with its trace
+        var mark = Encoding.Latin1.GetString(Convert.FromHexString(trace));
+        string[] wanted = ["mgm PUT", "gateway", "fst PUT", "fst PUT", "disk write", "disk write", "disk sync"];
+        await Eventually.Is(
+            () =>
+                Task.FromResult(
+                    eos.Traces.SelectMany(body => Encoding.Latin1.GetString(body).Split(mark).Skip(1)).ToList()
+                ),
+            spans => wanted.CountBy(name => name).All(one => spans.Count(span => span.Contains(one.Key)) >= one.Value),
+            "all spans have come"
+        );
+    }
+
+    [Fact]
+    public async Task Top_and_the_history_show_what_is_written_and_refused()
+    {
+        var top = await Eventually.Is(
+            async () =>
+            {
+                await eos.StoreAsync("/eos/dev/busy", new string('x', 100_000));
+                return await eos.EosAsync("top");
+            },
+            shown => Regex.IsMatch(shown, @"http +0 B/s +\d[\d.]* [kM]B/s"),
+            "top shows the application"
+        );
+        Assert.Matches(@"(nobody|99) +0 B/s +\d", top);
+        Assert.Equal(3, (await eos.EosAsync("top", "-n", "2", "-d", "0.01")).Split("last 5 s").Length);
+        (await eos.Nodes[1].CliAsync("ls", "/eos/dev/not-there")).MustBe(Errno.NoEntry, "");
+
+        var history = JsonNode.Parse(await eos.EosAsync("io", "history", "-j"))!["result"]!.AsArray();
+        Assert.Equal(360, history.Count);
+        Assert.All((string[])["write_bps", "requests/s", "refused/s", "latency_ms"], key =>
+            Assert.Contains(history.TakeLast(12), bin => (double)bin![key]! > 0)
+        );
+    }
+
+    [Fact]
+    public async Task The_time_of_a_request_is_counted_from_its_beginning()
+    {
+        await eos.EosAsync("backup", "--folder", eos.Nodes[0].Scratch("backups"));
+        var rows = JsonNode.Parse(await eos.EosAsync("ns", "stat", "-j"))!["result"]!.AsArray();
+        Assert.InRange((double)rows.Single(row => (string?)row!["cmd"] == "Backup")!["execmax"]!, 5, 60_000);
+    }
+
+    private async Task<string> MetricsAsync() =>
+        string.Concat(
+            await Task.WhenAll(
+                Enumerable.Range(0, 3).Select(node => _http.GetStringAsync($"{eos.Origin(node)}/metrics"))
+            )
+        );
+}

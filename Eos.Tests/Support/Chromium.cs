@@ -1,0 +1,140 @@
+using System.Collections.Concurrent;
+using PuppeteerSharp;
+
+namespace Eos.Tests.Support;
+
+/// <summary>A test that needs Chromium: skipped without it, unless everything is to run.</summary>
+public sealed class ChromiumFactAttribute : FactAttribute
+{
+    public ChromiumFactAttribute() => Skip = Child.Missing("needs Chromium (Debian package chromium)", "chromium");
+}
+
+internal static class Chromium
+{
+    /// <summary>It talks to no other machine.</summary>
+    public static Task<IBrowser> StartAsync()
+    {
+        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
+        string[] asRoot = Environment.IsPrivilegedProcess ? ["--no-sandbox"] : [];
+        return Puppeteer.LaunchAsync(
+            new LaunchOptions
+            {
+                ExecutablePath = folders.Select(folder => Path.Combine(folder, "chromium")).First(File.Exists),
+                Args =
+                [
+                    "--disable-gpu",
+                    "--disable-quic",
+                    "--disable-background-networking",
+                    "--disable-component-update",
+                    "--no-proxy-server",
+                    .. asRoot,
+                ],
+                DefaultViewport = new ViewPortOptions { Width = 1280, Height = 900 },
+                Timeout = 120_000,
+            }
+        );
+    }
+}
+
+/// <summary>A page with cookies of its own, used as people do: by the words that they see.</summary>
+internal sealed class BrowserTab : IAsyncDisposable
+{
+    /// <summary>Finds and clicks in one step, because the page may be drawn anew at any time.</summary>
+    private const string Click = """
+        (label, row) => {
+          const top = [...document.querySelectorAll('dialog[open]')].at(-1) ?? document;
+          const within = row ? [...top.querySelectorAll('tr, dd')].filter((one) => one.innerText.includes(row)) : [top];
+          const found = within.flatMap((one) => [...one.querySelectorAll('a, button')]).find((one) => one.innerText === label);
+          found?.click();
+          return found ? 'clicked' : document.body.innerText;
+        }
+        """;
+
+    private readonly IBrowserContext _context;
+    private readonly ConcurrentQueue<string> _faults = new();
+
+    private BrowserTab(IBrowserContext context, IPage page)
+    {
+        _context = context;
+        Page = page;
+        page.DefaultNavigationTimeout = (int)Eventually.Patience.TotalMilliseconds;
+        page.PageError += (_, error) => _faults.Enqueue(error.Message);
+        page.Console += (_, line) =>
+        {
+            if (line.Message.Text.Contains("Content Security Policy", StringComparison.Ordinal))
+                _faults.Enqueue(line.Message.Text);
+        };
+    }
+
+    public IPage Page { get; }
+
+    /// <summary>Errors of scripts, and what the content security policy has blocked.</summary>
+    public IEnumerable<string> Faults => _faults;
+
+    public static async Task<BrowserTab> OpenAsync(IBrowser browser, string url)
+    {
+        var context = await browser.CreateBrowserContextAsync();
+        var tab = new BrowserTab(context, await context.NewPageAsync());
+        await tab.Page.GoToAsync(url);
+        return tab;
+    }
+
+    /// <summary>To another page of the console, without loading it again.</summary>
+    public Task GoAsync(string hash) => Page.EvaluateFunctionAsync("(hash) => { location.hash = hash; }", hash);
+
+    /// <summary>Waits until the text is shown, and gives all that is shown there.</summary>
+    public Task<string> SeesAsync(string text, string selector = "body") =>
+        Eventually.Is(
+            () => TextOfAsync(selector),
+            shown => shown.Contains(text, StringComparison.Ordinal),
+            $"'{text}' is shown"
+        );
+
+    public Task<string> TextOfAsync(string selector) =>
+        Page.EvaluateFunctionAsync<string>(
+            "(selector) => [...document.querySelectorAll(selector)].map((one) => one.value ?? one.innerText).join('\\n')",
+            selector
+        );
+
+    /// <summary>A button or link; of the dialog, if one is open.</summary>
+    /// <param name="row">A text in its row.</param>
+    public Task ClickAsync(string label, string row = "") =>
+        Eventually.Is(
+            () => Page.EvaluateFunctionAsync<string>(Click, label, row),
+            did => did == "clicked",
+            $"'{label}' is offered"
+        );
+
+    /// <summary>Fills the open dialog, sends it with Enter, and gives the command that it has shown.</summary>
+    public async Task<string> SubmitAsync(params (string Field, string Text)[] fields)
+    {
+        foreach (var (field, text) in fields)
+        {
+            await Page.EvaluateFunctionAsync(
+                "(field) => document.querySelector(field).select()",
+                $"dialog [name={field}]"
+            );
+            await Page.TypeAsync($"dialog [name={field}]", text);
+        }
+        var command = await TextOfAsync("dialog .command");
+        await Page.FocusAsync("dialog .buttons > :last-child");
+        await Page.Keyboard.PressAsync("Enter");
+        await Eventually.Is(() => TextOfAsync("dialog form"), form => form.Length == 0, "the dialog closes");
+        return command;
+    }
+
+    /// <summary>The page gets these records of a route, in place of the node's.</summary>
+    public Task PretendAsync(string route, IEnumerable<object> records) =>
+        Page.EvaluateFunctionAsync(
+            """
+            (route, records) => {
+              const real = window.fetch;
+              window.fetch = async (url, options) => url.startsWith(`api/${route}?`) ? Response.json({ records }) : real(url, options);
+            }
+            """,
+            route,
+            records
+        );
+
+    public async ValueTask DisposeAsync() => await _context.CloseAsync();
+}

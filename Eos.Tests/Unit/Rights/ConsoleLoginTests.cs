@@ -1,0 +1,112 @@
+using Eos.Api;
+using Eos.Gateway;
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Rights;
+
+/// <summary>Who gets a link to the console, and how long link and session count.</summary>
+public sealed class ConsoleLoginTests
+{
+    private const uint Owner = RightsWorld.Owner,
+        Sudoer = RightsWorld.Sudoer;
+    private const string D = RightsWorld.D;
+    private const string Secret = "secret";
+
+    private readonly RightsWorld _world = new();
+
+    [Fact]
+    public void A_link_counts_once_within_ten_minutes_and_only_as_it_was_signed()
+    {
+        var code = CodeFor(_world.As(Owner));
+        Assert.Equal(Errno.AccessDenied, Why(LogIn(code.Replace($".{Owner}.", ".0."))));
+        var login = LoginBy(code);
+        Assert.Equal(Owner, UidOf(login));
+        Assert.Equal(Errno.KeyExpired, Why(LogIn(code)));
+
+        Assert.IsType<Report>(Ask(With(login), "logout"));
+        LoginBy(CodeFor(_world.As(Owner)));
+        Assert.Equal(Errno.KeyExpired, Why(LogIn(code)));
+
+        var late = CodeFor(_world.As(Owner));
+        _world.Eos.Now += TimeSpan.FromMinutes(10);
+        Assert.Equal(Errno.KeyExpired, Why(LogIn(late)));
+    }
+
+    [Fact]
+    public void A_session_needs_its_secret_and_ends_after_twelve_hours_with_all_that_it_has_begun()
+    {
+        var first = LoginBy(CodeFor(_world.As(Owner)));
+        Assert.Null(UidOf(first + "x"));
+        _world.Eos.Now += TimeSpan.FromHours(11);
+        var second = LoginBy(CodeFor(With(first)));
+        Assert.Equal(Owner, UidOf(second));
+
+        _world.Eos.Now += TimeSpan.FromHours(1);
+        Assert.Equal((null, null), (UidOf(first), UidOf(second)));
+    }
+
+    [Fact]
+    public void Rows_of_ended_sessions_go_and_a_user_has_a_hundred_at_most()
+    {
+        for (var i = 0; i < 100; i++)
+            LoginBy(CodeFor(_world.As(Owner)));
+        Assert.Equal(Errno.QuotaExceeded, Why(LogIn(CodeFor(_world.As(Owner)))));
+
+        Assert.IsType<Report>(Ask(_world.As(Owner), "logout"));
+        _world.Eos.Now += TimeSpan.FromMinutes(20);
+        LoginBy(CodeFor(_world.As(Owner)));
+        Assert.Single(_world.Eos.Facts.Instance().Section(ConsoleSession.Section));
+    }
+
+    [Fact]
+    public void Only_root_ends_the_sessions_of_others()
+    {
+        var login = LoginBy(CodeFor(_world.As(Owner)));
+        Assert.IsType<Report>(Ask(_world.As(Sudoer), "logout"));
+        Assert.Equal(Errno.NotPermitted, Why(Ask(_world.As(Sudoer), "logout", "all")));
+        Assert.Equal(Owner, UidOf(login));
+
+        Assert.IsType<Report>(Ask(_world.As(0), "logout", "all"));
+        Assert.Null(UidOf(login));
+    }
+
+    [Fact]
+    public void Nobody_and_bearers_of_tokens_and_passwords_get_no_link() =>
+        Assert.All(
+            [
+                Logins.AtDoor(_world, Claim.Nobody),
+                _world.Bearer("rwx", tree: true, $"{D}/"),
+                Logins.WithMacaroon(_world, Owner, "/"),
+                Logins.WithIssuersToken(_world, Owner, D),
+                Logins.By("password", _world, Owner),
+            ],
+            caller => Assert.Equal(Errno.NotPermitted, Why(Ask(caller, "link")))
+        );
+
+    private static Errno Why(IFinal answer) => Assert.IsType<Refused>(answer).Why;
+
+    private IFinal Ask(Head caller, string verb, string? flag = null) =>
+        _world.Eos.Do(new Administer(caller, "console", verb, [], flag is null ? NoOptions : NoOptions.Add(flag, "")));
+
+    private string CodeFor(Head caller) => Assert.IsType<Report>(Ask(caller, "link")).Records[0].Pairs[0].Value;
+
+    private IFinal LogIn(string code)
+    {
+        var options = NoOptions.Add("code", code).Add("digest", Passwords.DigestOf(Secret));
+        return _world.Eos.Do(head => new Administer(head, "console", "login", [], options));
+    }
+
+    private string LoginBy(string code) => ConsoleSession.LoginOf(Assert.IsType<Report>(LogIn(code)).Lines[0], Secret);
+
+    private Head With(string login) => Logins.AtDoor(_world, Claim.Nobody with { Login = login });
+
+    /// <summary>Null: the login is refused.</summary>
+    private uint? UidOf(string login)
+    {
+        var facts = _world.Eos.Facts;
+        var mapped = ClaimRules.Identify(With(login).Claim, VidBook.Usual, UserBook.Empty, facts.SigningKeys()!, facts);
+        return mapped.Refusal is null ? mapped.Who.Uid : null;
+    }
+}
