@@ -53,11 +53,10 @@ internal static class FilesystemStart
             List = NodeShards.KeepsRows(system)
                 ? (first, last) =>
                     FileIndex.FilesOn(
-                        KvGroup.Get(system).Client,
+                        scan => KvGroup.Get(system).Client.LookAsync(scan, settings.Sweep.RetryInterval),
                         identity.Id,
                         first,
-                        last,
-                        settings.Sweep.RetryInterval
+                        last
                     )
                 : null,
             Scanner = NodeShards.KeepsRows(system) ? ScanActor.Props(ScanPartsOf(KvGroup.Get(system).Client)) : null,

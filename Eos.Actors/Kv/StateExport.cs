@@ -23,25 +23,14 @@ internal sealed class StateExport(
     private const int Buffer = 1 << 20;
 
     private readonly List<Action<SnapshotInfo>> _waiting = [];
+    private readonly ExportHold _hold = new(settings.SnapshotHold, () => Stopwatch.GetElapsedTime(0));
     private SnapshotInfo? _ready;
     private volatile bool _making;
-    private long _madeAt;
-    private long _readAt;
 
     private string Path => file + "-export";
 
     /// <summary>Somebody is fetching it: the log after it must stay. Not for ever.</summary>
-    public bool IsHeld
-    {
-        get
-        {
-            var read = Volatile.Read(ref _readAt);
-            return _making
-                || read != 0
-                    && Stopwatch.GetElapsedTime(read) < settings.SnapshotHold
-                    && Stopwatch.GetElapsedTime(Volatile.Read(ref _madeAt)) < settings.SnapshotHold * 60;
-        }
-    }
+    public bool IsHeld => _making || _hold.IsHeld;
 
     /// <summary>What is left of an earlier life.</summary>
     public void Clean()
@@ -73,9 +62,9 @@ internal sealed class StateExport(
 
     private void Give(SnapshotInfo ready, SnapshotInfo asked, ulong offset, int maxBytes, Action<SnapshotPiece> found)
     {
-        Volatile.Write(ref _readAt, Stopwatch.GetTimestamp());
         if (asked.Position != ready.Position || asked.Size != ready.Size || offset > ready.Size)
             offset = 0;
+        _hold.Read(offset);
         using var handle = File.OpenHandle(Path);
         var bytes = new byte[Math.Min((ulong)maxBytes, ready.Size - offset)];
         var got = RandomAccess.Read(handle, bytes, (long)offset);
@@ -134,8 +123,8 @@ internal sealed class StateExport(
     private void Made(SnapshotInfo info)
     {
         _ready = info;
+        _hold.Begin();
         _making = false;
-        Volatile.Write(ref _madeAt, Stopwatch.GetTimestamp());
         kept(info);
         var waiting = _waiting.ToArray();
         _waiting.Clear();

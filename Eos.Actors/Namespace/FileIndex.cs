@@ -23,21 +23,20 @@ internal static class FileIndex
             : throw new EosException(Errno.TryAgain, "the group does not answer");
 
     /// <summary>Files from one number to another that the index has on a filesystem.</summary>
+    /// <remarks>Among many filesystems each has few of the numbers, so the pages begin small.</remarks>
     public static async Task<IReadOnlySet<FileId>> FilesOn(
-        KvClient client,
+        Func<ScanIndex, Task<IAnswer>> look,
         FsId fs,
         FileId first,
-        FileId last,
-        TimeSpan within
+        FileId last
     )
     {
-        const int rowsAtOnce = 10_000;
+        const int mostRows = 10_000;
         var files = new HashSet<FileId>();
         var after = NamespaceIndex.Key(fs, new FileId(Math.Max(first.Value, 1) - 1));
-        while (true)
+        for (var rows = first == last ? 1 : 4; ; rows = Math.Min(8 * rows, mostRows))
         {
-            var answer = await client
-                .LookAsync(new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), after, rowsAtOnce), within)
+            var answer = await look(new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), after, rows))
                 .ConfigureAwait(false);
             if (answer is not IndexRows read)
                 throw new EosException(Errno.TryAgain, "the group does not answer");

@@ -23,6 +23,9 @@ public sealed class IndexWaker : ReceiveActor, IWithTimers
     /// <summary>Rows looked at at a time.</summary>
     private const int PageSize = 1000;
 
+    /// <summary>Between the pages of one pass: about what their directories take to wake.</summary>
+    private static readonly TimeSpan PagePause = TimeSpan.FromMilliseconds(500);
+
     private readonly TimeSpan _interval;
     private ReadOnlyMemory<byte> _after;
 
@@ -52,7 +55,8 @@ public sealed class IndexWaker : ReceiveActor, IWithTimers
                     directories().Tell(new TotalsProtocol.ReportDue(directory));
                 _after = found.More ? rows[^1].Key : default;
             }
-            Timers.StartSingleTimer("look", new Look(), _interval);
+            var goesOn = seen.Answer is IndexRows { More: true } && PagePause < _interval;
+            Timers.StartSingleTimer("look", new Look(), goesOn ? PagePause : _interval);
         });
     }
 

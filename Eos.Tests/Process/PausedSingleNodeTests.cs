@@ -3,6 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
+[Collection(AloneCollection.Name)]
 public sealed class PausedSingleNodeTests
 {
     [Fact]
@@ -12,7 +13,9 @@ public sealed class PausedSingleNodeTests
         (await node.CliAsync("mkdir", "/eos/dev/before")).MustBe(Errno.None, "");
 
         await node.PauseAsync();
-        await Task.Delay(TimeSpan.FromSeconds(5));
+        using var http = OwnHttp.Client();
+        http.Timeout = TimeSpan.FromSeconds(5);
+        await Assert.ThrowsAsync<TaskCanceledException>(() => http.GetAsync($"http://{node.Status.Http}/health"));
         await node.ContinueAsync();
 
         (await node.CliAsync("mkdir", "/eos/dev/before/after")).MustBe(Errno.None, "");

@@ -1,13 +1,16 @@
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Kv;
+using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Tests.Support;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
+using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What an open costs does not grow with the filesystems, and it chooses as if it had seen all.</summary>
+/// <summary>What opens and sweeps cost does not grow with the filesystems.</summary>
 public sealed class ManyDisksTests
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
@@ -86,6 +89,31 @@ public sealed class ManyDisksTests
                 orderby one.Key
                 select (one.Key, one.Value.Used, facts.Spaces(view, now)[one.Key].Takes)
             );
+        }
+    }
+
+    [Theory]
+    [InlineData(10_000, 1000, 2000)]
+    [InlineData(1, 30_000, 50_000)]
+    public async Task A_sweep_reads_about_as_many_rows_as_the_disk_has_files(ulong apart, int count, int mostRows)
+    {
+        var fs = new FsId(1);
+        var files = Enumerable.Range(1, count).Select(n => new FileId((ulong)n * apart)).ToList();
+        var (found, read) = (new List<FileId>(), 0);
+
+        foreach (var folder in files.GroupBy(file => file.Value / 10_000))
+            found.AddRange((await FileIndex.FilesOn(LookAsync, fs, folder.First(), folder.Last())).Order());
+
+        Assert.Equal(files, found);
+        Assert.InRange(read, count, mostRows);
+
+        Task<IAnswer> LookAsync(ScanIndex scan)
+        {
+            var after = NamespaceIndex.FileOf(scan.After.Span).Value;
+            var page = files.SkipWhile(file => file.Value <= after).Take(scan.MaxRows).ToList();
+            read += page.Count;
+            var rows = page.Select(file => new KvRow(NamespaceIndex.Key(fs, file), default));
+            return Task.FromResult<IAnswer>(new IndexRows([.. rows], page[^1] != files[^1]));
         }
     }
 
