@@ -21,6 +21,7 @@ public sealed class StartScriptTests : IDisposable
         Assert.Contains("'eos up'", none.Error, StringComparison.Ordinal);
 
         var up = await _script.RunAsync("./eos up --data data");
+        Assert.Matches(@"http://127\.0\.0\.1:\d+/console/#login=\w+", up.Output);
         var http = NodeStatus.Read(_script.Of("data/node1/node.status"))!.Http;
         Assert.Contains($"    curl http://{http}/health\n", up.Output, StringComparison.Ordinal);
         Assert.Contains("    ./eos down\n", up.Output, StringComparison.Ordinal);

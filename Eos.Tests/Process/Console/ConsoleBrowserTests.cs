@@ -80,6 +80,24 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
+    public async Task A_typed_name_is_found_and_its_symbolic_link_leads_to_the_directory()
+    {
+        await eos.EosAsync("mkdir", "-p", "/eos/dev/links/first/inside");
+        await eos.EosAsync("ln", "/eos/dev/links/second", "first");
+        await using var tab = await eos.LogInAsync();
+        await tab.GoAsync(Files("/eos/dev/links"));
+        await tab.SeesAsync("first/");
+
+        await tab.Page.TypeAsync("input[type=search]", "second\n");
+        await tab.SeesAsync("First page");
+        Assert.DoesNotContain("first/", await tab.TextOfAsync("tbody"));
+        await tab.ClickAsync("second");
+        await tab.ClickAsync("first");
+        await tab.ClickAsync("1, list them");
+        await tab.SeesAsync("inside/");
+    }
+
+    [ChromiumFact]
     public async Task A_disk_is_drained_to_its_end_and_used_again()
     {
         await eos.EosAsync("mkdir", "/eos/dev/drained");

@@ -162,6 +162,9 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         Assert.Empty(read.Diagnostic!.Errors);
         Assert.Equal(ConsoleRoutes.All.Length, read.Document!.Paths.Values.Sum(path => path.Operations!.Count));
 
+        var policy = (await client.Http.GetAsync("../")).Headers.GetValues("Content-Security-Policy").Single();
+        Assert.StartsWith("default-src 'none'; script-src 'self';", policy);
+
         var page = (await client.Http.GetAsync($"http://{eos.Nodes[1].Status.Fst}/console")).Headers.Location;
         Assert.Contains("<title>Eos</title>", await client.Http.GetStringAsync(page));
     }

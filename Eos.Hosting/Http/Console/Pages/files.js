@@ -137,14 +137,20 @@ export function entry(query) {
     return [panel({ title, route: "files/info", values: { path }, draw, pause: 5000 }), ofFile];
 }
 
+const targetOf = ({ path, target }) => (target.startsWith("/") ? target : join(parentOf(path), target));
+
 const summary = (info, isFile) =>
     facts([
+        info.target && ["Link to", link(name(info.target), "entry", { path: targetOf(info) })],
         ["Size", isFile ? `${bytes(info.size)} (${number(info.size)} bytes)` : bytes(info.treesize)],
         ["Modified", time(info.mtime)],
         isFile && ["State", badge(info.status === "healthy" ? "ok" : "warning", info.status)],
         isFile && ["Layout", `${info.layout}, ${info.nstripes}`],
         isFile && ["Checksum", `${info.checksumtype} ${info.checksumvalue}`],
-        !isFile && ["Entries", number(info.nfiles + info.ndirectories)],
+        !isFile && [
+            "Entries",
+            link(`${number(info.nfiles + info.ndirectories)}, list them`, "files", { path: info.path }),
+        ],
     ]);
 
 function rights(path, info, isFile) {

@@ -9,7 +9,9 @@ const UPGRADE = {
 };
 
 export function metadata() {
-    const invite = action("Add a node", "members/invite", { keep: "One more node can join with this:" });
+    const invite = action("Add a node", "members/invite", {
+        keep: "The token for one more node. There, run: eos server --data DIR --join TOKEN",
+    });
     return [
         panel({ title: "Members", route: "members", tools: invite, draw: members }),
         panel({ title: "Backups", route: "backups", tools: action("Back up now", "backups/make"), draw: backups }),
