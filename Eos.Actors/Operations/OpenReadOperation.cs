@@ -124,11 +124,16 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     private ImmutableArray<FsId> Holders(FileRecord file, RequestOptions options)
     {
         var excluded = Excluded(file, options);
+        var locations = HasNoBytes(file) ? [.. Facts.View().Filesystems.Keys] : file.Content.Locations;
         var holders = ViewRules
-            .Holders(Facts.View(), file.Content.Locations, Facts.Now, Facts.Settings.OfflineAfter)
+            .Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter)
             .Where(h => !excluded.Contains(h.Fs) && !Lost.Contains(h.Fs));
-        return Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
+        var ordered = Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
+        return HasNoBytes(file) ? [.. ordered.Take(1)] : ordered;
     }
+
+    /// <summary>As after `touch`. Any filesystem serves such a file, by a capability that names no open.</summary>
+    private static bool HasNoBytes(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true };
 
     private IFinal RedirectTo(
         EosPath path,
@@ -141,9 +146,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     {
         var excluded = Excluded(file, options);
         var places = ViewRules.Places(Facts.View(), holders);
-        if (file.Content.Locations.IsEmpty)
+        if (file.Content.Locations.IsEmpty && places.IsEmpty)
             return new Refused(Op, Errno.NoDevice, $"{path}: has no replica");
-        var isReadable = places.Length >= file.Content.Layout.Needed;
+        var isReadable = HasNoBytes(file) || places.Length >= file.Content.Layout.Needed;
         if (
             !isReadable
             && Facts.IsLearning
@@ -170,7 +175,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var attributes = AttributeRules.Effective(Caller, directory);
         var capability = new Capability(
             CapabilityOperation.Read,
-            file.Open,
+            HasNoBytes(file) ? default : file.Open,
             file.Id,
             directory.Id,
             path.ToString(),
@@ -187,6 +192,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         )
         {
             Generation = file.Content.Generation,
+            Modified = HasNoBytes(file) ? file.Times.Modified : null,
             Client = client,
             Pace = Pace(
                 SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named

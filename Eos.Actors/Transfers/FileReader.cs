@@ -86,9 +86,10 @@ public sealed class FileReader : IAsyncDisposable
         EosException? refusal,
         CancellationToken cancel
     ) =>
-        from.Grant.Capability.Content.Layout.IsCoded && !alone
+        NoBytes.AreMeantBy(from.Grant.Capability) ? new NoBytes(from.Grant.Capability)
+        : from.Grant.Capability.Content.Layout.IsCoded && !alone
             ? await StripeReader.OpenAsync(peers, settings, from, refusal, cancel)
-            : await ReplicaReader.OpenAsync(peers, from.Gate, from.Grant, alone, refusal, cancel);
+        : await ReplicaReader.OpenAsync(peers, from.Gate, from.Grant, alone, refusal, cancel);
 
     /// <summary>
     /// Reads all of a small file before any of it is sent. Its checksums, first the stored one, then those that the

@@ -1,0 +1,39 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>An empty file that no upload has made, as by `touch`. No disk has it, and any server serves it.</summary>
+internal sealed class NoBytes(Capability capability) : IFileBytes
+{
+    public ReplicaRecord Record { get; } =
+        new(
+            capability.File,
+            capability.Directory,
+            capability.Open,
+            0,
+            capability.Content.Checksum,
+            capability.Content.Layout,
+            capability.Modified ?? Instant.Epoch,
+            capability.Grant.Uid
+        );
+
+    public long Length => 0;
+
+    public bool IsOwn => false;
+
+    public bool ChecksBlocks => true;
+
+    public static bool AreMeantBy(Capability capability) => capability.Content.Size == 0 && capability.Open == default;
+
+    public ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
+        throw Broken($"it has no byte at {at}");
+
+    public Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel) => throw failure;
+
+    public void IsWrong(EosException failure) { }
+
+    public EosException Broken(string why) => new(Errno.InputOutput, $"file {capability.File}: {why}");
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
