@@ -5,6 +5,7 @@ using Eos.Instance;
 using Eos.Journal;
 using Eos.Kv;
 using Eos.Logs;
+using Eos.Mounts;
 using Eos.Namespace;
 using Eos.Operations;
 using Eos.Raft;
@@ -51,6 +52,7 @@ public static class Manifests
         .. NodeAdminProtocol.Manifests,
         .. RunnerWire.Manifests,
         .. TrafficProtocol.Manifests,
+        .. KeeperProtocol.Manifests,
     ];
 
     public static ManifestTable Table { get; } = new(All) { ForHyperion = AdminMessages.All };

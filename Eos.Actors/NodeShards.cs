@@ -20,6 +20,7 @@ internal static class NodeShards
         int shards,
         IActorRef views,
         AwakeDirectories awake,
+        Action<DirectoryId> changed,
         IClock clock
     )
     {
@@ -39,6 +40,7 @@ internal static class NodeShards
         {
             KeepsRows = KeepsRows(system),
             Awake = awake,
+            Changed = changed,
             Pages = stores.Pages,
             MostClean = budget / 8,
             Memory = (system.ActorOf(DirectoryMemory.Props(budget), "directory-memory"), memory.ReportInterval),

@@ -30,9 +30,21 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     public async Task GetAsync(FuseRequest request)
     {
         var node = parts.Nodes[request.Node];
+        var client = request.Caller;
+        if (parts.Leases.LifeOf(node, client) is { } life)
+        {
+            request.Answer(new FuseAnswer().Attributes(node.Attributes, life));
+            return;
+        }
+
         try
         {
-            await parts.Nodes.LocateAsync(node, parts.ClientOf(request));
+            var askedAt = parts.Nodes.Tick();
+            await parts.Nodes.LocateAsync(node, client);
+            if (node == parts.Nodes.Top)
+                parts.Leases.Note(node, client, null, "", askedAt);
+            else if (node is { Place: null, Names: [.., var (parent, name)] })
+                parts.Leases.Note(node, client, parent, name, askedAt);
         }
         catch (EosException gone)
             when (node.IsRemoved || (node.Open is not null && gone.Why is Errno.Stale or Errno.AccessDenied))
@@ -46,12 +58,12 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     public async Task SetAsync(FuseRequest request)
     {
         var node = parts.Nodes[request.Node];
-        var client = parts.ClientOf(request);
+        var client = request.Caller;
         var wanted = Wanted.Read(request);
-        if (node.IsDirectory)
-            await ChangeAsync(node, client, wanted);
-        else
-            await files.UseAsync(node, client, file => ChangeFileAsync(file, client, wanted));
+        var change = node.IsDirectory
+            ? ChangeAsync(node, client, wanted)
+            : files.UseAsync(node, client, file => ChangeFileAsync(file, request, wanted));
+        await parts.Leases.ChangingAsync(node, change);
         Answer(request, node);
     }
 
@@ -60,7 +72,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var node = parts.Nodes[request.Node];
         var needs = (Rights)request.U32();
         if (!node.IsRemoved)
-            await parts.Nodes.LocateAsync(node, parts.ClientOf(request), needs);
+            await parts.Nodes.LocateAsync(node, request.Caller, needs);
         if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & 0x49) == 0)
             throw new EosException(Errno.AccessDenied, "it is no program");
     }
@@ -71,23 +83,50 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         return Task.CompletedTask;
     }
 
-    /// <summary>The disks of all spaces, before replication.</summary>
+    /// <summary>The caller's quota there; without one the disks of all spaces, before replication.</summary>
     public async Task StatFilesystemAsync(FuseRequest request)
     {
         var sums = (await parts.Client.SpacesAsync()).Rows.Select(space => space.Sums).ToList();
+        var writable = sums.Aggregate(0ul, (all, one) => all + one.FreeRw);
+        var room = await AskRoomAsync(parts.Nodes[request.Node], request.Caller);
+        var bytes = room?.Bytes
+            ?? new Allowance(
+                sums.Aggregate(0ul, (all, one) => all + one.Capacity),
+                sums.Aggregate(0ul, (all, one) => all + one.Free)
+            );
         var answer = new FuseAnswer()
-            .U64(sums.Aggregate(0ul, (all, one) => all + one.Capacity) / BlockSize)
-            .U64(sums.Aggregate(0ul, (all, one) => all + one.Free) / BlockSize)
-            .U64(sums.Aggregate(0ul, (all, one) => all + one.FreeRw) / BlockSize);
-        request.Answer(answer.U64(0).U64(0).U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
+            .U64(bytes.Most / BlockSize)
+            .U64(bytes.Left / BlockSize)
+            .U64(Math.Min(bytes.Left, writable) / BlockSize)
+            .U64(room?.Files?.Most ?? 0)
+            .U64(room?.Files?.Left ?? 0);
+        request.Answer(answer.U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
+    }
+
+    /// <returns>Null: the directory is gone, or closed to the caller.</returns>
+    private static async Task<Room?> AskRoomAsync(Node node, EosClient client)
+    {
+        var directory = node is { IsDirectory: false, Names: [.., var named] } ? named.Parent : node;
+        if (NodeTable.PathOf(directory) is not { } path)
+            return null;
+
+        try
+        {
+            return await client.AskAsync<Room>(head => new AskRoom(head, path), default);
+        }
+        catch (EosException closed)
+            when (closed.Why is Errno.NoEntry or Errno.NotADirectory or Errno.AccessDenied or Errno.NotPermitted)
+        {
+            return null;
+        }
     }
 
     private void Answer(FuseRequest request, Node node) =>
         request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache));
 
-    private async Task ChangeFileAsync(OpenFile file, EosClient client, Wanted wanted)
+    private async Task ChangeFileAsync(OpenFile file, FuseRequest request, Wanted wanted)
     {
-        var node = file.Node;
+        var (node, client) = (file.Node, request.Caller);
         if (wanted.Size is { } size)
         {
             if (wanted.Handle is null && !node.IsRemoved)
@@ -99,8 +138,19 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         }
 
         // a later commit would set the time of the last write
-        if (wanted.Modified is not null)
+        if (wanted.Modified is { } modified && file.Changes is { } changes && !node.IsRemoved)
+        {
+            // as `tar` and `cp -p` do it: the commit takes the owner's time along
+            if (modified > Instant.Epoch && request.Uid == node.Stored.Attributes.Owner.Uid)
+                changes.Modified = modified;
             await file.CommitAsync();
+            if (
+                wanted is { Accessed: null, Mode: null, Uid: null, Gid: null }
+                && node.Stored.Attributes.Times.Modified == modified
+            )
+                return;
+        }
+
         await ChangeAsync(node, client, wanted);
     }
 
@@ -115,7 +165,11 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var path = await parts.Nodes.LocateAsync(node, client);
         var now = node.Stored.Attributes;
         var isLink = node.Stored.Kind == EntryKind.Link;
-        if (wanted.Over(node.Stored).Attributes.Owner != now.Owner)
+        var isGivenAway = wanted.Over(node.Stored).Attributes.Owner != now.Owner;
+        if (!isGivenAway && wanted is { Mode: null, Accessed: null, Modified: null })
+            return;
+
+        if (isGivenAway)
             await client.ChangeOwnerAsync(path, $"{wanted.Uid}", $"{wanted.Gid}", isLink);
         if (wanted.Mode is { } mode && !isLink)
             await client.ChangeModeAsync(path, (now.Mode & Inherits) == 0 ? mode | NoInheritance : mode);

@@ -17,7 +17,7 @@ internal sealed class DirectoryRequests(MountParts parts)
 
     public async Task OpenAsync(FuseRequest request)
     {
-        var client = parts.ClientOf(request);
+        var client = request.Caller;
         await parts.Nodes.LocateAsync(parts.Nodes[request.Node], client, Rights.Read);
         var id = ++_lastId;
         if (request.Answer(new FuseAnswer().U64(id).U64(0)))
@@ -49,7 +49,7 @@ internal sealed class DirectoryRequests(MountParts parts)
             if (answer.Bytes.Length + FuseAnswer.EntrySize + RowSize + name.Length + padding > room)
                 break;
 
-            Describe(answer, directory, row);
+            Describe(answer, directory, row, listing.Client);
             answer.U64(Node.InodeOf(row.Entry)).U64(++offset).U32((uint)name.Length).U32(Node.TypeOf(row.Entry) >> 12);
             answer.Add(name).Zeros(padding);
         }
@@ -58,7 +58,7 @@ internal sealed class DirectoryRequests(MountParts parts)
     }
 
     /// <summary>Of an entry that may have changed since its page came, the kernel gets only the name.</summary>
-    private void Describe(FuseAnswer answer, Node directory, Row row)
+    private void Describe(FuseAnswer answer, Node directory, Row row, EosClient client)
     {
         var life = parts.Options.Cache - TimeProvider.System.GetElapsedTime(row.Came);
         if (row.AskedAt < parts.Nodes.NamesChangedAt || life <= TimeSpan.Zero)
@@ -68,6 +68,7 @@ internal sealed class DirectoryRequests(MountParts parts)
         }
 
         var node = parts.Nodes.Add(directory, row.Entry.Name, row.Entry, row.AskedAt);
+        parts.Leases.Note(node, client, directory, row.Entry.Name, row.AskedAt);
         answer.Entry(node.Id, node.Attributes, life);
     }
 

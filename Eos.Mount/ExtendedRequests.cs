@@ -43,13 +43,15 @@ internal sealed class ExtendedRequests(MountParts parts)
         var path = await PathToChangeAsync(request, key);
         if ((flags & OnlyOld) != 0 && await FindAsync(request, key) is null)
             throw Missing(key);
-        await parts.ClientOf(request).SetAttributesAsync(path, [new(key, value)], (flags & OnlyNew) != 0);
+        var change = request.Caller.SetAttributesAsync(path, [new(key, value)], (flags & OnlyNew) != 0);
+        await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
     }
 
     public async Task RemoveAsync(FuseRequest request)
     {
         var key = request.Name();
-        await parts.ClientOf(request).RemoveAttributeAsync(await PathToChangeAsync(request, key), key);
+        var change = request.Caller.RemoveAttributeAsync(await PathToChangeAsync(request, key), key);
+        await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
     }
 
     private static bool IsStored(string key) =>
@@ -82,7 +84,7 @@ internal sealed class ExtendedRequests(MountParts parts)
     {
         var node = parts.Nodes[request.Node];
         return IsStored(key) && Node.TypeOf(node.Stored) != Node.LinkType
-            ? parts.Nodes.LocateAsync(node, parts.ClientOf(request))
+            ? parts.Nodes.LocateAsync(node, request.Caller)
             : throw new EosException(Errno.NotSupported, $"'{key}' can't be stored");
     }
 
@@ -95,14 +97,14 @@ internal sealed class ExtendedRequests(MountParts parts)
         if (node.IsRemoved || Node.TypeOf(node.Stored) == Node.LinkType)
             return new Dictionary<string, string>();
 
-        var client = parts.ClientOf(request);
+        var client = request.Caller;
         return await client.AttributesAsync(await parts.Nodes.LocateAsync(node, client));
     }
 
     private async Task<string?> DescribeAsync(FuseRequest request, string key)
     {
         var node = parts.Nodes[request.Node];
-        var path = await parts.Nodes.LocateAsync(node, parts.ClientOf(request));
+        var path = await parts.Nodes.LocateAsync(node, request.Caller);
         return (key, node.IsDirectory) switch
         {
             ("eos.name", _) => path,

@@ -27,7 +27,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     /// <param name="isNew">The caller has just made the file.</param>
     public async Task OpenAsync(FuseRequest request, Node node, OpenFlags flags, FuseAnswer answer, bool isNew)
     {
-        var handle = files.Open(node, parts.ClientOf(request), flags);
+        var handle = files.Open(node, request.Caller, flags);
         handle.IsNew = isNew;
         var isOpen = false;
         try

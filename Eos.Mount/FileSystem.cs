@@ -14,15 +14,19 @@ internal sealed class FileSystem
         (1 << 1) | (1 << 3) | (1 << 5) | (1 << 10) | (1 << 12) | (1 << 13) | (1 << 18) | (1 << 22) | (1 << 28);
 
     private readonly MountParts _parts;
+    private readonly Callers _callers;
     private readonly OpenFiles _files;
+    private readonly NodeShedder _shedder;
     private readonly Dictionary<Opcode, Func<FuseRequest, Task>> _handlers;
     private readonly Dictionary<ulong, FuseRequest> _running = [];
     private readonly HashSet<Task> _work = [];
     private bool _isEnding;
 
-    public FileSystem(MountParts parts)
+    public FileSystem(MountParts parts, Callers callers)
     {
         _parts = parts;
+        _callers = callers;
+        _shedder = new NodeShedder(parts);
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
         var names = new NameRequests(parts, _files, opens);
@@ -99,6 +103,8 @@ internal sealed class FileSystem
             request.Refuse(Errno.Interrupted);
         foreach (var task in _files.Tend())
             Track(task);
+        Track(_callers.CloseUnusedAsync());
+        _shedder.Shed();
     }
 
     /// <summary>Refuses further requests, and stores what was written.</summary>
@@ -110,6 +116,23 @@ internal sealed class FileSystem
         await Task.WhenAll(_work);
         await _files.CloseAllAsync();
     }
+
+    private static bool NeedsCaller(Opcode opcode) =>
+        opcode
+            is not (
+                Opcode.Initialize
+                or Opcode.ReadLink
+                or Opcode.ReadDirectory
+                or Opcode.ReleaseDirectory
+                or Opcode.Read
+                or Opcode.Write
+                or Opcode.Flush
+                or Opcode.Sync
+                or Opcode.Release
+                or Opcode.GetLock
+                or Opcode.SetLock
+                or Opcode.AwaitLock
+            );
 
     private void Track(Task task)
     {
@@ -126,6 +149,8 @@ internal sealed class FileSystem
         _running[request.Number] = request;
         try
         {
+            if (_handlers.ContainsKey(request.Opcode) && NeedsCaller(request.Opcode))
+                request.Caller = await _callers.FindAsync(request);
             if (_isEnding)
                 request.Refuse(Errno.InputOutput);
             else if (_handlers.TryGetValue(request.Opcode, out var handle))
@@ -140,6 +165,8 @@ internal sealed class FileSystem
             var text = failure is EosException ? failure.Message : $"{failure}";
             if (why == Errno.InputOutput || request.Opcode is Opcode.Flush or Opcode.Sync or Opcode.Write)
                 _parts.Log($"{request.Opcode} of process {request.Pid}: {text}");
+            if (why == Errno.Stale)
+                _parts.Leases.Doubt(); // the kernel looks the path up again, but only once
             request.Refuse(why);
         }
         finally

@@ -11,19 +11,28 @@ internal static class MountSession
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>Serves until the folder is unmounted, or unmounts it when it is told to stop.</summary>
+    /// <param name="logins">Null: processes don't log in by themselves.</param>
     /// <param name="mounted">Is called when programs can use the folder.</param>
     public static async Task RunAsync(
         MountOptions options,
         EosClient client,
+        OwnLogins? logins,
         Action mounted,
         Action<string> log,
         CancellationToken stop
     )
     {
         CheckSpool(options.Spool);
-        var top = await FindTopAsync(options, client, stop);
+        var top = await InTimeAsync(NodeTable.LookAsync(client, NodeTable.Join(options.Path, "")), stop);
+        var distrust = options.AllowsOthers ? await InTimeAsync(FindDistrustAsync(client), stop) : null;
+        if (distrust is not null && logins is null)
+            throw distrust;
+
         var channel = new FuseChannel(await Fusermount.MountAsync(options.Folder, FlagsOf(options, top)));
-        var system = new FileSystem(new MountParts(options, client, channel, new NodeTable(top), log));
+        var parts = new MountParts(options, client, channel, new NodeTable(top), log);
+        var system = new FileSystem(parts, new Callers(client, options.AllowsOthers, distrust is null, logins));
+        var evicted = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var renewals = new LeaseRenewals(parts, reason => evicted.TrySetResult(reason));
         var loop = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
         var receiving = Task.Factory.StartNew(
             ReceiveAll,
@@ -31,15 +40,24 @@ internal static class MountSession
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
-        await using var timer = new Timer(_ => loop.StartNew(system.Tick), null, 0, 250);
+        await using var timer = new Timer(_ => loop.StartNew(Tick), null, 0, 250);
         mounted();
 
-        if (await Task.WhenAny(receiving, Task.Delay(Timeout.Infinite, stop)) != receiving)
+        var end = await Task.WhenAny(receiving, evicted.Task, Task.Delay(Timeout.Infinite, stop));
+        if (end == evicted.Task)
+            log($"an administrator has evicted it: {await evicted.Task}");
+        if (end != receiving)
             await LeaveAsync(options.Folder, log);
         var ending = loop.StartNew(system.EndAsync).Unwrap();
         if (await Task.WhenAny(ending, Task.Delay(Patience, CancellationToken.None)) != ending)
             throw new EosException(Errno.TimedOut, "the instance does not answer: changes of open files may be lost");
         await ending;
+
+        Task Tick()
+        {
+            system.Tick();
+            return renewals.RenewIfDueAsync();
+        }
 
         void ReceiveAll()
         {
@@ -85,14 +103,11 @@ internal static class MountSession
         }
     }
 
-    private static async Task<Status> FindTopAsync(MountOptions options, EosClient client, CancellationToken stop)
+    private static async Task<T> InTimeAsync<T>(Task<T> answer, CancellationToken stop)
     {
         try
         {
-            var top = await NodeTable.LookAsync(client, NodeTable.Join(options.Path, "")).WaitAsync(Patience, stop);
-            if (options.AllowsOthers)
-                await CheckRolesAsync(client).WaitAsync(Patience, stop);
-            return top;
+            return await answer.WaitAsync(Patience, stop);
         }
         catch (TimeoutException)
         {
@@ -100,18 +115,20 @@ internal static class MountSession
         }
     }
 
-    private static async Task CheckRolesAsync(EosClient client)
+    /// <returns>Why the mount can't act as other users; null: it can.</returns>
+    private static async Task<EosException?> FindDistrustAsync(EosClient client)
     {
         if (client.Claim.Token.Length > 0)
-            throw new EosException(Errno.Invalid, "--allow-other would give the token's rights to all users");
+            return new EosException(Errno.Invalid, "--allow-other would give the token's rights to all users");
 
         try
         {
             await NodeTable.LookAsync(client.As(client.Claim with { RoleUid = 65533, RoleGid = 65533 }), "/");
+            return null;
         }
         catch (EosException refused) when (refused.Why == Errno.NotPermitted)
         {
-            throw new EosException(Errno.NotPermitted, "--allow-other needs root or a sudoer of the instance");
+            return new EosException(Errno.NotPermitted, "--allow-other needs root or a sudoer of the instance");
         }
     }
 }

@@ -13,7 +13,21 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
     private NodeTable Nodes => parts.Nodes;
 
-    public Task LookupAsync(FuseRequest request) => AnswerEntryAsync(request, request.Name());
+    public Task LookupAsync(FuseRequest request)
+    {
+        var parent = Nodes[request.Node];
+        var name = request.Name();
+        if (
+            Nodes.Find(parent, name) is not { } node
+            || parts.Leases.LifeOf(node, request.Caller) is not { } life
+            || (node.Sighting?.Parent, node.Sighting?.Name) != (parent, name)
+        )
+            return AnswerEntryAsync(request, name);
+
+        if (request.Answer(new FuseAnswer().Entry(node.Id, node.Attributes, life)))
+            node.Lookups++;
+        return Task.CompletedTask;
+    }
 
     public Task MakeDirectoryAsync(FuseRequest request)
     {
@@ -49,14 +63,15 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var file = Nodes[request.U64()];
         var parent = Nodes[request.Node];
         var name = request.Name();
-        var client = parts.ClientOf(request);
+        var client = request.Caller;
         await files.UseAsync(file, client, async open =>
         {
             await open.CommitAsync();
             var source = await Nodes.LocateAsync(file, client);
             if (NodeTable.Join(NodeTable.PathOf(parent) ?? "", System.IO.Path.GetFileName(source)) != source)
                 throw new EosException(Errno.CrossDevice, "the names of a file lie in one directory");
-            await client.AskAsync<Done>(head => new MakeHardLink(head, source, name), default);
+            var link = client.AskAsync<Done>(head => new MakeHardLink(head, source, name), default);
+            await parts.Leases.ChangingAsync(parent, link);
         });
         await AnswerEntryAsync(request, name);
     }
@@ -126,7 +141,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             throw new EosException(Errno.Invalid, "two names can't be exchanged");
 
         // whoever finds the file under its new name must find its bytes
-        var client = parts.ClientOf(request);
+        var client = request.Caller;
         if (Nodes.Find(from.Parent, from.Name) is { Open: not null } written)
             await files.UseAsync(written, client, open => open.CommitAsync());
 
@@ -138,7 +153,8 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
                 head => new Rename(head, source, destination, Overwrite: flags == 0) { IsExact = true },
                 default
             );
-            await Nodes.RenameAsync(rename, from, to);
+            var renaming = parts.Leases.ChangingAsync(from.Parent, Nodes.RenameAsync(rename, from, to));
+            await parts.Leases.ChangingAsync(to.Parent, renaming);
         });
     }
 
@@ -155,7 +171,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         if (Nodes.Find(parent, name) is not { IsDirectory: false } node)
             return remove();
 
-        var client = parts.ClientOf(request);
+        var client = request.Caller;
         return files.UseAsync(node, client, async file =>
         {
             if (file.Users > 1 && await Nodes.HasNameAsync(node, parent, name, client) && node.Stored.OtherLinks == 0)
@@ -183,9 +199,12 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         await AnswerEntryAsync(request, name);
     }
 
-    private Task<Done> ChangeAsync(FuseRequest request, string name, Func<Head, string, IRequest> change) =>
-        Nodes.InAsync(Nodes[request.Node], name, path =>
-            parts.ClientOf(request).AskAsync<Done>(head => change(head, path), default)
+    private Task ChangeAsync(FuseRequest request, string name, Func<Head, string, IRequest> change) =>
+        parts.Leases.ChangingAsync(
+            Nodes[request.Node],
+            Nodes.InAsync(Nodes[request.Node], name, path =>
+                request.Caller.AskAsync<Done>(head => change(head, path), default)
+            )
         );
 
     private async Task AnswerEntryAsync(FuseRequest request, string name)
@@ -202,11 +221,15 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         {
             var askedAt = Nodes.Tick();
             var known = Nodes.Find(parent, name);
-            var found = await Nodes.InAsync(parent, name, path => NodeTable.LookAsync(parts.ClientOf(request), path));
+            var found = await Nodes.InAsync(parent, name, path => NodeTable.LookAsync(request.Caller, path));
 
             // the kernel checks its names while others remove them: an answer from before must not bring one back
-            if (known is null || Nodes.Find(parent, name) == known)
-                return Nodes.Add(parent, name, found.Entry, askedAt);
+            if (known is not null && Nodes.Find(parent, name) != known)
+                continue;
+
+            var node = Nodes.Add(parent, name, found.Entry, askedAt);
+            parts.Leases.Note(node, request.Caller, parent, name, askedAt);
+            return node;
         }
     }
 }

@@ -33,6 +33,7 @@ internal static class OwnCommands
             Show the instance as a file system in DIR, by FUSE. Returns when it can be used.
               --path PATH      the directory of the instance that shows there; default: /eos
               --allow-other    let all users of this machine in, each as himself; for root and sudoers of the instance
+              --own-logins     each process logs in by its own token, key or Kerberos; needs --mgm https://…
               --check-modes    also refuse what the mode bits of a file do not allow
               --read-only      refuse all changes
               --cache SECONDS  how long names and attributes are believed; default: 1

@@ -43,6 +43,7 @@ public static class AdminTable
         GroupServiceVerbs.All,
         InspectorVerbs.All,
         IoVerbs.All,
+        FusexVerbs.All,
     }
         .SelectMany(verbs => verbs)
         .ToFrozenDictionary(v => (v.Noun, v.Verb));

@@ -12,6 +12,7 @@ public static class ClientMessages
         .. GatewayEntryWire.Manifests,
         .. HandleProtocol.Manifests,
         .. KeyWire.Manifests,
+        .. LeaseProtocol.Manifests,
         .. MountProtocol.Manifests,
         .. WorkflowProtocol.Manifests,
         .. GatewayOwnershipWire.Manifests,

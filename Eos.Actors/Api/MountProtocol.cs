@@ -62,8 +62,49 @@ internal static class MountProtocol
 
     public sealed record Locks(OpId Op, ImmutableArray<RangeLock> Held) : IFinal;
 
+    /// <summary>What the quota leaves the caller in a directory. Answered <see cref="Room"/>.</summary>
+    public sealed record AskRoom(Head Head, string Path) : ILook, IPathRequest
+    {
+        string IRequest.Command => "Statvfs";
+    }
+
+    public sealed record Allowance(ulong Most, ulong Left);
+
+    /// <summary>Null: there is no limit.</summary>
+    /// <param name="Bytes">Of files in the layout of the directory.</param>
+    public sealed record Room(OpId Op, Allowance? Bytes, Allowance? Files) : IFinal;
+
+    private static readonly Shape<Allowance> AllowanceShape = new(
+        "quota-allowance",
+        (m, w) =>
+        {
+            w.UInt(1, m.Most);
+            w.UInt(2, m.Left);
+        },
+        r => new Allowance(r.UInt(1), r.UInt(2))
+    );
+
     public static IEnumerable<Manifest> Manifests =>
         [
+            GatewayWire.Request<AskRoom>(
+                "gw.ask-room",
+                (m, w) => w.Text(2, m.Path),
+                r => new AskRoom(GatewayWire.HeadOf(r), r.Text(2))
+            ),
+            Manifest.Create<Room>(
+                "gw.room",
+                (m, w) =>
+                {
+                    w.Value(1, KernelShapes.Op, m.Op);
+                    w.Part(2, AllowanceShape, m.Bytes);
+                    w.Part(3, AllowanceShape, m.Files);
+                },
+                r => new Room(
+                    r.Part(1, KernelShapes.Op),
+                    r.OptionalPart(2, AllowanceShape),
+                    r.OptionalPart(3, AllowanceShape)
+                )
+            ),
             GatewayWire.Request<Look>(
                 "gw.look",
                 (m, w) =>

@@ -27,6 +27,9 @@ internal sealed class HttpDialer : IDisposable
         _http = new HttpMessageInvoker(handler);
     }
 
+    /// <summary>Gives the ticket of Kerberos for a host; null: there is none.</summary>
+    public Func<string, byte[]?> Tickets { get; init; } = KerberosTicketFor;
+
     /// <returns>The connection, and the protocol by which the node sees it come.</returns>
     /// <exception cref="EosException">One side refuses the other: trying again is of no use.</exception>
     /// <exception cref="WebSocketException">The node can't be reached, or does not serve yet.</exception>
@@ -34,7 +37,7 @@ internal sealed class HttpDialer : IDisposable
     {
         var socket = new ClientWebSocket();
         socket.Options.CollectHttpResponseDetails = true;
-        if (!_hasCertificate && KerberosTicketFor(node.IdnHost) is { } ticket)
+        if (!_hasCertificate && Tickets(node.IdnHost) is { } ticket)
             socket.Options.SetRequestHeader("Authorization", $"Negotiate {Convert.ToBase64String(ticket)}");
         var url = new UriBuilder(node)
         {

@@ -18,11 +18,17 @@ public static class HttpLink
         IReadOnlyList<Uri> nodes,
         X509Certificate2Collection certificates,
         Action<string>? notices = null
-    )
+    ) => To(nodes, patience => new HttpDialer(certificates, patience), notices);
+
+    /// <summary>The same with tickets of Kerberos that are not those of this process.</summary>
+    internal static GatewayLink WithTickets(IReadOnlyList<Uri> nodes, Func<string, byte[]?> tickets) =>
+        To(nodes, patience => new HttpDialer([], patience) { Tickets = tickets }, null);
+
+    private static GatewayLink To(IReadOnlyList<Uri> nodes, Func<TimeSpan, HttpDialer> dial, Action<string>? notices)
     {
         ArgumentOutOfRangeException.ThrowIfZero(nodes.Count);
         var settings = ClientSettings.From(new Settings(Settings.Reference, "eos.client"));
-        var dialer = new HttpDialer(certificates, settings.Silence);
+        var dialer = dial(settings.Silence);
         return new GatewayLink(new HttpTransport(nodes, dialer, settings.Silence, notices), settings)
         {
             Notices = notices,

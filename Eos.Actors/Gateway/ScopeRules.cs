@@ -23,9 +23,9 @@ internal static class ScopeRules
     {
         return request switch
         {
-            IInstanceRequest or ReadMasterLog or Administer { Noun: "whoami" } => (request, who),
+            IInstanceRequest or ReadMasterLog or LeaseProtocol.Renew or Administer { Noun: "whoami" } => (request, who),
             Stat or MountProtocol.Look => (request, Needing(Activities.ReadMetadata, opensWay: true)),
-            Inform or ReadAttributes or ReadAcl => (request, Needing(Activities.ReadMetadata)),
+            Inform or ReadAttributes or ReadAcl or MountProtocol.AskRoom => (request, Needing(Activities.ReadMetadata)),
             List or Find => (request, Needing(Activities.List)),
             OpenRead or HandleProtocol.ReadHeld => (request, Needing(Activities.Download)),
             MountProtocol.HoldLocks or MountProtocol.ReadLocks => (request, Needing(Activities.Download)),

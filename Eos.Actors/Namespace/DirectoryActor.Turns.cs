@@ -24,7 +24,11 @@ public sealed partial class DirectoryActor
 
     /// <summary>A message has had its turn.</summary>
     /// <param name="Stored">What the journal is given of the events.</param>
-    private sealed record Turn(Decision Decision, PendingReports Reports, List<object> Stored, DirectoryState After);
+    private sealed record Turn(Decision Decision, PendingReports Reports, List<object> Stored, DirectoryState After)
+    {
+        /// <summary>It changes what `stat` says of the directory or of an entry.</summary>
+        public bool IsVisible { get; init; }
+    }
 
     private void Enqueue(object message)
     {
@@ -121,7 +125,16 @@ public sealed partial class DirectoryActor
             state = before.Apply(e);
             stored.Add(_parts.KeepsRows ? new Indexed(e, IndexRules.Changes(before, e, state)) : e);
         }
-        return new Turn(decision, reports, stored, state);
+        return new Turn(decision, reports, stored, state)
+        {
+            IsVisible =
+                stored.Count > 0
+                && !(
+                    ReferenceEquals(state.Entries, _state.Entries)
+                    && ReferenceEquals(state.Self, _state.Self)
+                    && state.Life == _state.Life
+                ),
+        };
     }
 
     private (PendingReports Reports, Decision Decision) Decide(DirectoryState state, object message) =>
@@ -146,6 +159,8 @@ public sealed partial class DirectoryActor
     {
         var (asker, unknown) = _unstored.Dequeue();
         var decision = turn.Decision;
+        if (turn.IsVisible)
+            _parts.Changed(_id);
         if (decision.Until is { } handover)
             AnswerAfter(handover, asker, decision.Reply, unknown);
         else

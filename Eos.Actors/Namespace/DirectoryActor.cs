@@ -140,6 +140,8 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     protected override void PostStop()
     {
         _parts.Awake.Remove(_id, Self);
+        if (_unstored.Count > 0)
+            _parts.Changed(_id); // their events may be stored
         AnswerAllUnknown();
     }
 

@@ -25,6 +25,9 @@ public sealed record DirectoryParts(
     /// <summary>Bytes of stored pages that a directory keeps in memory.</summary>
     public long MostClean { get; init; } = long.MaxValue;
 
+    /// <summary>Is told of each change of a directory or its entries, before that is answered.</summary>
+    internal Action<DirectoryId> Changed { get; init; } = _ => { };
+
     public AwakeDirectories Awake { get; init; } = new();
 
     /// <summary>Who is told what a directory uses, and how often at most.</summary>

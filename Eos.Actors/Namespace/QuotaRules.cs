@@ -82,11 +82,7 @@ public static class QuotaRules
     {
         if (!s.Self!.IsQuotaNode)
             return new QuotaSaid(q.Directory, q.Op, "", null);
-        var user = new QuotaSubject(QuotaKind.User, q.Owner.Uid);
-        var group = new QuotaSubject(QuotaKind.Group, q.Owner.Gid);
-        var subjects = new[] { user, group }.Where(s.Quota.Limits.ContainsKey).ToList();
-        if (subjects.Count == 0 && s.Quota.Limits.ContainsKey(QuotaSubject.Project))
-            subjects.Add(QuotaSubject.Project);
+        var subjects = SubjectsOf(s.Quota, q.Owner);
         if (subjects.Count == 0)
             return new QuotaSaid(q.Directory, q.Op, $"uid={q.Owner.Uid} gid={q.Owner.Gid} has no quota here", null);
 
@@ -101,6 +97,17 @@ public static class QuotaRules
                 left = Math.Min(left ?? ulong.MaxValue, limit.Volume - usage.Physical - usage.BookedBytes);
         }
         return new QuotaSaid(q.Directory, q.Op, "", left);
+    }
+
+    /// <summary>Whose limits hold for the files of an owner: his and his group's, else the project's.</summary>
+    internal static List<QuotaSubject> SubjectsOf(QuotaNode node, Api.Owner owner)
+    {
+        var user = new QuotaSubject(QuotaKind.User, owner.Uid);
+        var group = new QuotaSubject(QuotaKind.Group, owner.Gid);
+        var subjects = new[] { user, group }.Where(node.Limits.ContainsKey).ToList();
+        if (subjects.Count == 0 && node.Limits.ContainsKey(QuotaSubject.Project))
+            subjects.Add(QuotaSubject.Project);
+        return subjects;
     }
 
     public static ShareSaid AskShare(DirectoryState s, AskShare q)

@@ -48,6 +48,7 @@ internal static class Nouns
         new("qdb", QdbCommand.Build),
         new("backup", BackupCommand.Build),
         new("io", IoCommand.Build),
+        new("fusex", FusexCommand.Build),
         new("quota", QuotaCommand.Build),
         new("config", ConfigCommand.Build),
         new("map", MapCommand.Build),

@@ -13,7 +13,7 @@ internal static class NotThereYet
         ["daemon"] = "'eos server' runs a node",
         ["devices"] = "'fs ls' and 'fs status' say how filesystems are",
         ["fuse"] = "'eos mount' and 'eos umount' begin and end a mount",
-        ["fusex"] = "",
+        ["fusex conf"] = "leases need no settings",
         ["monit"] = "each node serves /metrics in the format of Prometheus",
         ["rclone"] = "'cp -r' copies trees",
         ["register"] = "",

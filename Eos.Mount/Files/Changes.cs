@@ -23,7 +23,7 @@ internal sealed class Changes(Spool spool, EosClient writer) : IDisposable
     /// <summary>Where appends were sent without an answer that they did not count; null: nowhere.</summary>
     public long? DoubtedAt { get; set; }
 
-    public Instant Modified { get; private set; } = SystemClock.Instance.Now;
+    public Instant Modified { get; set; } = SystemClock.Instance.Now;
 
     /// <summary>When they began, or a commit of them has last failed.</summary>
     public Instant WaitingSince { get; set; } = SystemClock.Instance.Now;

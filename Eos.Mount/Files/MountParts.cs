@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Eos.Client;
+using Eos.Kernel;
 
 namespace Eos.Mount;
 
@@ -36,14 +37,8 @@ internal sealed record MountParts(
     Action<string> Log
 )
 {
-    private readonly (uint Uid, uint Gid) _mounter = (Libc.Uid, Libc.Gid);
+    public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
     /// <summary>By which the instance tells this mount's locks from those of others.</summary>
     public ulong Mount { get; } = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
-
-    /// <summary>Another user acts in his own role, which the instance grants only to a sudoer's mount.</summary>
-    public EosClient ClientOf(FuseRequest request) =>
-        !Options.AllowsOthers || (request.Uid, request.Gid) == _mounter
-            ? Client
-            : Client.As(Client.Claim with { RoleUid = request.Uid, RoleGid = request.Gid });
 }

@@ -23,6 +23,9 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The <see cref="NodeTable.Tick"/> at which that was asked for.</summary>
     public long AskedAt { get; set; }
 
+    /// <summary>The last answer about it that leases may cover.</summary>
+    public Sighting? Sighting { get; set; }
+
     /// <summary>How often the kernel was told of it, less what it has forgotten.</summary>
     public ulong Lookups { get; set; }
 

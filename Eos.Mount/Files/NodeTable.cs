@@ -25,6 +25,10 @@ internal sealed class NodeTable
     /// <summary>The tick at which this mount has last removed or renamed a name.</summary>
     public long NamesChangedAt { get; private set; }
 
+    public Node Top => _byId[TopId];
+
+    public IReadOnlyCollection<Node> All => _byId.Values;
+
     public bool IsRenaming => _renames.Count > 0;
 
     public Node this[ulong id] => _byId.GetValueOrDefault(id) ?? throw Gone();

@@ -89,7 +89,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         }
 
         await Locks.ConfirmAsync();
-        await new FileCommit(node, parts.Nodes, changes).RunAsync();
+        await parts.Leases.ChangingAsync(node, new FileCommit(node, parts.Nodes, changes).RunAsync());
         DropChanges();
         try
         {
@@ -114,7 +114,9 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             return;
 
         var options = FileCommit.OptionsFor(node, 0, node.Stored.Attributes.Times.Modified);
-        node.Successor = (await client.PutAsync(path, Stream.Null, options)).File;
+        var upload = client.PutAsync(path, Stream.Null, options);
+        await parts.Leases.ChangingAsync(node, upload);
+        node.Successor = (await upload).File;
         await parts.Nodes.LocateAsync(node, client);
     }
 

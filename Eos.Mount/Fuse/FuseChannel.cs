@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using System.Text;
 using Eos.Kernel;
 using Microsoft.Win32.SafeHandles;
 
@@ -11,7 +12,8 @@ internal sealed class FuseChannel(SafeFileHandle device)
     /// <summary>The most that one request writes: the kernel's 256 pages.</summary>
     public const int MostWritten = 1 << 20;
 
-    private const int InvalidateInode = 2;
+    private const int InvalidateInode = 2,
+        InvalidateEntry = 3;
 
     private readonly byte[] _received = new byte[MostWritten + 4096];
 
@@ -42,6 +44,21 @@ internal sealed class FuseChannel(SafeFileHandle device)
 
     /// <summary>The same for its bytes. That waits for reads under way, so another thread does it.</summary>
     public Task ExpireBytesAsync(ulong node) => Task.Run(() => Invalidate(node, 0));
+
+    /// <summary>The kernel drops names and their nodes. That waits for requests in their directories.</summary>
+    public Task ForgetNamesAsync(List<(ulong Parent, string Name)> names) =>
+        Task.Run(() =>
+        {
+            foreach (var (parent, name) in names)
+            {
+                var bytes = Encoding.UTF8.GetBytes(name);
+                Send(
+                    0,
+                    InvalidateEntry,
+                    new FuseAnswer().U64(parent).U32((uint)bytes.Length).U32(0).Add(bytes).Zeros(1).Bytes
+                );
+            }
+        });
 
     /// <returns>False: the kernel does not wait for it any more.</returns>
     public unsafe bool Send(ulong request, int code, ReadOnlySpan<byte> body)

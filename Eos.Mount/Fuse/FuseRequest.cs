@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
+using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Mount;
@@ -43,6 +44,13 @@ internal sealed class FuseRequest : IDisposable
     public uint Gid { get; }
 
     public uint Pid { get; }
+
+    /// <summary>Asks the instance for the process. A request about a descriptor uses the client of its open.</summary>
+    public EosClient Caller
+    {
+        get => field ?? throw new InvalidOperationException($"{Opcode} has no caller");
+        set;
+    }
 
     public bool IsAnswered { get; private set; }
 

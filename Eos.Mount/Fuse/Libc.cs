@@ -11,6 +11,8 @@ internal static unsafe partial class Libc
         StreamSocket = 1,
         SetDescriptorFlags = 2,
         CloseOnExec = 1,
+        OpenCloseOnExec = 0x80000,
+        OnlyPath = 0x200000,
         ReceiveCloseOnExec = 0x40000000;
 
     public static uint Uid => GetUid();
@@ -69,11 +71,38 @@ internal static unsafe partial class Libc
         return Errno.None;
     }
 
+    /// <summary>Only names a file, so that no device or pipe is opened. Invalid: there is none.</summary>
+    public static SafeFileHandle Pin(string path) => new(Open(path, OnlyPath | OpenCloseOnExec), ownsHandle: true);
+
+    /// <summary>Null: it is no plain file.</summary>
+    public static uint? OwnerOfPlainFile(SafeFileHandle file)
+    {
+        const int ofDescriptor = 0x1000,
+            typeAndOwner = 0x9,
+            uidAt = 5,
+            modeAt = 7;
+        var status = stackalloc uint[64];
+        return Status(file, "", ofDescriptor, typeAndOwner, status) == 0 && (status[modeAt] & 0xf000) == 0x8000
+            ? status[uidAt]
+            : null;
+    }
+
+    public static SafeFileHandle FileInMemory() => new(MakeInMemory("eos-mount", CloseOnExec), ownsHandle: true);
+
     [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
     public static partial nint Read(SafeFileHandle file, Span<byte> into, nint length);
 
     [LibraryImport("libc", EntryPoint = "writev", SetLastError = true)]
     public static partial nint Write(SafeFileHandle file, Piece* pieces, int count);
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Status(SafeFileHandle file, string path, int flags, uint fields, uint* status);
+
+    [LibraryImport("libc", EntryPoint = "memfd_create", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int MakeInMemory(string name, uint flags);
 
     [LibraryImport("libc", EntryPoint = "socketpair", SetLastError = true)]
     private static partial int SocketPair(int family, int type, int protocol, int* pair);

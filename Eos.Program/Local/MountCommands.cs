@@ -31,6 +31,7 @@ internal static class MountCommands
                 "--cache=",
                 "--spool=",
                 "--allow-other",
+                "--own-logins",
                 "--check-modes",
                 "--read-only",
                 "--foreground",
@@ -56,7 +57,8 @@ internal static class MountCommands
         if (given["--foreground"] is null && !isInBackground)
             return await StartAsync(words);
 
-        await ServeAsync(options, ConnectionOf(home, given), isInBackground);
+        var connection = ConnectionOf(home, given);
+        await ServeAsync(options, connection, LoginsOf(given, connection), isInBackground);
         return 0;
     }
 
@@ -85,6 +87,15 @@ internal static class MountCommands
             && seconds <= 3600
             ? TimeSpan.FromSeconds(seconds)
             : throw given.Invalid($"--cache is 0 to 3600 seconds, not '{text}'");
+    }
+
+    private static OwnLogins? LoginsOf(OwnOptions given, GlobalOptions connection)
+    {
+        if (given["--own-logins"] is null)
+            return null;
+        return connection.Urls.Count > 0
+            ? new OwnLogins(connection.Urls, connection.Claim.App, connection.Timeout)
+            : throw given.Invalid("--own-logins needs --mgm with addresses as https://host");
     }
 
     /// <summary>As of any command. Files are named from the root: the mount leaves its working directory.</summary>
@@ -125,7 +136,12 @@ internal static class MountCommands
         return server.ExitCode;
     }
 
-    private static async Task ServeAsync(MountOptions options, GlobalOptions connection, bool isInBackground)
+    private static async Task ServeAsync(
+        MountOptions options,
+        GlobalOptions connection,
+        OwnLogins? logins,
+        bool isInBackground
+    )
     {
         using var stopping = new CancellationTokenSource();
         using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
@@ -135,7 +151,7 @@ internal static class MountCommands
         var client = Connection.Open(connection, Log);
         try
         {
-            await MountSession.RunAsync(options, client, Announce, Log, stopping.Token);
+            await MountSession.RunAsync(options, client, logins, Announce, Log, stopping.Token);
         }
         catch (OperationCanceledException)
         {

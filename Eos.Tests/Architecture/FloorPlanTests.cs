@@ -22,6 +22,7 @@ public class FloorPlanTests
         "Eos.Actors/Instance",
         "Eos.Actors/Logs",
         "Eos.Actors/Traffic",
+        "Eos.Actors/Mounts",
         // disks, callers, and where files go
         "Eos.Actors/Fst",
         "Eos.Actors/Identity",
@@ -63,6 +64,7 @@ public class FloorPlanTests
         "Eos.Host",
         // the mount
         "Eos.Mount/Fuse",
+        "Eos.Mount/Logins",
         "Eos.Mount/Files",
         "Eos.Mount",
         // the one program

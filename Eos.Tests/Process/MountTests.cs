@@ -108,6 +108,74 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
+    [FuseFact]
+    public Task Leases_answer_stat_and_end_with_a_change_a_pause_or_an_order() =>
+        eos.RunAsync(
+            """
+            mkdir m $A/d; echo one > $A/d/f
+            eos mount m --path $E --cache 2 --foreground 2> log & server=$!; soon test -e m/d/f
+            looks() { eos ns stat -m | grep -oP 'cmd=Stat total=\K\d+'; }
+            warm() { stat m/d/f; local before=$(looks); sleep 2; stat m/d/f; [ "$before" -eq "$(looks)" ]; }
+            soon warm; id=$(eos fusex ls -m | grep "$L/m" | grep -oP 'id=\K\w+')
+            eos fusex caps $id | grep -w "cid:$(($(stat -c %i m/d) / 2))"
+            echo longer > $B/d/f; sleep 2; is 7 "$(stat -c %s m/d/f)"
+            stat m/d/f; sleep 0.5; kill -STOP $server; eos rm $E/d/f; sleep 2; kill -CONT $server
+            fails 'No such file' stat m/d/f
+
+            eos fusex dropcaps $id; is "" "$(eos fusex caps $id -m)"
+            fails 'no node knows' eos fusex evict 1; fails 'no id of a mount' eos fusex dropcaps all
+            exec 3> m/l; flock 3; eos fusex droplocks $E/l; flock -n $B/l true; exec 3>&-
+            eos fusex evict $id 'for repairs'; wait $server; grep 'evicted it: for repairs' log; is "" "$(ls m)"
+            """
+        );
+
+    [FuseFact]
+    public Task Df_shows_the_quota_of_the_caller() =>
+        eos.RunAsync(
+            """
+            room() { [ "$(as $1 stat -f -c '%b %a %c %d' $A)" = "$2" ]; }
+            eos attr set sys.forced.layout=plain $E; eos attr set sys.forced.nstripes=1 $E
+            eos quota set -u 4001 -v 409600 -i 10 -p $E; eos space quota default on
+            trap 'eos space quota default off' EXIT
+            soon room 4001 '100 100 10 10'; as 4001 sh -c 'head -c 40960 /dev/zero > $A/f'
+            soon room 4001 '100 90 10 9'; room 4002 '0 0 0 0'; test $(stat -f -c %b $A) -gt 100
+            """
+        );
+
+    [FuseFact]
+    public Task Each_process_logs_in_by_its_own_token_or_key() =>
+        eos.RunAsync(
+            """
+            mkdir m; mkdir -m 700 $A/own; echo secret > $A/own/f; chown 1:1 $A/own
+            end=$((EPOCHSECONDS + 900))
+            token=$(eos token --path $E/ --tree --permission rx --owner daemon --group daemon --expires $end)
+            eos vid set map -https key:of-daemon vuid:1 vgid:1
+            fails 'needs --mgm' eos mount m --own-logins
+            eos mount m --path $E --allow-other --own-logins --mgm http://$(eos status | grep -oPm1 ' http=\K\S+')
+            is secret "$(as 4002 env EOSAUTHZ=$token cat m/own/f)"
+            fails 'Permission denied' as 4002 cat m/own/f; fails 'Permission denied' as 1 cat m/own/f
+            fails 'Permission denied' as 4002 env EOSAUTHZ=$token touch m/own/g
+            fails 'Permission denied' as 4002 env XrdSecsssENDORSEMENT=wrong cat m/own/f
+            soon as 4002 env XrdSecsssENDORSEMENT=of-daemon touch m/own/g; is 1 "$(stat -c %u $A/own/g)"
+            eos umount m
+            """
+        );
+
+    [FuseFact("curl", "xrdcp")]
+    public Task A_file_that_touch_has_made_is_read_by_every_protocol() =>
+        eos.RunAsync(
+            """
+            port() { eos status | grep -oPm1 " $1=\K\S+"; }
+            mkdir $A/coded; eos attr set sys.forced.layout=rs:2+1 $E/coded
+            for file in f coded/f; do
+              eos touch $E/$file; rm -f by-*
+              eos cp $E/$file by-cp; curl -fsSL -o by-http http://$(port http)$E/$file
+              xrdcp -s root://$(port root)/$E/$file by-root; cp $B/$file by-mount
+              is "0 0 0 0" "$(stat -c %s by-* | xargs)"
+            done
+            """
+        );
+
     [FuseFact("sftp")]
     public Task Two_users_share_files_by_sftp() =>
         eos.RunAsync(

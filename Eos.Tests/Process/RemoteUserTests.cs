@@ -123,6 +123,37 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         (await Node.CliAsync("ls", "-l", "/eos/dev/games/f")).MustBe(Errno.None, " games ");
     }
 
+    [FuseFact(KerberosRealm.Server, "kinit", "xrdcp")]
+    public async Task On_a_mount_each_process_is_the_principal_of_its_own_ticket_cache()
+    {
+        await AdministerAsync("vid enable krb5");
+        await AdministerAsync("mkdir -p /eos/dev/mounted");
+        await AdministerAsync("chmod 777 /eos/dev/mounted");
+        var first = await secured.Realm.AddUserAsync("man");
+        var second = await secured.Realm.AddUserAsync("news");
+        var script = $$"""
+            set -e; cd $(mktemp -d /tmp/eos-test-XXXXXX); chmod 755 .; mkdir m
+            trap 'fusermount3 -uz m; rm -rf $PWD' EXIT
+            dotnet {{Child.PathOf(
+                "eos.dll"
+            )}} mount m --path /eos/dev/mounted --allow-other --own-logins --mgm https://localhost:{{secured.TlsPort}}
+            make() { setpriv --reuid $1 --regid $1 --clear-groups env KRB5CCNAME=$PWD/cache sh -c "echo > m/$2"; }
+            install -o 4001 -m 600 {{first[^1].Item2![5..]}} cache; make 4001 a; make 4002 b
+            cat {{second[^1].Item2![5..]}} > cache; make 4001 c
+            echo damaged > cache; make 4001 d
+            echo $(stat -c %u m/a m/b m/c m/d) = $(id -u man) 99 $(id -u news) 99
+            """;
+
+        var outcome = await Child.RunAsync(
+            "bash",
+            ["-c", script],
+            [.. secured.Realm.Environment, ("SSL_CERT_DIR", secured.Authorities)]
+        );
+        Assert.True(outcome.Code == 0, outcome.Error);
+        var owners = outcome.Output.Trim().Split(" = ");
+        Assert.Equal(owners[1], owners[0]);
+    }
+
     [Fact]
     public async Task A_node_that_no_known_authority_has_signed_is_told_nothing() =>
         (await UserAsync("whoami", ("SSL_CERT_DIR", null))).MustBe(Errno.AccessDenied, "SSL_CERT_FILE");

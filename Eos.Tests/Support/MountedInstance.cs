@@ -67,6 +67,10 @@ public sealed class MountedInstance : IAsyncLifetime
     /// instance. They begin in the empty local folder `$L`.
     /// </summary>
     public Task RunAsync(string lines, [System.Runtime.CompilerServices.CallerLineNumber] int line = 0) =>
+        AskAsync(lines, line);
+
+    /// <summary>The same; returns what they print.</summary>
+    public Task<string> AskAsync(string lines, int line = 0) =>
         RunScriptAsync(
             $$"""
             export L=$(mktemp -d $PWD/t{{line}}-XXXX); N=${L##*/}; export A=$PWD/a/$N B=$PWD/b/$N E=/eos/dev/$N
@@ -92,7 +96,7 @@ public sealed class MountedInstance : IAsyncLifetime
         }
     }
 
-    private async Task RunScriptAsync(string text)
+    private async Task<string> RunScriptAsync(string text)
     {
         const string strict = """
             set -eEuo pipefail; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
@@ -101,5 +105,6 @@ public sealed class MountedInstance : IAsyncLifetime
         await File.WriteAllTextAsync(_script!.Of("lines"), $"{strict}\n{text}\n");
         var outcome = await _script.RunAsync("timeout -s KILL 150 bash lines");
         Assert.True(outcome.Code == 0, $"{outcome.Code}: {outcome.Error}\n{outcome.Output}");
+        return outcome.Output;
     }
 }

@@ -163,4 +163,34 @@ def through_a_failure(pid):
     assert (read(f"{B}/w"), read(f"{B}/log")) == (content[:2 << 20], b"".join(lines))
 
 
+def close_to_open(seed, stop):
+    """Until the file `stop` is there: one mount changes a file, and the other must see it."""
+    chance, files, count, longest = random.Random(seed), {}, 0, 0
+    while not os.path.exists(stop):
+        began, name = time.monotonic(), f"f{chance.randrange(8)}"
+        writer, reader = chance.sample([A, B], 2)
+        path, new, old = f"{writer}/{name}", chance.randbytes(chance.choice([1, 5000, 300000])), files.get(name, b"")
+        way = chance.choice(["replace", "rename", "append", "patch"] if old else ["replace", "rename"])
+        at = {"append": len(old), "patch": chance.randint(0, len(old))}.get(way)
+        if at is None:
+            write(path + ".new" * (way == "rename"), new)
+            if way == "rename":
+                os.rename(path + ".new", path)
+            files[name] = new
+        else:
+            with open(path, "ab" if way == "append" else "r+b") as file:
+                file.seek(at)
+                file.write(new)
+            files[name] = old[:at] + new + old[at + len(new):]
+        count += 1
+        if count % 20 == 0:
+            time.sleep(1.05)
+            for other, content in files.items():
+                assert os.stat(f"{reader}/{other}").st_size == len(content), f"{reader}/{other} is stale after 1 s"
+        else:
+            longest = max(longest, time.monotonic() - began)
+        assert read(f"{reader}/{name}") == files[name], f"{reader}/{name} after {way}"
+    print(f"{count} changes were seen; the slowest took {longest:.1f} s")
+
+
 globals()[sys.argv[1]](*sys.argv[2:])

@@ -13,6 +13,7 @@ internal static class ChaosCommand
                ./eos chaos --pause [SECONDS]                 SIGSTOP for long, then SIGCONT: how soon does the node serve again?
                ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
                ./eos chaos --services [MINUTES [SEED]]       nodes are killed, disks damaged and filled: does all heal without a command?
+               ./eos chaos --mount [MINUTES [SEED]]          two mounts while nodes are killed: does each open see what was closed?
                ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
@@ -35,6 +36,11 @@ internal static class ChaosCommand
             return await ServiceChaos.RunAsync(
                 tended,
                 int.TryParse(words.ElementAtOrDefault(2), out var chosen) ? chosen : Random.Shared.Next()
+            );
+        if (words is ["--mount", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } mounted)
+            return await MountChaos.RunAsync(
+                mounted,
+                int.TryParse(words.ElementAtOrDefault(2), out var named) ? named : Random.Shared.Next()
             );
         if (words is ["--upgrade"] or ["--upgrade", _])
             return await UpgradeAsync(words.ElementAtOrDefault(1));

@@ -45,10 +45,12 @@ public class RequestTests
             .Distinct()
             .Order(StringComparer.Ordinal);
         Assert.Equal(
-            "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Close Convert DropStripe FileInfo Find GetLock Link "
+            "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Close Convert DropStripe FileInfo "
+                + "Find GetLock Leases Link "
                 + "ListFilesystems ListGroups ListNodes ListSpaces Ls Mkdir NsMaster NsStat OpenRead OpenUpdate "
                 + "OpenWrite Prepare Rename RenameWithSymlink RenewOpen Reopen "
-                + "Rm RmDir RmTree SetLayout SetLock Stat Symlink Tag Touch Utimes VerifyStripe Version Workflow",
+                + "Rm RmDir RmTree SetLayout SetLock Stat Statvfs Symlink Tag Touch "
+                + "Utimes VerifyStripe Version Workflow",
             string.Join(' ', names)
         );
     }

@@ -1,0 +1,86 @@
+using System.Globalization;
+using Eos.Kernel;
+using Eos.Mounts;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Mounts.KeeperProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`fusex`: the mounts of the instance, and their leases.</summary>
+internal static class FusexVerbs
+{
+    private const int LongestReason = 1000;
+
+    public static readonly AdminVerb[] All =
+    [
+        new("fusex", "ls", AdminRight.Root, f => Ask(f, Deed.List, Listed)),
+        new("fusex", "caps", AdminRight.Root, f => Ask(f, Deed.ListLeases, Leases)),
+        new("fusex", "dropcaps", AdminRight.Root, f =>
+            Ask(f, Deed.DropLeases, (_, _, _) => Say($"success: dropped the leases of {f.Word(0)}"))
+        ),
+        new("fusex", "evict", AdminRight.Root, f =>
+            Ask(f, Deed.Evict, (_, _, _) => Say($"success: {f.Word(0)} is told to unmount"))
+        ),
+    ];
+
+    private delegate AdminVerdict Answer(AdminFacts facts, List<(string Node, Row Row)> mounts, ulong leftOut);
+
+    /// <summary>A mount that has changed its node is known to two for a while: the later one counts.</summary>
+    private static AdminVerdict Ask(AdminFacts f, Deed deed, Answer answer)
+    {
+        var isOfAll = f.Word(0).Length == 0 && deed is Deed.List or Deed.ListLeases;
+        _ = ulong.TryParse(f.Word(0), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var mount);
+        if (mount == 0 && !isOfAll)
+            return Refuse(Errno.Invalid, $"'{f.Word(0)}' is no id of a mount: see 'fusex ls'");
+        var reason = f.Word(1).Length > 0 ? f.Word(1) : "no reason was given";
+        if (reason.Length > LongestReason)
+            return Refuse(Errno.TooBig, $"a reason has at most {LongestReason} characters");
+
+        return AskNodes(Name, new Order(deed, mount, reason), replies =>
+        {
+            var nodes = replies.OfType<KeeperProtocol.Mounts>().ToList();
+            var mounts = nodes
+                .SelectMany(node => node.Rows.Select(row => (node.Node, Row: row)))
+                .OrderBy(one => one.Row.Idle)
+                .DistinctBy(one => (one.Row.Mount, one.Row.Uid))
+                .OrderBy(one => one.Row.Mount)
+                .ToList();
+            return mounts.Count == 0 && !isOfAll
+                ? Refuse(Errno.NoEntry, $"no node knows the mount {f.Word(0)}")
+                : answer(f, mounts, nodes.Aggregate(0ul, (sum, node) => sum + node.LeftOut));
+        });
+    }
+
+    private static AdminVerdict Listed(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
+        Rows(
+            mounts.Select(one =>
+                AdminRecord
+                    .Empty.Add("id", $"{one.Row.Mount:x16}")
+                    .Add("host", one.Row.Host)
+                    .Add("user", f.Users.User(one.Row.Uid))
+                    .Add("node", one.Node)
+                    .Add("caps", one.Row.Leases)
+                    .Add("idle", (ulong)one.Row.Idle.TotalSeconds)
+                    .Add("mount", one.Row.Place)
+            ),
+            Lacking(leftOut, "mounts")
+        );
+
+    private static AdminVerdict Leases(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
+        Rows(
+            from one in mounts
+            from directory in one.Row.Directories
+            select AdminRecord
+                .Empty.Add("id", $"{one.Row.Mount:x16}")
+                .Add("user", f.Users.User(one.Row.Uid))
+                .Add("directory", $"cid:{directory}"),
+            [
+                .. Lacking(leftOut, "mounts"),
+                .. Lacking((ulong)mounts.Sum(one => (long)one.Row.Leases - one.Row.Directories.Length), "leases"),
+            ]
+        );
+
+    private static string[] Lacking(ulong count, string what) =>
+        count > 0 ? [$"error: {count} more {what} are not listed"] : [];
+}

@@ -1,0 +1,164 @@
+using System.Security.Cryptography;
+using Eos.Kernel;
+using static Eos.Api.LeaseProtocol;
+
+namespace Eos.Mounts;
+
+/// <summary>A mount as its node knows it. It belongs to one user: no other renews in its name.</summary>
+internal sealed class LeaseHolder(ulong mount, uint uid)
+{
+    public ulong Mount => mount;
+
+    public uint Uid => uid;
+
+    public string Host { get; set; } = "";
+
+    public string Place { get; set; } = "";
+
+    public Instant Heard { get; set; }
+
+    public string Eviction { get; set; } = "";
+
+    public ulong Epoch { get; set; } = LeaseBook.NewNumber();
+
+    public HashSet<ulong> Leases { get; } = [];
+
+    /// <summary>Leases that have ended, of which the mount has not been told.</summary>
+    public List<ulong> Recalled { get; } = [];
+
+    /// <summary>What a repetition of the last renewal is answered.</summary>
+    public (ulong Number, Terms Terms, Instant KnownAt) Last { get; set; } = (0, Terms.None, default);
+}
+
+/// <summary>
+/// The mounts of one node and their leases. Nothing of it is stored: whenever a change may have been missed, a mount
+/// gets a new epoch, and so loses all its leases.
+/// </summary>
+internal sealed class LeaseBook
+{
+    public const int MostMounts = 10_000,
+        MostOfMount = 65_536,
+        MostLeases = 500_000,
+        MostRemembered = 65_536;
+
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<(ulong Mount, uint Uid), LeaseHolder> _mounts = [];
+    private readonly Dictionary<ulong, HashSet<LeaseHolder>> _holders = [];
+
+    /// <summary>The position of the last change of each directory, if that lies above <see cref="_floor"/>.</summary>
+    private readonly Dictionary<ulong, ulong> _changed = [];
+
+    private ulong _floor;
+    private ulong _position;
+    private int _leases;
+
+    public IReadOnlyCollection<LeaseHolder> Mounts => _mounts.Values;
+
+    /// <summary>Random, and not 0.</summary>
+    public static ulong NewNumber() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) | 1;
+
+    /// <param name="knownAt">All changes up to then are counted; null: some node has not told of its changes.</param>
+    public Terms Renew(Renewal renewal, uint uid, string host, Instant now, Instant? knownAt)
+    {
+        if (!_mounts.TryGetValue((renewal.Mount, uid), out var holder))
+        {
+            if (_mounts.Count >= MostMounts)
+                return Terms.None;
+            _mounts[(renewal.Mount, uid)] = holder = new LeaseHolder(renewal.Mount, uid);
+        }
+
+        (holder.Host, holder.Place, holder.Heard) = (host, renewal.Place, now);
+        if (knownAt is not { } known)
+            return Terms.None with { Eviction = holder.Eviction };
+
+        if (renewal.Number != holder.Last.Number || holder.Last.Terms.Epoch != holder.Epoch)
+            holder.Last = (renewal.Number, Apply(holder, renewal), known);
+        return holder.Last.Terms with { Lag = now - holder.Last.KnownAt, Eviction = holder.Eviction };
+    }
+
+    public void NoteChange(ulong directory)
+    {
+        if (_changed.Count >= MostRemembered)
+        {
+            _changed.Clear();
+            _floor = _position;
+        }
+
+        _changed[directory] = ++_position;
+        foreach (var holder in _holders.GetValueOrDefault(directory)?.ToList() ?? [])
+        {
+            End(holder, directory);
+            holder.Recalled.Add(directory);
+        }
+    }
+
+    public void DropAll()
+    {
+        foreach (var holder in _mounts.Values)
+            Drop(holder);
+    }
+
+    public void Drop(LeaseHolder holder)
+    {
+        foreach (var directory in holder.Leases.ToList())
+            End(holder, directory);
+        holder.Recalled.Clear();
+        holder.Epoch = NewNumber();
+    }
+
+    public void ForgetSilent(Instant now)
+    {
+        foreach (var holder in _mounts.Values.Where(one => now - one.Heard > Silence).ToList())
+        {
+            Drop(holder);
+            _mounts.Remove((holder.Mount, holder.Uid));
+        }
+    }
+
+    private Terms Apply(LeaseHolder holder, Renewal renewal)
+    {
+        var isInStep = renewal.Epoch == holder.Epoch && renewal.Number == holder.Last.Number + 1;
+        if (isInStep)
+        {
+            foreach (var directory in renewal.GivenUp)
+                End(holder, directory);
+            foreach (var lease in renewal.Taken)
+                Take(holder, lease);
+        }
+
+        if (!isInStep || holder.Recalled.Count > MostInMessage)
+            Drop(holder);
+        var terms = new Terms(holder.Epoch, _position, TimeSpan.Zero, [.. holder.Recalled]);
+        holder.Recalled.Clear();
+        return terms;
+    }
+
+    private void Take(LeaseHolder holder, Lease lease)
+    {
+        var hasRoom = _leases < MostLeases && holder.Leases.Count < MostOfMount;
+        if (!hasRoom || _changed.GetValueOrDefault(lease.Directory, _floor) > lease.Since)
+        {
+            End(holder, lease.Directory);
+            holder.Recalled.Add(lease.Directory);
+        }
+        else if (holder.Leases.Add(lease.Directory))
+        {
+            _holders.TryAdd(lease.Directory, []);
+            _holders[lease.Directory].Add(holder);
+            _leases++;
+        }
+    }
+
+    private void End(LeaseHolder holder, ulong directory)
+    {
+        if (!holder.Leases.Remove(directory))
+            return;
+
+        _leases--;
+        var others = _holders[directory];
+        others.Remove(holder);
+        if (others.Count == 0)
+            _holders.Remove(directory);
+    }
+}

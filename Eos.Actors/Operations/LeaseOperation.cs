@@ -1,0 +1,31 @@
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Mounts;
+using static Eos.Api.LeaseProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Renews leases. They need no right: their holder learns only that something has changed.</summary>
+internal sealed class LeaseOperation(Renew request, VirtualIdentity who, OperationFacts facts)
+    : Operation(request.Head, who, facts)
+{
+    private const int LongestPlace = 256;
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var renewal = request.Renewal;
+        if (renewal.Taken.Length > MostInMessage || renewal.GivenUp.Length > MostInMessage)
+            return Refuse(Errno.TooBig, $"a renewal names at most {MostInMessage} leases");
+
+        var place = string.Concat(renewal.Place.EnumerateRunes().Take(LongestPlace));
+        var grant = new KeeperProtocol.Grant(renewal with { Place = place }, Who.Uid, Who.Host);
+        var replies = await Context.AskNodesAsync(
+            KeeperProtocol.Name,
+            grant,
+            Facts.Settings.NodePatience,
+            onlyHere: true
+        );
+        return new Renewed(Op, replies is [KeeperProtocol.Granted granted] ? granted.Terms : Terms.None);
+    }
+}

@@ -1,0 +1,55 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Namespace;
+using Eos.Scheduling;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>`statfs`: the quota of whoever would own a new file in a directory.</summary>
+internal sealed class RoomOperation(AskRoom request, VirtualIdentity who, OperationFacts facts)
+    : Operation(request.Head, who, facts)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        var (path, refused) = await ParseAsync(request.Path);
+        if (refused is not null)
+            return refused;
+        var (directory, missing) = await KnowAsync(path);
+        if (missing is not null)
+            return missing;
+        var (choice, bad) = LayoutPolicy.FindSpace(Facts.QuestionOf(directory.Record.Attributes));
+        if (bad is not null)
+            return Refuse(bad, path);
+
+        var unlimited = new Room(Op, null, null);
+        if (Who.Uid == 0 || directory.DeepestQuotaNode is not { } node)
+            return unlimited;
+        if (
+            !Facts.View().Configuration.IsOn(choice.Space, "quota")
+            || await AskAsync(new QuotaProtocol.ReadQuota(node, Facts.NewOp())) is not QuotaProtocol.QuotaRead read
+        )
+            return unlimited;
+
+        var limits = QuotaRules
+            .SubjectsOf(read.Book, OwnershipRules.OwnerOfNew(Caller, directory.Record))
+            .ConvertAll(subject => (Limit: read.Book.Limits[subject], Used: read.Book.UsageOf(subject, read.Usage)));
+        if (limits.Count == 0)
+            return new Room(Op, new Allowance(0, 0), new Allowance(0, 0));
+
+        var volume = Tightest(limits.Select(one => (one.Limit.Volume, one.Used.Physical + one.Used.BookedBytes)));
+        var layout = choice.Layout;
+        return new Room(
+            Op,
+            volume is null ? null : new Allowance(layout.LogicalOf(volume.Most), layout.LogicalOf(volume.Left)),
+            Tightest(limits.Select(one => (one.Limit.Inodes, one.Used.Files + one.Used.BookedFiles)))
+        );
+    }
+
+    private static Allowance? Tightest(IEnumerable<(ulong Most, ulong Used)> limits) =>
+        limits
+            .Where(limit => limit.Most > 0)
+            .Select(limit => new Allowance(limit.Most, limit.Most - Math.Min(limit.Most, limit.Used)))
+            .MinBy(allowance => allowance.Left);
+}

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`fusex`: the mounts of the instance, their leases and locks.</summary>
+internal static class FusexCommand
+{
+    private const string Locks = "sys.eos.locks";
+
+    public static Command Build(Session session)
+    {
+        var reason = new Argument<string?>("reason")
+        {
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = "Is written to the log of its machine.",
+        };
+        return new Command("fusex", "The mounts of the instance (root only).")
+        {
+            Reports.Verb(session, "fusex", "ls", "List the mounts.", [Id(ArgumentArity.ZeroOrOne)]),
+            Reports.Verb(
+                session,
+                "fusex",
+                "caps",
+                "List the directories that mounts have leases on.",
+                [Id(ArgumentArity.ZeroOrOne)]
+            ),
+            Reports.Verb(session, "fusex", "dropcaps", "End the leases of a mount.", [Id(ArgumentArity.ExactlyOne)]),
+            Reports.Verb(
+                session,
+                "fusex",
+                "evict",
+                "Have a mount store its changes and unmount.",
+                [Id(ArgumentArity.ExactlyOne), reason]
+            ),
+            DropLocks(session),
+        };
+    }
+
+    private static Argument<string?> Id(ArgumentArity arity) =>
+        new("id") { Arity = arity, Description = "A mount, as 'fusex ls' names it." };
+
+    private static Command DropLocks(Session session)
+    {
+        var file = new Argument<string>("file") { Description = "Its path, or fid:NUMBER." };
+        var command = new Command("droplocks", "End the locks that mounts have on a file.") { file };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var path = session.Path(parsed.GetRequiredValue(file));
+                try
+                {
+                    await session.Client.RemoveAttributeAsync(path, Locks, cancel);
+                }
+                catch (EosException none) when (none.Why == Errno.NoData)
+                {
+                    throw new EosException(Errno.NoData, $"{path}: no mount has a lock on it");
+                }
+
+                session.Out.WriteLine($"success: dropped the locks on {path}");
+                return 0;
+            }
+        );
+        return command;
+    }
+}

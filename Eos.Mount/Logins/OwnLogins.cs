@@ -1,0 +1,78 @@
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>Clients for processes that log in by themselves. They never use the connection of the mount.</summary>
+internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? timeout)
+{
+    private const int MostOfUser = 256;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10),
+        Unused = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<ProcessLogin, Session> _sessions = [];
+
+    public EosClient Nobody => field ??= Connect(_ => null);
+
+    /// <returns>Null: the process has nothing to log in with.</returns>
+    public async Task<EosClient?> FindAsync(uint pid, uint uid)
+    {
+        var reading = Task.Run(() => ProcessLogin.Read(pid, uid));
+        try
+        {
+            return await reading.WaitAsync(Patience) is var (login, cache) ? ClientOf(login, cache) : null;
+        }
+        catch (TimeoutException)
+        {
+            throw new EosException(Errno.AccessDenied, $"the credentials of process {pid} can't be read");
+        }
+    }
+
+    /// <summary>Closes the connections that neither a request nor an open file has used for a while.</summary>
+    public async Task CloseUnusedAsync()
+    {
+        var now = BootClock.Instance.Now;
+        foreach (var (login, session) in _sessions.Where(one => now - one.Value.Used > Unused).ToList())
+        {
+            session.Kept = null;
+            if (!session.Client.TryGetTarget(out _) && _sessions.Remove(login) && session.Connection is { } own)
+                await own.DisposeAsync();
+        }
+    }
+
+    private EosClient Connect(Func<string, byte[]?> tickets) =>
+        new(HttpLink.WithTickets(nodes, tickets), Claim.Nobody with { App = app }, timeout);
+
+    private EosClient ClientOf(ProcessLogin login, byte[] cache)
+    {
+        if (!_sessions.TryGetValue(login, out var session))
+        {
+            if (_sessions.Keys.Count(other => other.Uid == login.Uid) >= MostOfUser)
+                throw new EosException(Errno.AccessDenied, $"uid {login.Uid} has {MostOfUser} logins already");
+            var connection = cache.Length > 0 ? Connect(host => Gssapi.TicketFor(host, cache)) : null;
+            _sessions[login] = session = new Session(connection);
+        }
+
+        if (!session.Client.TryGetTarget(out var client))
+        {
+            var claim = Claim.Nobody with { App = app, Token = login.Token, Key = login.Key };
+            session.Client.SetTarget(client = (session.Connection ?? Nobody).As(claim));
+        }
+
+        (session.Kept, session.Used) = (client, BootClock.Instance.Now);
+        return client;
+    }
+
+    /// <param name="Connection">Null: that of nobody is used.</param>
+    private sealed record Session(EosClient? Connection)
+    {
+        /// <summary>Lives as long as it is kept, or something that was opened by it.</summary>
+        public WeakReference<EosClient> Client { get; } = new(null!);
+
+        public EosClient? Kept { get; set; }
+
+        public Instant Used { get; set; }
+    }
+}

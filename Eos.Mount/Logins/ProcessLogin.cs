@@ -1,0 +1,67 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Eos.Mount;
+
+/// <summary>What a process has to log in with. Empty: it has no such thing.</summary>
+/// <param name="CacheSum">Tells the contents of ticket caches apart.</param>
+internal sealed record ProcessLogin(uint Uid, string Token, string Key, string CacheSum)
+{
+    private const int LargestCache = 1 << 20;
+
+    /// <summary>Reads its environment of the start, and its ticket cache of now. That may block.</summary>
+    /// <returns>Null: it has nothing.</returns>
+    public static (ProcessLogin Login, byte[] Cache)? Read(uint pid, uint uid)
+    {
+        var variables = EnvironmentOf(pid);
+        if (Find("EOSAUTHZ") is { } token)
+            return (new ProcessLogin(uid, token, "", ""), []);
+        if (Find("XrdSecsssENDORSEMENT") is { } key)
+            return (new ProcessLogin(uid, "", key, ""), []);
+
+        var name = Find("KRB5CCNAME") ?? $"/tmp/krb5cc_{uid}";
+        var path = name.StartsWith("FILE:", StringComparison.Ordinal) ? name["FILE:".Length..] : name;
+        return path.StartsWith('/') && Gssapi.IsInstalled && ReadOwn($"/proc/{pid}/root{path}", uid) is { } cache
+            ? (new ProcessLogin(uid, "", "", Convert.ToHexString(SHA256.HashData(cache))), cache)
+            : null;
+
+        string? Find(string variable) =>
+            Array
+                .Find(variables, one => one.StartsWith($"{variable}=", StringComparison.Ordinal))
+                ?[(variable.Length + 1)..]
+                is { Length: > 0 } value
+                ? value
+                : null;
+    }
+
+    private static string[] EnvironmentOf(uint pid)
+    {
+        try
+        {
+            return Encoding.UTF8.GetString(File.ReadAllBytes($"/proc/{pid}/environ")).Split('\0');
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return []; // it has ended, or this process can't see it
+        }
+    }
+
+    /// <summary>The mount may read more than its caller: so only a plain file of the caller counts.</summary>
+    private static byte[]? ReadOwn(string path, uint uid)
+    {
+        using var place = Libc.Pin(path);
+        if (place.IsInvalid || Libc.OwnerOfPlainFile(place) != uid)
+            return null;
+
+        try
+        {
+            using var file = File.OpenHandle($"/proc/self/fd/{place.DangerousGetHandle()}", share: FileShare.ReadWrite);
+            var bytes = new byte[Math.Min(RandomAccess.GetLength(file), LargestCache)];
+            return RandomAccess.Read(file, bytes, 0) is > 0 and var length ? bytes[..length] : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
