@@ -192,12 +192,17 @@ public sealed class HttpDoors : IAsyncDisposable
                 null => HttpFailure.AnswerForPeopleAsync(http, Errno.Invalid, RequestPath.Rule),
                 "/health" => HealthPage.AnswerAsync(http, health()),
                 "/metrics" => _metrics.AnswerAsync(http),
-                SocketFrames.HttpPath => users.RunAsync(http),
                 "/join" when Join is { } join => join(http),
                 var path when console is not null && NamespaceCall.IsWithin(path, ConsoleDoor.Path) => console.RunAsync(
                     http,
                     path
                 ),
+                _ when OtherSites.ActForUser(http) => HttpFailure.AnswerForPeopleAsync(
+                    http,
+                    Errno.AccessDenied,
+                    "a page of another site needs a token to change something here"
+                ),
+                SocketFrames.HttpPath => users.RunAsync(http),
                 var path when TapeDoor.Serves(path) => tape.RunAsync(http, path),
                 var path when NamespaceCall.IsWithin(path, "/eos") => door.RunAsync(http, path, ports.IsDav(http)),
                 "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => door.RunAsync(

@@ -81,7 +81,8 @@ internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
     private async Task CallAsync(HttpContext http, string name)
     {
         var route = RouteOf(http, name);
-        RefuseOtherSites(http.Request);
+        if (OtherSites.Sent(http.Request))
+            throw new EosException(Errno.AccessDenied, "pages of other sites may not call the console");
         var values = route.Method == ConsoleRoutes.Post ? await ReadBodyAsync(http.Request) : ReadQuery(http.Request);
         route.Check(values);
 
@@ -102,21 +103,6 @@ internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
         var methods = string.Join(", ", routes.Select(route => route.Method));
         http.Response.Headers.Allow = methods;
         throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, $"{name} takes {methods}");
-    }
-
-    /// <summary>
-    /// Browsers send cookies, certificates and tickets for any page. They also say whose page it is; programs do not.
-    /// </summary>
-    private static void RefuseOtherSites(HttpRequest request)
-    {
-        var site = request.Headers["Sec-Fetch-Site"].ToString();
-        var origin = request.Headers.Origin.ToString();
-        var isOwn =
-            site.Length > 0
-                ? site is "same-origin" or "none"
-                : origin.Length == 0 || origin == $"{request.Scheme}://{request.Host}";
-        if (!isOwn)
-            throw new EosException(Errno.AccessDenied, "pages of other sites may not call the console");
     }
 
     private static Dictionary<string, string> ReadQuery(HttpRequest request) =>

@@ -269,7 +269,21 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
             $"{origin}/console/api/files/mkdir",
             """{"path":"/eos/dev/forged"}"""
         );
+        (await eos.Nodes[0].CliAsync("mkdir", "-p", "/eos/dev/open")).MustBe(Errno.None, "");
+        (await eos.Nodes[0].CliAsync("chmod", "777", "/eos/dev/open")).MustBe(Errno.None, "");
+        var socket = await tab.Page.EvaluateFunctionAsync<string>(
+            """
+            async (origin) => {
+              await fetch(`${origin}/eos/dev/open/forged`, { method: 'POST', mode: 'no-cors', body: 'x' });
+              const socket = new WebSocket(`${origin.replace('http', 'ws')}/client`);
+              return new Promise((end) => { socket.onopen = socket.onerror = (event) => end(event.type); });
+            }
+            """,
+            origin
+        );
+        Assert.Equal("error", socket);
         (await eos.Nodes[0].CliAsync("ls", "/eos/dev/forged")).MustBe(Errno.NoEntry, "forged");
+        (await eos.Nodes[0].CliAsync("ls", "/eos/dev/open/forged")).MustBe(Errno.NoEntry, "forged");
     }
 
     private static string Files(string path) => $"files?path={Uri.EscapeDataString(path)}";

@@ -1,0 +1,31 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// Browsers send cookies, certificates and tickets for any page. They also say whose page it is; programs do not.
+/// </summary>
+internal static class OtherSites
+{
+    public static bool Sent(HttpRequest request)
+    {
+        var site = request.Headers["Sec-Fetch-Site"].ToString();
+        var origin = request.Headers.Origin.ToString();
+        return site.Length > 0
+            ? site is not ("same-origin" or "none")
+            : origin.Length > 0 && origin != $"{request.Scheme}://{request.Host}";
+    }
+
+    /// <summary>
+    /// Any page can send a POST and open a WebSocket without asking first. That is harmless with a token of its own.
+    /// </summary>
+    public static bool ActForUser(HttpContext http)
+    {
+        var isPost = HttpMethods.IsPost(http.Request.Method);
+        if (!(isPost || http.WebSockets.IsWebSocketRequest) || !Sent(http.Request))
+            return false;
+        var hasOwnProof =
+            HttpCaller.Read(http).Token.Length > 0 || http.Request.Headers.ContainsKey(HttpCaller.FrontEndHeader);
+        return !(isPost && hasOwnProof);
+    }
+}
