@@ -50,21 +50,8 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         );
         string[] words = ["server", "-filer", "-ip=127.0.0.1", "-master.telemetry=false", $"-dir={Data}", .. roles];
         _processes.Push(ServerProcess.Start("weed", Data, "server.log", words));
-        await ServerProcess.UntilAsync(
-            async () =>
-                (
-                    await ServerProcess.RunAsync(
-                        "curl",
-                        "-s",
-                        "--noproxy",
-                        "*",
-                        "-F",
-                        "f=1;filename=first",
-                        $"http://127.0.0.1:{ports[4]}/"
-                    )
-                ).Contains("\"size\"", StringComparison.Ordinal),
-            name
-        );
+        await AnswersAsync("fid", $"http://127.0.0.1:{ports[0]}/dir/assign");
+        await AnswersAsync("size", "-F", "f=1;filename=first", $"http://127.0.0.1:{ports[4]}/");
         await MountAsync(
             "weed",
             "mount",
@@ -96,6 +83,16 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         foreach (var process in _processes)
             await process.DisposeAsync();
     }
+
+    private Task AnswersAsync(string field, params string[] words) =>
+        ServerProcess.UntilAsync(
+            async () =>
+                (await ServerProcess.RunAsync("curl", ["-s", "--noproxy", "*", .. words])).Contains(
+                    $"\"{field}\"",
+                    StringComparison.Ordinal
+                ),
+            name
+        );
 
     private Task MountAsync(string program, params string[] words)
     {
