@@ -1,3 +1,5 @@
+using Eos.Fst;
+using Eos.Gateway;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -41,12 +43,36 @@ internal static class ConsoleVerbs
         if (facts.SigningKeys() is not { } keys)
             return Refuse(Errno.NotSupported, "this instance has no keys to sign a link with");
 
+        if (IsInRoleOfUser(f, facts, keys))
+            return Refuse(Errno.NotPermitted, "a session outlasts the right to a role: only root makes a link in one");
+
         var ends = SessionOf(f)?.Ends ?? f.Now.Seconds + ConsoleSession.LifeSeconds;
         var expires = Math.Min(ends, f.Now.Seconds + ConsoleLink.LifeSeconds);
         var op = facts.NewOp();
-        var link = new ConsoleLink($"{op.Client:n}{op.Number:x}", f.Who.Uid, f.Who.Gid, expires, ends);
+        var family = FamilyOf(ConsoleSession.IdOf(f.Request.Head.Claim.Login));
+        var id = $"{(family.Length > 0 ? family + "-" : "")}{op.Client:n}{op.Number:x}";
+        var link = new ConsoleLink(id, f.Who.Uid, f.Who.Gid, expires, ends);
         return Rows([AdminRecord.Empty.Add("code", link.Sign(keys.Current)), .. NodesOf(facts)]);
     }
+
+    private static bool IsInRoleOfUser(AdminFacts f, OperationFacts facts, CapabilityKeys keys)
+    {
+        var claim = f.Request.Head.Claim;
+        if (claim is { RoleUid: null, RoleGid: null })
+            return false;
+        var own = claim with { RoleUid = null, RoleGid = null };
+        var (real, refusal) = ClaimRules.Identify(
+            own,
+            VidBook.Parse(f.Instance.Section(VidBook.Section)),
+            f.Users,
+            keys,
+            facts
+        );
+        return refusal is not null || (!real.IsRoot && (real.Uid, real.Gid) != (f.Who.Uid, f.Who.Gid));
+    }
+
+    /// <summary>The first of the sessions that have led to this one. They end together.</summary>
+    private static string FamilyOf(string id) => id.Split('-')[0];
 
     /// <summary>Options: `code`, the `digest` of the session's secret, and the browser's `host`.</summary>
     private static AdminVerdict LogIn(AdminFacts f, OperationFacts facts)
@@ -64,7 +90,7 @@ internal static class ConsoleVerbs
     /// <summary>Also removes the rows of sessions that are over.</summary>
     private static Revision Begin(InstanceState instance, string id, ConsoleSession session, Instant now)
     {
-        if (instance[ConsoleSession.Section, id] is not null)
+        if (RowsOf(instance).Any(row => row.Id == id || (row.Session.IsLoggedOut && FamilyOf(row.Id) == FamilyOf(id))))
             return Revision.Refuse(Errno.KeyExpired, UsedLink);
 
         // nodes whose clocks are behind still take the link of a session that has just ended
@@ -80,7 +106,7 @@ internal static class ConsoleVerbs
             );
     }
 
-    /// <summary>Ends the session that asks; from elsewhere all of the caller, or with `all` of everybody.</summary>
+    /// <summary>Ends the family that asks; from elsewhere all of the caller, or with `all` of everybody.</summary>
     private static AdminVerdict LogOut(AdminFacts f)
     {
         if (AgainstCaller(f) is { } refusal)
@@ -88,12 +114,14 @@ internal static class ConsoleVerbs
         if (f.Has("all") && !f.Who.IsRoot)
             return Refuse(Errno.NotPermitted, "only root ends the logins of others");
 
-        var own = ConsoleSession.IdOf(f.Request.Head.Claim.Login);
+        var own = FamilyOf(ConsoleSession.IdOf(f.Request.Head.Claim.Login));
         return Change(
             now =>
                 RowsOf(now)
                     .Where(row => !row.Session.IsLoggedOut)
-                    .Where(row => f.Has("all") || (own.Length > 0 ? row.Id == own : row.Session.Uid == f.Who.Uid))
+                    .Where(row =>
+                        f.Has("all") || (own.Length > 0 ? FamilyOf(row.Id) == own : row.Session.Uid == f.Who.Uid)
+                    )
                     .Aggregate(Revision.None, (revision, row) =>
                         revision.And(ConsoleSession.Section, row.Id, row.Session.LogOut(f.Now).Write())
                     ),

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Eos.Kernel;
@@ -8,6 +9,11 @@ namespace Eos.Host.Http;
 /// <summary>Counts and traces requests: how many, how long, how they ended, how many run now.</summary>
 internal sealed class HttpMeter : IDisposable
 {
+    private static readonly FrozenSet<string> Methods =
+        "GET HEAD PUT POST PATCH DELETE OPTIONS MKCOL PROPFIND PROPPATCH COPY MOVE LOCK UNLOCK"
+            .Split(' ')
+            .ToFrozenSet();
+
     private readonly Meter _meter = new("Eos.Http");
     private readonly Counter<long> _requests;
     private readonly Histogram<double> _seconds;
@@ -44,15 +50,18 @@ internal sealed class HttpMeter : IDisposable
     {
         var parent = request.Query[Traces.ParentKey].FirstOrDefault() ?? request.Headers.TraceParent.FirstOrDefault();
         return Traces
-            .BeginRequest($"{port} {request.Method}", parent)
-            ?.SetTag("http.request.method", request.Method)
+            .BeginRequest($"{port} {MethodOf(request)}", parent)
+            ?.SetTag("http.request.method", MethodOf(request))
             .SetTag("url.path", request.Path.Value);
     }
+
+    /// <summary>Each method is a series for ever, and a client can make up any number.</summary>
+    private static string MethodOf(HttpRequest request) => Methods.Contains(request.Method) ? request.Method : "_OTHER";
 
     private void End(string port, HttpContext http, long began)
     {
         var portTag = new KeyValuePair<string, object?>("port", port);
-        var methodTag = new KeyValuePair<string, object?>("method", http.Request.Method);
+        var methodTag = new KeyValuePair<string, object?>("method", MethodOf(http.Request));
         _active.Add(-1, portTag);
         _requests.Add(1, portTag, methodTag, new KeyValuePair<string, object?>("status", http.Response.StatusCode));
         _seconds.Record(Stopwatch.GetElapsedTime(began).TotalSeconds, portTag, methodTag);

@@ -1,3 +1,4 @@
+using Eos.Gateway;
 using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
@@ -25,7 +26,8 @@ internal static class OtherSites
         if (!(isPost || http.WebSockets.IsWebSocketRequest) || !Sent(http.Request))
             return false;
         var hasOwnProof =
-            HttpCaller.Read(http).Token.Length > 0 || http.Request.Headers.ContainsKey(HttpCaller.FrontEndHeader);
+            ClaimRules.BareToken(HttpCaller.Read(http).Token).Length > 0
+            || http.Request.Headers.ContainsKey(HttpCaller.FrontEndHeader);
         return !(isPost && hasOwnProof);
     }
 }

@@ -20,6 +20,8 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
         await Ann.PutAsync(B, "public", "open", request => request.CannedACL = S3CannedACL.PublicRead);
 
         Assert.Equal("open", await nobody.ReadAsync(B, "public"));
+        using var page = await Http.GetAsync($"http://{Node.Status.S3}/{B}/public");
+        Assert.StartsWith("sandbox ", page.Headers.GetValues("Content-Security-Policy").Single());
         await RefusedAsync("AccessDenied", bob.KeysAsync(B));
         await RefusedAsync("AccessDenied", bob.PutAsync(B, "new", ""));
         await RefusedAsync(

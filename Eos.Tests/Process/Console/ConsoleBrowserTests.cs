@@ -274,7 +274,8 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         var socket = await tab.Page.EvaluateFunctionAsync<string>(
             """
             async (origin) => {
-              await fetch(`${origin}/eos/dev/open/forged`, { method: 'POST', mode: 'no-cors', body: 'x' });
+              for (const query of ['', '?authz=Bearer%20'])
+                await fetch(`${origin}/eos/dev/open/forged${query}`, { method: 'POST', mode: 'no-cors', body: 'x' });
               const socket = new WebSocket(`${origin.replace('http', 'ws')}/client`);
               return new Promise((end) => { socket.onopen = socket.onerror = (event) => end(event.type); });
             }
@@ -284,6 +285,22 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         Assert.Equal("error", socket);
         (await eos.Nodes[0].CliAsync("ls", "/eos/dev/forged")).MustBe(Errno.NoEntry, "forged");
         (await eos.Nodes[0].CliAsync("ls", "/eos/dev/open/forged")).MustBe(Errno.NoEntry, "forged");
+    }
+
+    [ChromiumFact]
+    public async Task The_link_of_another_user_replaces_a_login_only_after_a_question()
+    {
+        await using var tab = await eos.LogInAsync();
+
+        await tab.Page.GoToAsync(await eos.LinkAsync(ConsoleInstance.User));
+
+        var question = await tab.Page.WaitForSelectorAsync("dialog[open] .caution");
+        Assert.StartsWith("You are root.", await question.EvaluateFunctionAsync<string>("p => p.textContent"));
+        await tab.Page.ClickAsync("dialog[open] .danger");
+        await tab.Page.WaitForFunctionAsync(
+            "user => document.querySelector('header').textContent.includes(user)",
+            ConsoleInstance.User
+        );
     }
 
     private static string Files(string path) => $"files?path={Uri.EscapeDataString(path)}";

@@ -33,6 +33,16 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     }
 
     [Fact]
+    public async Task A_method_that_a_client_makes_up_is_no_label()
+    {
+        using var request = new HttpRequestMessage(new HttpMethod("MADEUP"), $"{eos.Origin()}/eos/dev");
+        using var answer = await _http.SendAsync(request);
+
+        var page = await Eventually.Is(() => MetricsAsync(), text => text.Contains("\"_OTHER\""), "it is counted");
+        Assert.DoesNotContain("MADEUP", page);
+    }
+
+    [Fact]
     public async Task Alerts_and_dashboard_use_metrics_that_exist()
     {
         await eos.StoreAsync("/eos/dev/alerted");

@@ -48,6 +48,32 @@ public sealed class ConsoleLoginTests
     }
 
     [Fact]
+    public void A_logout_ends_the_sessions_and_links_that_have_come_of_the_same_login()
+    {
+        var (first, other) = (LoginBy(CodeFor(_world.As(Owner))), LoginBy(CodeFor(_world.As(Owner))));
+        var second = LoginBy(CodeFor(With(first)));
+        var spare = CodeFor(With(first));
+
+        Assert.IsType<Report>(Ask(With(second), "logout"));
+
+        Assert.Equal((null, null, Owner), (UidOf(first), UidOf(second), UidOf(other)));
+        Assert.Equal(Errno.KeyExpired, Why(LogIn(spare)));
+    }
+
+    [Fact]
+    public void Only_root_makes_a_link_in_a_role()
+    {
+        Assert.Equal(Errno.NotPermitted, Why(Ask(InRole(Sudoer, 0), "link")));
+        Assert.Equal(Owner, UidOf(LoginBy(CodeFor(InRole(0, Owner)))));
+
+        Head InRole(uint user, uint role)
+        {
+            var head = _world.As(user);
+            return head with { Claim = head.Claim with { RoleUid = role, RoleGid = role } };
+        }
+    }
+
+    [Fact]
     public void Rows_of_ended_sessions_go_and_a_user_has_a_hundred_at_most()
     {
         for (var i = 0; i < 100; i++)

@@ -50,7 +50,8 @@ export function commandOf(route, values = {}) {
         .join(" ");
 }
 
-export const quote = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+/** Backslashes stand outside of the quotes, because fish reads them inside too. */
+export const quote = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/['\\]/g, "'\\$&'")}'`);
 
 async function send(url, options) {
     let response, body;

@@ -1,6 +1,6 @@
 // Chooses the page by the address, and watches the login and the node.
 import { act, loadRoutes, may, read, session } from "./api.js";
-import { notify } from "./actions.js";
+import { confirm, notify } from "./actions.js";
 import { h, hashOf, link, name, quiet, update } from "./dom.js";
 import { closePanels } from "./panels.js";
 import { disks } from "./disks.js";
@@ -90,6 +90,7 @@ async function readSession() {
         }
         if (session.caller !== NOBODY) loginProblem ||= refusal.message;
         session.caller = NOBODY;
+        spare = { code: "", made: 0 };
     }
     return before !== JSON.stringify(session.caller);
 }
@@ -134,6 +135,17 @@ async function renewSpareLink() {
 async function followAddress() {
     const code = location.hash.match(/^#login=(.+)/)?.[1];
     if (!code) return show();
+    const uid = Number(code.split(".")[1]);
+    if (session.caller.uid === NOBODY.uid || Number(session.caller.uid) === uid) return redeem(code);
+    // anybody can send a link of his own, and would get what is then uploaded
+    history.replaceState(null, "", location.pathname);
+    show();
+    const warning = `You are ${session.caller.user}. This link logs you in as the user ${uid} instead.`;
+    confirm({ title: "Change the user", warning, run: () => redeem(code) });
+}
+
+async function redeem(code) {
+    spare = { code: "", made: 0 };
     const refusal = await act("session/login", { code }).then(
         () => null,
         (problem) => problem,

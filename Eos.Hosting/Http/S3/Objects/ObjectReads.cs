@@ -81,6 +81,9 @@ internal static class ObjectReads
                     ? throw S3Error.Request("only a signed request chooses headers")
                     : ObjectHeaders.Encode(request.Query($"response-{name}")!)
             );
+        // a page must not reach the console's cookie, which all ports of a host share; viewers of PDF need no sandbox
+        if (response.ContentType != "application/pdf")
+            response.Headers.ContentSecurityPolicy = "sandbox allow-scripts allow-forms allow-popups allow-downloads";
         var span = request.Has("partNumber") ? PartOf(call, found) : RangeOf(request, found);
         if (
             span is null
