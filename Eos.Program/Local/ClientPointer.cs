@@ -23,7 +23,8 @@ internal static class ClientPointer
                 sockets.Add(node.Of("socket"));
             runs = runs || node.Pid is not null;
         }
-        if (places.Count == 0 || (!runs && Path.Exists(GlobalOptions.UsualSocket)))
+        // the folder is there as soon as the service starts, and the client waits for its socket
+        if (places.Count == 0 || (!runs && Directory.Exists(GlobalOptions.UsualSocketFolder)))
             return null;
 
         Environment.SetEnvironmentVariable("EOS_MGM_URL", string.Join(',', places));
