@@ -25,7 +25,7 @@ groups:
           summary: "{{ $value }} files are short of copies"
           description: "Run eos service status repair."
       - alert: EosNoLeader
-        expr: max(eos_qdb_has_leader) == 0
+        expr: (max(eos_qdb_has_leader) or vector(0)) == 0 # a node that begins anew reports none
         for: 1m
         labels: { severity: critical }
         annotations:
