@@ -131,6 +131,8 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         {
             if (wanted.Handle is null && !node.IsRemoved)
                 await parts.Nodes.LocateAsync(node, client, Rights.Write);
+            else if (wanted.Handle is null)
+                files.RequireAlikeOpen(file, client, reads: false, writes: true);
             file.Truncate(wanted.Handle is { } handle ? files[handle].Client : client, size);
             if (wanted.Handle is null)
                 await file.CommitAsync();

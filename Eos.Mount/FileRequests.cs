@@ -142,10 +142,13 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     {
         var file = handle.File;
         var node = file.Node;
-        if (node.IsRemoved)
-            return file.Users > 1 && file.HasAllBytes ? true : throw NodeTable.Gone();
-
         var reads = !flags.HasFlag(OpenFlags.WriteOnly);
+        if (node.IsRemoved)
+        {
+            files.RequireAlikeOpen(file, handle.Client, reads, handle.Writes, handle);
+            return file.Users > 1 && file.HasAllBytes ? true : throw NodeTable.Gone();
+        }
+
         var needs = (reads ? Rights.Read : Rights.None) | (handle.Writes ? Rights.Write : Rights.None);
 
         // after ESTALE the kernel looks the name up again, but only once

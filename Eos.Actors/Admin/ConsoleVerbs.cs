@@ -1,5 +1,3 @@
-using Eos.Fst;
-using Eos.Gateway;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -43,7 +41,7 @@ internal static class ConsoleVerbs
         if (facts.SigningKeys() is not { } keys)
             return Refuse(Errno.NotSupported, "this instance has no keys to sign a link with");
 
-        if (IsInRoleOfUser(f, facts, keys))
+        if (f.Who.IsRoleOfUser)
             return Refuse(Errno.NotPermitted, "a session outlasts the right to a role: only root makes a link in one");
 
         var ends = SessionOf(f)?.Ends ?? f.Now.Seconds + ConsoleSession.LifeSeconds;
@@ -53,22 +51,6 @@ internal static class ConsoleVerbs
         var id = $"{(family.Length > 0 ? family + "-" : "")}{op.Client:n}{op.Number:x}";
         var link = new ConsoleLink(id, f.Who.Uid, f.Who.Gid, expires, ends);
         return Rows([AdminRecord.Empty.Add("code", link.Sign(keys.Current)), .. NodesOf(facts)]);
-    }
-
-    private static bool IsInRoleOfUser(AdminFacts f, OperationFacts facts, CapabilityKeys keys)
-    {
-        var claim = f.Request.Head.Claim;
-        if (claim is { RoleUid: null, RoleGid: null })
-            return false;
-        var own = claim with { RoleUid = null, RoleGid = null };
-        var (real, refusal) = ClaimRules.Identify(
-            own,
-            VidBook.Parse(f.Instance.Section(VidBook.Section)),
-            f.Users,
-            keys,
-            facts
-        );
-        return refusal is not null || (!real.IsRoot && (real.Uid, real.Gid) != (f.Who.Uid, f.Who.Gid));
     }
 
     /// <summary>The first of the sessions that have led to this one. They end together.</summary>

@@ -200,6 +200,7 @@ public static class Mapping
             role with
             {
                 Caller = role.Caller with { IsSudoer = who.Caller.Token is null && IsSudoer(role, book) },
+                IsRoleOfUser = who.Uid != 0,
             },
             null
         );

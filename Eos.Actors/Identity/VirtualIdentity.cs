@@ -65,6 +65,9 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     /// <summary>What a macaroon or the token of an issuer leaves of the user's rights; null: all.</summary>
     internal Scopes? Scopes { get; init; }
 
+    /// <summary>Somebody else, who is not root, acts in this role.</summary>
+    internal bool IsRoleOfUser { get; init; }
+
     public uint Uid => Caller.Uid;
     public uint Gid => Caller.Gid;
     public string App => Caller.App;

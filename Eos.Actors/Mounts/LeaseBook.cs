@@ -28,6 +28,15 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 
     /// <summary>What a repetition of the last renewal is answered.</summary>
     public (ulong Number, Terms Terms, Instant KnownAt) Last { get; set; } = (0, Terms.None, default);
+
+    /// <summary>Also gives back the room of leases that have ended, which no limit counts.</summary>
+    public void ForgetRecalled()
+    {
+        Recalled.Clear();
+        Recalled.TrimExcess();
+        if (Leases.Count < Leases.Capacity / 4)
+            Leases.TrimExcess();
+    }
 }
 
 /// <summary>
@@ -103,7 +112,7 @@ internal sealed class LeaseBook
     {
         foreach (var directory in holder.Leases.ToList())
             End(holder, directory);
-        holder.Recalled.Clear();
+        holder.ForgetRecalled();
         holder.Epoch = NewNumber();
     }
 
@@ -130,7 +139,7 @@ internal sealed class LeaseBook
         if (!isInStep || holder.Recalled.Count > MostInMessage)
             Drop(holder);
         var terms = new Terms(holder.Epoch, _position, TimeSpan.Zero, [.. holder.Recalled]);
-        holder.Recalled.Clear();
+        holder.ForgetRecalled();
         return terms;
     }
 

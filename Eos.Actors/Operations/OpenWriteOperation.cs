@@ -89,7 +89,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         );
         if (exceeded is not null)
             return Refuse(exceeded, path);
-        left = await AskLeftOfOwnerAsync(directory, choice.Space, path.Name) ?? left;
+        left = await AskLeftOfOwnerAsync(directory, choice.Space, path.Name, versions > 0) ?? left;
 
         var plan = await PlanAsync(choice, chosen, options, versions) with
         {
@@ -193,13 +193,17 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     }
 
     /// <summary>What a file's owner may have in its place, in bytes on disks, if another user continues it.</summary>
-    private async Task<ulong?> AskLeftOfOwnerAsync(KnownPlace directory, string space, string name)
+    private async Task<ulong?> AskLeftOfOwnerAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
-        if (!request.Continues || Who.Uid == 0 || directory.DeepestQuotaNode is null)
+        if (
+            request is not { Continues: true, Replaces: not null }
+            || Who.Uid == 0
+            || directory.DeepestQuotaNode is null
+        )
             return null;
         var reply = await AskAsync(Lookup(directory.Directory, name));
         return reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } } && file.Owner.Uid != Who.Uid
-            ? await AskVolumeLeftAsync(directory, space, file.Owner) + Usage.Measure(file).Physical
+            ? await AskVolumeLeftAsync(directory, space, file.Owner) + (keepsOld ? 0 : Usage.Measure(file).Physical)
             : null;
     }
 

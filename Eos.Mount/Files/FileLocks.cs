@@ -57,14 +57,18 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         var next = Without(wanted).Add(wanted);
         if (wanted.Range.Kind is LockKind.Read or LockKind.Shared || _held.IsEmpty)
             await CommitAsync();
+        var before = _holder;
         try
         {
             _holder = client;
             await ClaimAsync(next);
         }
-        catch (EosException taken) when (taken.Why == Errno.TryAgain)
+        catch (EosException refused)
         {
-            return false;
+            _holder = before ?? client;
+            if (refused.Why == Errno.TryAgain)
+                return false;
+            throw;
         }
 
         _held = next;

@@ -189,7 +189,8 @@ internal sealed class NodeTable
         var now = entry.Attributes;
         var before = node.Stored.Attributes;
         var isAlike = Node.TypeOf(entry) == Node.FileType && now.Mode == before.Mode && now.Owner == before.Owner;
-        var isUnused = node.Open?.Users == 1 && _byInode.GetValueOrDefault(Node.InodeOf(entry))?.Open is null;
+        var isUnused =
+            node.Open is { Users: 1, Changes: null } && _byInode.GetValueOrDefault(Node.InodeOf(entry))?.Open is null;
         if (!isAlike || !isUnused || entry.OtherLinks > 0)
             return false;
 

@@ -68,7 +68,8 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     public async Task WriteAsync(EosClient writer, long offset, ReadOnlyMemory<byte> bytes, bool isAppend)
     {
         // more appends would make those that may be in the file already look different
-        if (Changes is { AreAppends: true, DoubtedAt: not null })
+        var areDoubted = Changes is { AreAppends: true, DoubtedAt: not null };
+        if (areDoubted || (Changes is not null && Changes.Writer != writer)) // each stores by his own rights
             await CommitAsync();
         ChangesOf(writer).Write(isAppend ? End : offset, bytes.Span, isAppend);
     }
@@ -110,7 +111,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             return;
 
         var path = await parts.Nodes.LocateAsync(node, client);
-        if (node.Stored.Replicas > 0)
+        if (node.Stored is not { Size: 0, Replicas: 0 })
             return;
 
         var options = FileCommit.OptionsFor(node, 0, node.Stored.Attributes.Times.Modified);

@@ -42,6 +42,21 @@ internal sealed class OpenFiles(MountParts parts)
         return _handles[handle.Id] = handle;
     }
 
+    /// <summary>
+    /// The instance can't judge rights to a file that is gone. Its caller must have it open so already, or be alone.
+    /// </summary>
+    public void RequireAlikeOpen(OpenFile file, EosClient caller, bool reads, bool writes, Handle? asking = null)
+    {
+        var others = _handles.Values.Where(one => one.File == file && one != asking).ToList();
+        var isAllowed =
+            others.TrueForAll(one => one.Client == caller)
+            || others.Exists(one =>
+                one.Client == caller && (one.Writes || !writes) && (!reads || file.Readers.Contains(one.Reader))
+            );
+        if (!isAllowed)
+            throw new EosException(Errno.AccessDenied, "the file was removed, and another user has it open");
+    }
+
     /// <summary>Nobody is told of a failure here: a program hears it from `close`, which comes before.</summary>
     public async Task CloseAsync(Handle handle)
     {
@@ -76,6 +91,7 @@ internal sealed class OpenFiles(MountParts parts)
     public async Task UseAsync(Node node, EosClient client, Func<OpenFile, Task> use)
     {
         var handle = Open(node, client, OpenFlags.WriteOnly) with { Writes = false };
+        _handles[handle.Id] = handle;
         try
         {
             using var turn = await handle.File.Turns.TakeAsync();

@@ -91,6 +91,8 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             eos acl --sys u:4002=rx $E/own; soon as 4002 grep -q secret $A/own/f
             fails 'Permission denied' as 4002 truncate -s 0 $A/own/f; fails 'Permission denied' as 4002 ls $B
             echo private > $A/p; chmod 600 $A/p; as 4002 cat $A/p
+            exec 3<>$A/gone; echo kept >&3; rm $A/gone; is kept "$(cat /dev/fd/3)"
+            fails 'Permission denied' as 4002 cat /dev/fd/3; exec 3>&-
             mkdir m; eos mount m --path $E --allow-other --check-modes
             fails 'Permission denied' as 4002 cat m/p; eos umount m
 

@@ -27,6 +27,8 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         var file = entry.File;
         if (file.Id != judged.Id || file.Times.Changed != judged.Times.Changed)
             return null;
+        if (file.IsHardLink || HardLinkRules.IsShared(entry))
+            return null; // a name has neither the size nor the times of its file, and the file not its names
         if (found.IsBeingWritten)
             return BeingWritten(path);
         if (await AskForDraftsAsync(new FoundFile(path, directory, entry) { Writer = found.Writer }) is { } busy)

@@ -37,6 +37,23 @@ public sealed class HardLinkTests
         MustBeSound();
     }
 
+    [Fact]
+    public void The_cleaning_of_old_files_leaves_it_alone()
+    {
+        _eos.Now += TimeSpan.FromDays(3);
+        var directory = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, D))).Directory.Id;
+        var names = _eos.Ls(D);
+
+        foreach (var name in names)
+        {
+            var item = new SourceItem(default, directory, null) { Name = name };
+            var job = new LeftOverJob(item, _eos.Now, new JobStart(_eos.Head(), _eos.Facts, JobTerms.OfCommand));
+            Assert.Null(Assert.IsType<JobResult>(_eos.Do(job.RunAsync)).Failure);
+        }
+
+        Assert.Equal(names, _eos.Ls(D));
+    }
+
     [Theory]
     [InlineData("rm", false)]
     [InlineData("rm", true)]
