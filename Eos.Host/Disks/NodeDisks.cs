@@ -156,6 +156,11 @@ internal sealed class NodeDisks(
             return;
         _running = _running.Remove(id);
         await filesystem.Actor.GracefulStop(StopPatience);
+
+        // the guardian may hear of the end later, and until then refuses the name to a new actor
+        var guardian = ((ExtendedActorSystem)system).Guardian;
+        while (!guardian.GetChild([filesystem.Actor.Path.Name]).IsNobody())
+            await Task.Delay(TimeSpan.FromMilliseconds(5));
     }
 
     /// <summary>Lets go of the disks that were removed, so that they can be unmounted.</summary>

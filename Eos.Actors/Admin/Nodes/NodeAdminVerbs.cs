@@ -1,6 +1,5 @@
 using Eos.Kernel;
 using Eos.Operations;
-using Eos.Scheduling;
 using static Eos.Admin.NodeAdminProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -45,20 +44,8 @@ internal static class NodeAdminVerbs
             {
                 Answer answer => new Report(Op, answer.Records, answer.Lines),
                 NodeAdminProtocol.Failed failed => Refuse(failed.Why, failed.Text),
-                _ when IsForReportingNode() => new Unknown(Op, $"{unanswered.Text} yet"),
                 _ => Refuse(unanswered),
             };
-
-        /// <summary>The disks of a node that starts are online before the cluster has taken it in.</summary>
-        private bool IsForReportingNode() =>
-            asked.Request is { Noun: "fs", Verb: "add" }
-            && Facts.Roster()?.Cards.Where(card => card.IsMeantBy(asked.Word(0))).ToList() is [var meant]
-            && Facts
-                .View()
-                .Filesystems.Any(fs =>
-                    fs.Value.Report.Identity.Node == meant.DataPlace
-                    && Facts.Places.PresenceOf(fs.Key) == Presence.Online
-                );
 
         private async Task<INodeReply?> AskAsync(bool isFirst)
         {
