@@ -32,6 +32,9 @@ internal sealed class NodeDisks(
     /// <summary>The version of the configuration that has registered a disk: older ones may call it removed.</summary>
     private readonly Dictionary<FsId, ulong> _registeredAt = [];
 
+    /// <summary>Where the disks run. One that was found elsewhere at the start keeps its recorded path.</summary>
+    private readonly Dictionary<FsId, string> _paths = [];
+
     private volatile ImmutableDictionary<FsId, EosFilesystem> _running = inFolder.ToImmutableDictionary();
 
     public IReadOnlyDictionary<FsId, EosFilesystem> Running => _running;
@@ -63,7 +66,7 @@ internal sealed class NodeDisks(
             var known = NodeRecord.Read(folder.Path).Disks.Where(disk => !disk.IsRemoved).ToList();
             var label = DiskPaths.LabelOf(path);
             if (known.Find(disk => disk.Path == path) is { } there)
-                return label?.Uuid == there.Uuid ? new FsId(there.Id) : throw Occupied(there);
+                return label?.Uuid == there.Uuid ? await RunAsync(there) : throw Occupied(there);
             var moved = known.Find(disk => disk.Uuid == label?.Uuid);
             if (label is var (id, uuid) && _running.ContainsKey(id) && IsStillAt(moved, uuid))
                 throw new EosException(
@@ -81,9 +84,7 @@ internal sealed class NodeDisks(
                     NewDisks = record.NewDisks.Remove(path),
                 }
             );
-            await StopAsync(new FsId(added.Id));
-            Start(added);
-            return new FsId(added.Id);
+            return await RunAsync(added);
         }
         finally
         {
@@ -140,6 +141,17 @@ internal sealed class NodeDisks(
             $"{disk.Path} is the place of filesystem {disk.Id}; if its disk was replaced, run 'eos fs replace {disk.Id}'"
         );
 
+    /// <summary>Starts the filesystem at that path, unless it runs there.</summary>
+    private async Task<FsId> RunAsync(DiskRecord disk)
+    {
+        var id = new FsId(disk.Id);
+        if (_paths.GetValueOrDefault(id) == disk.Path)
+            return id;
+        await StopAsync(id);
+        Start(disk);
+        return id;
+    }
+
     private void Start(DiskRecord disk)
     {
         var identity = template with { Id = new FsId(disk.Id), Uuid = disk.Uuid, Path = disk.Path };
@@ -148,6 +160,7 @@ internal sealed class NodeDisks(
             identity.Id,
             EosNode.StartFilesystem(system, eos, identity, status, new FolderDisk(disk.Path))
         );
+        _paths[identity.Id] = disk.Path;
     }
 
     private async Task StopAsync(FsId id)
@@ -155,6 +168,7 @@ internal sealed class NodeDisks(
         if (!_running.TryGetValue(id, out var filesystem))
             return;
         _running = _running.Remove(id);
+        _paths.Remove(id);
         await filesystem.Actor.GracefulStop(StopPatience);
 
         // the guardian may hear of the end later, and until then refuses the name to a new actor

@@ -65,6 +65,12 @@ public sealed class JoiningTests : IAsyncLifetime
         await UntilAsync(line, "fs ls -m 2", text =>
             text.Contains($"path={_store.Of("/away")} ") && text.Contains("=online")
         );
+        Directory.Delete(_store.Of("/data2"));
+        Directory.Move(_store.Of("/data1"), _store.Of("/data2")); // back to where it is recorded, and does not run
+        Assert.Equal(0, (await line.RunAsync(["fs", "add", "host2", _store.Of("/data2")])).Code);
+        await UntilAsync(line, "fs ls -m 3", text =>
+            text.Contains($"path={_store.Of("/data2")} ") && text.Contains("=online")
+        );
         Directory.CreateDirectory(_store.Of("/foreign"));
         await File.WriteAllTextAsync(_store.Of("/foreign/.eosfsid"), "9\n");
         await File.WriteAllTextAsync(_store.Of("/foreign/.eosfsuuid"), "of-another\n");
