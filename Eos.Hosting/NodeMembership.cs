@@ -41,6 +41,7 @@ internal static class NodeMembership
             Logging.GetLogger(system, "roster")
         );
         await roster.JoinAsync(ended);
+        KvGroup.Get(system).Format = () => roster.Format;
         _ = roster.KeepAsync(settings.KeysInterval, ended);
         return roster;
     }

@@ -60,6 +60,13 @@ public sealed class KvGroup : IExtension
     /// <summary>This node's session; begun with the first question for it.</summary>
     public NodeSession Session => _session.Value;
 
+    /// <summary>The format in which this node stores; 0 on a node without a roster.</summary>
+    internal Func<int> Format { get; set; } = () => 0;
+
+    /// <summary>A page or a snapshot as the format of the instance stores it.</summary>
+    internal ReadOnlyMemory<byte> Compact(ReadOnlyMemory<byte> bytes) =>
+        Format() >= Levels.CompactMetadata ? Compression.Compress(bytes) : bytes;
+
     /// <summary>Says where the group is. Until then requests wait.</summary>
     /// <param name="own">The member on this node, and its actor; null for none.</param>
     /// <param name="members">All that may be members.</param>

@@ -17,7 +17,8 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
     public async Task PutAsync(string persistenceId, ImmutableArray<PageRow> pages)
     {
         var fence = await group.FenceOfAsync(persistenceId, settings.Patience).ConfigureAwait(false);
-        foreach (var wave in Batches(pages).Chunk(settings.ChunksInFlight))
+        ImmutableArray<PageRow> stored = [.. pages.Select(page => page with { Bytes = group.Compact(page.Bytes) })];
+        foreach (var wave in Batches(stored).Chunk(settings.ChunksInFlight))
             await Task.WhenAll(wave.Select(some => DoneAsync(persistenceId, new PutPages(persistenceId, fence, some))))
                 .ConfigureAwait(false);
     }
@@ -26,7 +27,7 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
     {
         var parts = await Task.WhenAll(keys.Chunk(Some).Select(some => ReadSomeAsync(persistenceId, [.. some])))
             .ConfigureAwait(false);
-        return [.. parts.SelectMany(p => p)];
+        return [.. parts.SelectMany(p => p).Select(page => page with { Bytes = Compression.Expand(page.Bytes) })];
     }
 
     public async Task DropAsync(string persistenceId, ImmutableArray<ulong> keys)

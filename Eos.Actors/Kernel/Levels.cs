@@ -24,7 +24,10 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
     /// <summary>A release that adds a level keeps the highest one of the release before it as its lowest.</summary>
-    public static Levels OfThisBuild { get; } = Parse("messages 1..2, formats 3..3")!;
+    public static Levels OfThisBuild { get; } = Parse("messages 1..2, formats 3..4")!;
+
+    /// <summary>The format from which on rows of indexes are short, and pages and snapshots are compressed.</summary>
+    public const int CompactMetadata = 4;
 
     public override string ToString() => $"messages {Messages}, formats {Formats}";
 

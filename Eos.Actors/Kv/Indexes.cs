@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
+using Eos.Kernel;
 using Eos.Raft;
 using static Eos.Kv.SystemProtocol;
 
@@ -8,118 +8,127 @@ namespace Eos.Kv;
 /// <summary>
 /// Named indexes over what journals hold. Each journal has rows of its own, so that a directory that forgets a file
 /// does not take away what another one said of it; who reads sees one row for each key: of bytes the newest, of numbers
-/// the sum.
+/// the sum. From the entry that raises the instance to <see cref="Levels.CompactMetadata"/>, rows are written in the
+/// short form. Those in the long form stay until they change.
 /// </summary>
-internal sealed class Indexes(KeySpace rows)
+internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
 {
     private const int MaxRows = 10_000;
     private const int MaxPage = 4 << 20;
 
-    private const byte OfBytes = 0;
-    private const byte OfNumber = 1;
+    private static readonly LongIndexForm Long = new();
+    private static readonly ShortIndexForm Short = new();
 
-    public void Apply(ReadOnlySpan<byte> journal, ImmutableArray<IndexOp> changes, LogIndex index)
+    /// <summary>False spares looks for long rows; it changes no outcome.</summary>
+    private bool? _mayHaveLong;
+
+    private bool MayHaveLong => _mayHaveLong ??= rows.Under(LongIndexForm.Mark).Any();
+
+    public void Apply(ReadOnlySpan<byte> journal, ImmutableArray<IndexOp> changes, LogIndex entry)
     {
-        byte[] owner = [(byte)(Slots.ComputeSlot(journal) >> 8), (byte)Slots.ComputeSlot(journal), .. journal];
+        IIndexForm form = configuration.Format >= Levels.CompactMetadata ? Short : Long;
+        if (form == Long)
+            _mayHaveLong = true;
         foreach (var change in changes)
-            Apply(owner, change, index);
+        {
+            var row = RowAfter(change, journal, entry);
+            if (form == Short && MayHaveLong)
+                rows.Delete(Long.KeyOf(change.Index, change.Key.Span, journal));
+            var key = form.KeyOf(change.Index, change.Key.Span, journal);
+            if (row is { } stays)
+                rows.Put(key, form.ValueOf(stays, journal));
+            else
+                rows.Delete(key);
+        }
     }
 
     public IAnswer Scan(ScanIndex question)
     {
-        var prefix = Escaped(question.Prefix.Span);
-        var after = Escaped(question.After.Span);
-        var under = (byte[])[.. Whole(question.Index), .. prefix];
-        var from = default(ReadOnlyMemory<byte>);
+        var prefix = question.Prefix.ToArray();
+        var from = prefix;
         if (question.After.Length > 0)
         {
-            if (after.AsSpan().StartsWith(prefix))
-                from = (byte[])[.. after[prefix.Length..], 0, 1];
-            else if (after.AsSpan().SequenceCompareTo(prefix) > 0)
+            if (question.After.Span.StartsWith(prefix))
+                from = KeySpace.Behind(question.After);
+            else if (question.After.Span.SequenceCompareTo(prefix) > 0)
                 return new IndexRows([], false);
         }
+        var stored = Short.Read(rows, question.Index, prefix, from);
+        if (MayHaveLong)
+            stored = InOrder(Long.Read(rows, question.Index, prefix, from), stored);
+
         var found = ImmutableArray.CreateBuilder<KvRow>();
         var max = Math.Clamp(question.MaxRows, 1, MaxRows);
         var room = MaxPage;
-        foreach (var row in Merged(rows.Under(under, from), prefix))
+        foreach (var row in Merged(stored))
         {
             if (found.Count == max || (room -= row.Key.Length + row.Value.Length) < 0)
                 return new IndexRows(found.ToImmutable(), true);
-            found.Add(row);
+            found.Add(new KvRow(row.Key, row.Value));
         }
         return new IndexRows(found.ToImmutable(), false);
     }
 
-    private void Apply(byte[] owner, IndexOp change, LogIndex index)
+    /// <summary>Null: the journal has no row for the key any more.</summary>
+    private IndexRow? RowAfter(IndexOp change, ReadOnlySpan<byte> journal, LogIndex entry)
     {
-        byte[] key = [.. Whole(change.Index), .. Keys.Hinted(change.Key.Span, owner)];
         switch (change.Change)
         {
             case IndexChange.Set:
-                rows.Put(key, Value(OfBytes, index, change.Value.Span));
-                break;
+                return new IndexRow(change.Key.ToArray(), IsNumber: false, entry.Value, change.Value);
             case IndexChange.Delete:
-                rows.Delete(key);
-                break;
+                return null;
             case IndexChange.Add:
-                var sum = unchecked(
-                    change.Number + (rows.Get(key) is { } row && row.Span[0] == OfNumber ? Number(row.Span[9..]) : 0)
-                );
-                if (sum == 0)
-                    rows.Delete(key);
-                else
-                    rows.Put(key, Value(OfNumber, index, Keys.Number((ulong)sum)));
-                break;
+                var sum = unchecked(change.Number + NumberIn(Long, change, journal) + NumberIn(Short, change, journal));
+                return sum == 0
+                    ? null
+                    : new IndexRow(change.Key.ToArray(), IsNumber: true, entry.Value, Keys.Number((ulong)sum));
             default:
                 throw new InvalidOperationException($"no rule for index change {change.Change}");
         }
     }
 
-    /// <summary>
-    /// One row for each key, from rows that are ordered by key and then by the journals that wrote them.
-    /// </summary>
-    private static IEnumerable<KvRow> Merged(IEnumerable<KvRow> found, byte[] prefix)
+    private long NumberIn(IIndexForm form, IndexOp change, ReadOnlySpan<byte> journal)
     {
-        (byte[] Key, byte Kind, ulong Index, ReadOnlyMemory<byte> Value)? open = null;
+        var key = form.KeyOf(change.Index, change.Key.Span, journal);
+        return rows.Get(key) is { } value && form.Parse(key, value) is { IsNumber: true } row ? Number(row) : 0;
+    }
+
+    private static IEnumerable<IndexRow> InOrder(IEnumerable<IndexRow> some, IEnumerable<IndexRow> others)
+    {
+        using var other = others.GetEnumerator();
+        var hasOther = other.MoveNext();
+        foreach (var row in some)
+        {
+            for (; hasOther && other.Current.Key.AsSpan().SequenceCompareTo(row.Key) < 0; hasOther = other.MoveNext())
+                yield return other.Current;
+            yield return row;
+        }
+        for (; hasOther; hasOther = other.MoveNext())
+            yield return other.Current;
+    }
+
+    /// <summary>One row for each key, from rows that are ordered by key.</summary>
+    private static IEnumerable<IndexRow> Merged(IEnumerable<IndexRow> found)
+    {
+        IndexRow? open = null;
         foreach (var row in found)
         {
-            var key = Keys.Unhinted([.. prefix, .. row.Key.Span]).Hint;
-            var kind = row.Value.Span[0];
-            var index = Keys.Number(row.Value.Span[1..]);
-            var value = row.Value[9..];
-            if (open is { } before)
+            if (open is not { } before)
+                open = row;
+            else if (!before.Key.AsSpan().SequenceEqual(row.Key))
             {
-                if (!before.Key.AsSpan().SequenceEqual(key))
-                    yield return new KvRow(before.Key, before.Value);
-                else if (kind == OfNumber && before.Kind == OfNumber)
-                    value = Keys.Number((ulong)unchecked(Number(before.Value.Span) + Number(value.Span)));
-                else if (before.Index >= index)
-                {
-                    kind = before.Kind;
-                    index = before.Index;
-                    value = before.Value;
-                }
+                yield return before;
+                open = row;
             }
-            open = (key, kind, index, value);
+            else if (row.IsNumber && before.IsNumber)
+                open = row with { Value = Keys.Number((ulong)unchecked(Number(before) + Number(row))) };
+            else if (row.Entry > before.Entry)
+                open = row;
         }
         if (open is { } last)
-            yield return new KvRow(last.Key, last.Value);
+            yield return last;
     }
 
-    private static byte[] Whole(string index)
-    {
-        var name = SystemKeys.Bytes(index);
-        var key = new byte[5 + name.Length];
-        key[0] = (byte)'i';
-        BinaryPrimitives.WriteInt32BigEndian(key.AsSpan(1), name.Length);
-        name.CopyTo(key, 5);
-        return key;
-    }
-
-    private static byte[] Escaped(ReadOnlySpan<byte> key) => Keys.Hinted(key, default)[..^2];
-
-    private static byte[] Value(byte kind, LogIndex index, ReadOnlySpan<byte> value) =>
-        [kind, .. Keys.Number(index.Value), .. value];
-
-    private static long Number(ReadOnlySpan<byte> bytes) => (long)Keys.Number(bytes);
+    private static long Number(IndexRow row) => (long)Keys.Number(row.Value.Span);
 }

@@ -152,12 +152,14 @@ public sealed partial class KvEngine : IStateMachine
             }
             _answers.GiveDue(all: true);
             _errands.Dispose();
+            _import.Dispose();
             _state.Close();
         }
         catch (Exception e)
         {
             _answers.GiveDue(all: true);
             _errands.Dispose();
+            _import.Dispose();
             _state.Dispose();
             _owner.Failed(e is SqliteFailure failure ? StateRefused.FromFailure(failure, _file) : e);
         }

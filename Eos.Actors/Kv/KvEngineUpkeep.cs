@@ -169,9 +169,9 @@ public sealed partial class KvEngine
         try
         {
             here = _import.Keep(piece);
-            built = here == snapshot.Size && _import.Build(snapshot);
-            if (here == snapshot.Size && !built)
+            if (!_import.Build(piece, here))
                 here = 0;
+            built = here > 0 && here == snapshot.Size;
         }
         finally
         {

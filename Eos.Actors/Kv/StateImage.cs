@@ -15,6 +15,9 @@ internal static class StateImage
     private const uint End = uint.MaxValue;
     private const int Longest = 1 << 30;
 
+    /// <summary>Bytes before each row, and after the last.</summary>
+    private const int Lengths = 2 * sizeof(uint);
+
     private static ReadOnlySpan<byte> Magic => "EosSnap1"u8;
 
     private sealed record Head(string Cluster, StateMark Mark);
@@ -69,17 +72,25 @@ internal static class StateImage
     }
 
     /// <summary>
-    /// Reads the mark, then gives the rows to <paramref name="store"/> one by one. What it returns is checked: rows
-    /// that came are those of the mark.
+    /// Reads the mark, then gives the rows to <paramref name="store"/> one by one. Before each step it yields how long
+    /// the source must be for it, so that it can follow one that grows. At its end the rows are those of the mark.
     /// </summary>
     /// <exception cref="InvalidDataException">It is not whole, not this cluster's, or its rows are not those that
     ///     its mark tells of.</exception>
-    public static StateMark Read(Stream source, string cluster, Action<StateMark> begin, Action<byte[], byte[]> store)
+    public static IEnumerable<long> Read(
+        Stream source,
+        string cluster,
+        Action<StateMark> begin,
+        Action<byte[], byte[]> store
+    )
     {
         var input = new Sum(source);
+        yield return Magic.Length + sizeof(uint);
         if (!input.Read(Magic.Length).AsSpan().SequenceEqual(Magic))
             throw new InvalidDataException("it is no snapshot, or one of another version");
-        var head = HeadShape.Decode(input.Read(input.Number()));
+        var headLength = input.Number();
+        yield return source.Position + headLength + Lengths;
+        var head = HeadShape.Decode(input.Read(headLength));
         if (head.Cluster != cluster)
             throw new InvalidDataException($"it is of cluster {head.Cluster}");
         begin(head.Mark);
@@ -88,6 +99,7 @@ internal static class StateImage
         for (var length = input.Number(); length != End; length = input.Number())
         {
             var size = input.Number();
+            yield return source.Position + length + size + Lengths;
             var key = input.Read(length);
             var value = input.Read(size);
             if (digest.Rows > 0 && last.AsSpan().SequenceCompareTo(key) >= 0)
@@ -101,7 +113,6 @@ internal static class StateImage
             throw new InvalidDataException("its checksum is wrong");
         if (digest != head.Mark.Machine.Digest)
             throw new InvalidDataException($"its rows have the digest {digest} instead of {head.Mark.Machine.Digest}");
-        return head.Mark;
     }
 
     /// <summary>A stream with the checksum of what went through it.</summary>

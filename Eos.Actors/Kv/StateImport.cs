@@ -1,4 +1,3 @@
-using Eos.Kernel;
 using Eos.Raft;
 using static Eos.Raft.RaftProtocol;
 
@@ -6,12 +5,14 @@ namespace Eos.Kv;
 
 /// <summary>
 /// A snapshot that another member sends. Its pieces are gathered in a file whose name says which snapshot it is, so a
-/// restart goes on where it was; when it is whole, a new state is built beside the old one. Used on the thread of
+/// restart goes on where it was; a new state is built beside the old one while they arrive. Used on the thread of
 /// errands.
 /// </summary>
-internal sealed class StateImport(string file, string cluster, StateSettings settings)
+internal sealed class StateImport(string file, string cluster, StateSettings settings) : IDisposable
 {
-    private const int Buffer = 1 << 20;
+    private const long PiecesAtOnce = 8;
+
+    private StateBuilder? _builder;
 
     /// <summary>The state that was built, complete and on stable storage.</summary>
     public string Built => file + "-new";
@@ -40,12 +41,28 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
         return Math.Max(length, piece.Offset + (ulong)piece.Bytes.Length);
     }
 
-    /// <summary>Checks all of it and builds a state from it. False: it was broken and is thrown away.</summary>
-    public bool Build(SnapshotInfo snapshot)
+    /// <summary>
+    /// Builds on with what is here, and checks it. Before the last piece it does only a few pieces' work, so that the
+    /// sender is answered soon also after a restart.
+    /// </summary>
+    /// <returns>False: the snapshot was broken and is thrown away.</returns>
+    public bool Build(SnapshotChunk piece, ulong here)
     {
+        var snapshot = piece.Snapshot;
         try
         {
-            BuildFrom(snapshot);
+            if (_builder?.Source != PathOf(snapshot))
+            {
+                DropBuilt();
+                _builder = new StateBuilder(PathOf(snapshot), Built, cluster, snapshot.Position, settings);
+            }
+            if (here < snapshot.Size)
+            {
+                _builder.ReadUpTo(Math.Min((long)here, _builder.Position + (PiecesAtOnce * piece.Bytes.Length)));
+                return true;
+            }
+            _builder.Finish();
+            Dispose();
             return true;
         }
         catch (InvalidDataException)
@@ -63,38 +80,15 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
 
     public void Drop(SnapshotInfo snapshot) => File.Delete(PathOf(snapshot));
 
-    private void BuildFrom(SnapshotInfo snapshot)
+    public void Dispose()
     {
-        DropBuilt();
-        SqliteFile? db = null;
-        try
-        {
-            using var source = new FileStream(PathOf(snapshot), FileMode.Open, FileAccess.Read, FileShare.Read, Buffer);
-            StateImage.Read(source, cluster, Begin, Store);
-            if (source.Position != source.Length)
-                throw new InvalidDataException("it is longer than it says");
-            db!.Run("COMMIT");
-        }
-        finally
-        {
-            db?.Dispose();
-        }
-        using var handle = File.OpenHandle(Built, FileMode.Open, FileAccess.ReadWrite);
-        StableStorage.FlushFile(handle, Built);
-
-        void Begin(StateMark mark)
-        {
-            if (mark.Position != snapshot.Position)
-                throw new InvalidDataException($"it is of {mark.Position} instead of {snapshot.Position}");
-            db = StateDatabase.OpenBuilder(Built, cluster, mark, settings);
-            db.Run("BEGIN");
-        }
-
-        void Store(byte[] key, byte[] value) => StateTables.Put(db!, key, value);
+        _builder?.Dispose();
+        _builder = null;
     }
 
     private void DropBuilt()
     {
+        Dispose();
         foreach (var suffix in new[] { "", "-wal", "-shm", "-journal" })
             File.Delete(Built + suffix);
     }

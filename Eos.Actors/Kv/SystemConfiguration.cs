@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
 
@@ -7,6 +8,17 @@ namespace Eos.Kv;
 /// <summary>Keys and texts under one version, which every change moves by one.</summary>
 internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
 {
+    /// <summary>The key under which the format of the instance stands.</summary>
+    public const string FormatKey = "roster.format";
+
+    private static readonly byte[] FormatRow = SystemKeys.Setting(SystemKeys.Bytes(FormatKey));
+
+    /// <summary>The format that all nodes know; 0 until one has said it.</summary>
+    public int Format =>
+        rows.Get(FormatRow) is { } row && int.TryParse(row.Span, CultureInfo.InvariantCulture, out var format)
+            ? format
+            : 0;
+
     public IAnswer Set(SetConfiguration entry, Moment at)
     {
         if (entry.Fence is { } fence && !leases.Holds(SystemKeys.Bytes(fence.Lease), fence.Token, at.Now))

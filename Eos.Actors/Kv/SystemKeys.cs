@@ -6,9 +6,9 @@ namespace Eos.Kv;
 /// <summary>
 /// Where things lie in the system space. `l` lease; `n` client = session, `o` client number = outcome, `x` time client
 /// = when to look at a session; `j` slot id = end of a journal, `e` slot id number = event; `p` slot id number time =
-/// snapshot, `q` slot id number time chunk = its bytes, `g` slot id key = a page of snapshots; `i` index key slot id =
-/// row of an index; `k` counter; `c` key = configuration, `v` = its version. Texts are UTF-8, numbers big-endian; an id
-/// before another part has its length first.
+/// snapshot, `q` slot id number time chunk = its bytes, `g` slot id key = a page of snapshots; `i` and `I` = rows of
+/// indexes (<see cref="IIndexForm"/>); `k` counter; `c` key = configuration, `v` = its version. Texts are UTF-8,
+/// numbers big-endian; an id before another part has its length first.
 /// </summary>
 internal static class SystemKeys
 {

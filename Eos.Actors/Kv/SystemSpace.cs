@@ -19,12 +19,12 @@ internal sealed class SystemSpace
     {
         _sessions = new Sessions(rows);
         _leases = new SystemLeases(rows);
-        _indexes = new Indexes(rows);
+        _configuration = new SystemConfiguration(rows, _leases);
+        _indexes = new Indexes(rows, _configuration);
         _journals = new Journals(rows, _leases, _indexes);
         _snapshots = new PersistedSnapshots(rows, _journals);
         _pages = new SnapshotPages(rows, _journals);
         _counters = new Counters(rows);
-        _configuration = new SystemConfiguration(rows, _leases);
     }
 
     public Outcome Once(Once entry, Moment at, Func<IEntry, Outcome> run) => _sessions.Run(entry, at, run);

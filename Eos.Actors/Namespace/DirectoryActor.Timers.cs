@@ -9,6 +9,10 @@ public sealed partial class DirectoryActor
 {
     private Instant? _reportsDue;
     private Instant _memoryReported = Instant.Epoch;
+    private bool _awaitsQuiet;
+
+    /// <summary>Time has passed since the journal ended at that number.</summary>
+    private sealed record Quiet(long SequenceNr) : INoSerializationVerificationNeeded;
 
     private void StartTimers()
     {
@@ -35,11 +39,32 @@ public sealed partial class DirectoryActor
         Timers.StartSingleTimer("totals", new TotalsTick(), wait);
     }
 
+    private void StartRestTimer()
+    {
+        if (_awaitsQuiet || _parts.Settings.RestAfter is not { } wait)
+            return;
+        _awaitsQuiet = true;
+        Timers.StartSingleTimer("rest", new Quiet(LastSequenceNr), wait);
+    }
+
+    private void HandleQuiet(Quiet quiet)
+    {
+        _awaitsQuiet = false;
+        if (quiet.SequenceNr != LastSequenceNr)
+            StartRestTimer();
+        else if (_snapshots.IsUntidy)
+            Enqueue(new Rest());
+    }
+
     /// <summary>Says now and then what the directory uses.</summary>
     private void ReportMemory()
     {
         var now = _parts.Clock.Now;
-        if (_parts.Memory.Keeper.IsNobody() || now - _memoryReported < _parts.Memory.Interval)
+        if (
+            _sleep != SleepStep.Awake
+            || _parts.Memory.Keeper.IsNobody()
+            || now - _memoryReported < _parts.Memory.Interval
+        )
             return;
         _memoryReported = now;
         _parts.Memory.Keeper.Tell(new DirectoryMemory.Uses(_state.Bytes));

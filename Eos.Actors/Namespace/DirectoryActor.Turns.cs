@@ -28,7 +28,12 @@ public sealed partial class DirectoryActor
     {
         /// <summary>It changes what `stat` says of the directory or of an entry.</summary>
         public bool IsVisible { get; init; }
+
+        /// <summary>After it the directory keeps its newest state only.</summary>
+        public bool IsRest { get; init; }
     }
+
+    private sealed record Rest;
 
     private void Enqueue(object message)
     {
@@ -127,6 +132,7 @@ public sealed partial class DirectoryActor
         }
         return new Turn(decision, reports, stored, state)
         {
+            IsRest = message is Rest or Condense,
             IsVisible =
                 stored.Count > 0
                 && !(
@@ -144,6 +150,7 @@ public sealed partial class DirectoryActor
             TotalsProtocol.TotalsKept m => (TotalsRules.HandleKept(_reports, state, m), Decision.Nothing),
             TotalsProtocol.ReportDue => (_reports, Decision.Nothing), // waking is enough
             Condense m => (_reports, Decision.Answer(new Done(m.Directory, m.Op))), // the turn is enough
+            Rest => (_reports, Decision.Nothing),
             TotalsTick => TotalsRules.HandleTick(_reports, state, _parts.Settings.Totals, _parts.Clock.Now),
             IForDirectory m => (_reports, DirectoryRules.Decide(state, m, Facts)),
             RemovalDecided answer => (_reports, RemovalRules.HandleDecided(state, answer, Facts)),
@@ -167,6 +174,12 @@ public sealed partial class DirectoryActor
             Answer(asker, decision.Reply, unknown);
         foreach (var effect in decision.Effects)
             CarryOut(effect);
+        if (turn.IsRest)
+            _snapshots.Rest(turn.After);
         _snapshots.Stored(decision.Events.Length, turn.After, LastSequenceNr);
+        if (turn.IsRest)
+            HandleRested();
+        else if (decision.Events.Length > 0)
+            StartRestTimer();
     }
 }

@@ -22,6 +22,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private readonly DirectorySnapshots _snapshots;
     private DirectoryState _state = DirectoryState.Unborn;
     private PendingReports _reports = PendingReports.None;
+    private SleepStep _sleep;
 
     public DirectoryActor(DirectoryId id, DirectoryParts parts)
     {
@@ -43,6 +44,15 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         RecoverState();
         HandleMessages();
         HandleStorage();
+    }
+
+    /// <summary>A directory that is told to sleep first takes a snapshot and deletes what is older.</summary>
+    private enum SleepStep
+    {
+        Awake,
+        Told,
+        Resting,
+        Leaving,
     }
 
     public override string PersistenceId => DirectorySharding.PersistenceIdOf(_id);
@@ -70,6 +80,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         {
             _parts.Awake.Add(_id, Self);
             FetchPagesOfReplayed();
+            StartRestTimer();
             RunTurns();
         });
     }
@@ -82,8 +93,9 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<RepeatHandovers>(Enqueue);
         Command<Tick>(Enqueue);
         Command<Stop>(Enqueue);
-        Command<Sleep>(_ => Context.Parent.Tell(new Passivate(new Stop())));
-        Command<DirectoryMemory.Sleep>(_ => Context.Parent.Tell(new Passivate(new Stop())));
+        Command<Quiet>(HandleQuiet);
+        Command<Sleep>(_ => GoToSleep());
+        Command<DirectoryMemory.Sleep>(_ => GoToSleep());
     }
 
     private void HandleStorage()
@@ -107,13 +119,21 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
                 _pager.IsClean(page);
         });
         Command<DirectorySnapshots.NotStored>(f => HandleSnapshotFailed(f.Cause));
-        Command<SaveSnapshotSuccess>(HandleSnapshotSaved);
+        Command<SaveSnapshotSuccess>(saved => DeleteBefore(_snapshots.Saved(saved.Metadata.SequenceNr)));
         Command<SaveSnapshotFailure>(f => HandleSnapshotFailed(f.Cause));
 
         Command<DeleteMessagesSuccess>(_ => { });
         Command<DeleteMessagesFailure>(f => Warn("old events not deleted", f.Cause));
-        Command<DeleteSnapshotsSuccess>(_ => _snapshots.ManifestsDeleted());
-        Command<DeleteSnapshotsFailure>(f => Warn("old snapshots not deleted", f.Cause));
+        Command<DeleteSnapshotsSuccess>(_ =>
+        {
+            _snapshots.ManifestsDeleted();
+            SleepIfDue();
+        });
+        Command<DeleteSnapshotsFailure>(f =>
+        {
+            Warn("old snapshots not deleted", f.Cause);
+            SleepIfDue();
+        });
         Command<DirectorySnapshots.Listed>(_snapshots.DropUnnamed);
         Command<DirectorySnapshots.Dropped>(d => Warn("pages that nobody needs not deleted", d.Cause));
     }
@@ -145,23 +165,46 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         AnswerAllUnknown();
     }
 
-    /// <summary>
-    /// Events up to the last snapshot but one are not needed any more; that snapshot is kept, in case the last one
-    /// can't be read.
-    /// </summary>
-    private void HandleSnapshotSaved(SaveSnapshotSuccess saved)
+    /// <summary>Deletes the events that the snapshot of that number has, and older snapshots; 0: nothing.</summary>
+    private void DeleteBefore(long snapshot)
     {
-        var previous = _snapshots.Saved(saved.Metadata.SequenceNr);
-        if (previous == 0)
+        if (snapshot == 0)
+        {
+            SleepIfDue();
             return;
-        DeleteMessages(previous);
-        DeleteSnapshots(new SnapshotSelectionCriteria(previous - 1));
+        }
+        DeleteMessages(snapshot);
+        DeleteSnapshots(new SnapshotSelectionCriteria(snapshot - 1));
+    }
+
+    private void GoToSleep()
+    {
+        if (_sleep != SleepStep.Awake)
+            return;
+        _sleep = SleepStep.Told;
+        Enqueue(new Rest());
+    }
+
+    private void HandleRested()
+    {
+        if (_sleep == SleepStep.Told)
+            _sleep = SleepStep.Resting;
+        DeleteBefore(_snapshots.Rested());
+    }
+
+    private void SleepIfDue()
+    {
+        if (_sleep != SleepStep.Resting || _snapshots.IsSaving)
+            return;
+        _sleep = SleepStep.Leaving;
+        Context.Parent.Tell(new Passivate(new Stop()));
     }
 
     private void HandleSnapshotFailed(Exception cause)
     {
         _snapshots.Failed();
         Warn("snapshot not saved", cause);
+        SleepIfDue();
     }
 
     private void Warn(string what, Exception? cause)

@@ -45,6 +45,7 @@ public sealed record DirectorySettings
         )
         {
             Totals = TotalsSettings.From(s.Section("totals")),
+            RestAfter = s.Duration("rest-after"),
         };
 
     /// <summary>How amounts go up the tree.</summary>
@@ -70,4 +71,16 @@ public sealed record DirectorySettings
 
     /// <summary>Events between two snapshots.</summary>
     public int SnapshotEvery { get; }
+
+    /// <summary>A directory that has not changed for so long keeps only its newest state; null: never.</summary>
+    internal TimeSpan? RestAfter
+    {
+        get;
+        init
+        {
+            if (value is { } time)
+                ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.FromMilliseconds(10), "rest-after");
+            field = value;
+        }
+    }
 }

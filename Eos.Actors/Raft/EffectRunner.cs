@@ -16,7 +16,7 @@ internal sealed class EffectRunner
     private readonly IClock _clock;
     private readonly Action<string> _note;
     private readonly Queue<IInput> _inputs = new();
-    private readonly Dictionary<MemberId, Instant> _exporting = [];
+    private readonly Dictionary<MemberId, PieceWindow> _exporting = [];
     private readonly Readers _readers;
     private readonly Applier _applier;
     private long _leaseUntil = long.MinValue;
@@ -313,22 +313,19 @@ internal sealed class EffectRunner
             Proposals.Lost(State.StoredUpTo, "the disk refuses");
     }
 
-    /// <summary>
-    /// One piece at a time for each member: writing a snapshot out may take longer than the rules' patience.
-    /// </summary>
     private void Export(SendSnapshot s)
     {
-        if (_exporting.TryGetValue(s.To, out var since) && Now - since < State.Settings.ElectionMax * 10)
-            return;
-        _exporting[s.To] = Now;
-        _files.Machine.Export(s.Snapshot, s.Offset, _limits.ChunkSize, found =>
-            _files.Upcalls.Say(new Upcalls.Piece(s, found))
-        );
+        if (!_exporting.TryGetValue(s.To, out var window))
+            _exporting[s.To] = window = new PieceWindow(State.Settings, _limits);
+        foreach (var offset in window.Ask(s.Snapshot, s.Offset, Now))
+            _files.Machine.Export(s.Snapshot, offset, _limits.ChunkSize, found =>
+                _files.Upcalls.Say(new Upcalls.Piece(s, found))
+            );
     }
 
     private void SendPiece(SendSnapshot asked, SnapshotPiece found)
     {
-        _exporting.Remove(asked.To);
+        _exporting[asked.To].Sent(found, Now);
         if (State.Lead is null)
             return;
         var snapshot = found.Snapshot;

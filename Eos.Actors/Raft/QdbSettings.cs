@@ -45,6 +45,9 @@ public sealed record QdbSettings(
                 s.Bytes("apply-ahead"),
                 (int)s.Bytes("chunk-size")
             )
+            {
+                ChunksInFlight = s.Int("chunks-in-flight"),
+            }
         )
         {
             Reserve = s.Bytes("reserve"),
@@ -81,6 +84,7 @@ public sealed record QdbSettings(
         Must(Limits.UnstoredBatches is >= 1 and <= 1000, "unstored-batches must be 1 .. 1000");
         Must(Limits.ApplyAhead >= 64 << 10, "apply-ahead must be at least 64 KiB");
         Must(Limits.ChunkSize is >= 4 << 10 and <= 3 << 20, "chunk-size must be 4 KiB .. 3 MiB");
+        Must(Limits.ChunksInFlight is >= 1 and <= 1024, "chunks-in-flight must be 1 .. 1024");
     }
 
     private static void Must(bool holds, string law)
@@ -103,4 +107,8 @@ public sealed record QdbLimits(
     int UnstoredBatches,
     long ApplyAhead,
     int ChunkSize
-);
+)
+{
+    /// <summary>Pieces of a snapshot that may be under way to one member.</summary>
+    internal int ChunksInFlight { get; init; } = 1;
+}

@@ -76,15 +76,16 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
     {
         if (await ReadAsync().ConfigureAwait(false) is not { } roster)
             return false;
+        if (roster.Format == 0)
+        {
+            // an instance with keys is of a release without formats: its administrator says when it moves on
+            var format = roster.SigningKeys is null ? self.Levels.Formats.Highest : self.Levels.Formats.Lowest;
+            await WriteAsync(roster.Version, RosterState.WriteFormat(format)).ConfigureAwait(false);
+            return false;
+        }
         if (roster.SigningKeys is not { } signing)
         {
             await new CapabilityKeyBook(client).LoadAsync(Patience).ConfigureAwait(false);
-            return false;
-        }
-        if (roster.Format == 0)
-        {
-            await WriteAsync(roster.Version, RosterState.WriteFormat(self.Levels.Formats.Highest))
-                .ConfigureAwait(false);
             return false;
         }
         if (self.Levels.Check(roster.Format, "the instance") is { } unknown)

@@ -15,7 +15,7 @@ namespace Eos.Roster;
 internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards, ImmutableHashSet<Incarnation> Living)
 {
     private const string CardPrefix = "roster.node.";
-    private const string FormatRow = "roster.format";
+    private const string FormatRow = Kv.SystemConfiguration.FormatKey;
     private const string RotationRow = "roster.rotation";
 
     private static readonly Rows NoRows = ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal);

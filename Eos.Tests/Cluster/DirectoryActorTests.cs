@@ -139,6 +139,37 @@ public sealed class DirectoryActorTests : ActorTest
         );
     }
 
+    [Theory]
+    [InlineData(5)]
+    [InlineData(21)]
+    public async Task A_directory_that_is_sent_to_sleep_keeps_its_last_snapshot_and_no_older_one(int children)
+    {
+        for (var i = 0; i < children; i++)
+        {
+            Tell(Make($"d{i:d2}"));
+            ExpectMsg<ChildMade>(Soon);
+        }
+
+        _directory.Tell(new DirectoryMemory.Sleep());
+
+        var id = DirectorySharding.PersistenceIdOf(DirectoryModel.Id);
+        var store = Persistence.Instance.Apply(Sys).SnapshotStoreFor("");
+        await Eventually.Is(
+            async () =>
+            {
+                var all = new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue);
+                if ((await store.Ask<LoadSnapshotResult>(all, Soon)).Snapshot?.Metadata.SequenceNr is not { } last)
+                    return false;
+                var older = new LoadSnapshot(id, new SnapshotSelectionCriteria(last - 1), last - 1);
+                return (await store.Ask<LoadSnapshotResult>(older, Soon)).Snapshot is null;
+            },
+            isAlone => isAlone,
+            "there is one snapshot"
+        );
+        Start().Tell(new ReadPage(DirectoryModel.Id, new OpId(default, 79), "", 100));
+        Assert.Equal(children, ExpectMsg<Page>(Soon).Entries.Length);
+    }
+
     [Fact]
     public async Task A_directory_stores_its_state_when_it_is_told_to_and_is_as_it_was()
     {

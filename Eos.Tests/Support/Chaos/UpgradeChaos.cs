@@ -106,7 +106,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string nex
         foreach (var subject in new[] { $"the data folder {nodes[2].Data}", "the instance" })
         {
             await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(2));
-            var text = $"{subject} has format {Format + 1}, this version of Eos knows {Format}..{Format}";
+            var text = $"{subject} has format {Format + 1}, this version of Eos knows {Levels.OfThisBuild.Formats}";
             await Eventually.True(() => nodes[2].Log.Contains(text, StringComparison.Ordinal), text);
             File.Delete(Path.Combine(nodes[2].Data, "format"));
         }

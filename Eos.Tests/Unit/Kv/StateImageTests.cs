@@ -20,14 +20,24 @@ public class StateImageTests
     public void What_was_written_is_read()
     {
         var rows = new List<string>();
-        var mark = StateImage.Read(
-            new MemoryStream(Image(Digest, Table)),
+        var image = Image(Digest, Table);
+        var source = new MemoryStream(image);
+        StateMark? mark = null;
+        var steps = StateImage.Read(
+            source,
             StateFiles.Cluster,
-            _ => { },
+            read => mark = read,
             (key, value) => rows.Add($"{(char)key[0]}={(char)value[0]}")
         );
+        var allowed = 0L;
+        foreach (var needed in steps)
+        {
+            Assert.InRange(source.Position, 0, allowed);
+            allowed = needed;
+        }
+        Assert.Equal(image.Length, allowed);
         Assert.Equal(["a=1", "b=2"], rows);
-        Assert.Equal(Digest, mark.Machine.Digest);
+        Assert.Equal(Digest, mark?.Machine.Digest);
     }
 
     [Fact]
@@ -56,7 +66,7 @@ public class StateImageTests
     public void The_snapshot_of_another_position_is_not_built()
     {
         using var folder = new TemporaryFolder();
-        var import = new StateImport(folder.Of("state.db"), StateFiles.Cluster, StateFiles.Knobs());
+        using var import = new StateImport(folder.Of("state.db"), StateFiles.Cluster, StateFiles.Knobs());
         var image = Image(Digest, Table);
         foreach (var (index, isRight) in new[] { (6ul, false), (5ul, true) })
         {
@@ -64,11 +74,9 @@ public class StateImageTests
             {
                 Position = new LogPosition(new Term(1), new LogIndex(index)),
             };
-            Assert.Equal(
-                (ulong)image.Length,
-                import.Keep(new RaftProtocol.SnapshotChunk(new Term(1), snapshot, 0, image, 0, default))
-            );
-            Assert.Equal(isRight, import.Build(snapshot));
+            var piece = new RaftProtocol.SnapshotChunk(new Term(1), snapshot, 0, image, 0, default);
+            Assert.Equal(snapshot.Size, import.Keep(piece));
+            Assert.Equal(isRight, import.Build(piece, snapshot.Size));
             Assert.Equal(isRight, File.Exists(import.Built));
         }
     }
@@ -91,7 +99,7 @@ public class StateImageTests
     private static string Refused(byte[] image) =>
         Assert
             .Throws<InvalidDataException>(() =>
-                StateImage.Read(new MemoryStream(image), StateFiles.Cluster, _ => { }, (_, _) => { })
+                StateImage.Read(new MemoryStream(image), StateFiles.Cluster, _ => { }, (_, _) => { }).Count()
             )
             .Message;
 }

@@ -60,6 +60,15 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
+    public async Task The_state_is_built_while_the_pieces_arrive()
+    {
+        var pieces = await Pieces(await Kept(61));
+        using var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineEar());
+        await Send(follower, pieces[0]);
+        Assert.True(File.Exists(_folder.Of("follower.db-new")));
+    }
+
+    [Fact]
     public async Task A_disk_that_refuses_the_snapshot_is_told_and_that_it_works_again()
     {
         var kept = await Kept(61);
@@ -119,9 +128,9 @@ public sealed class StateSnapshotTests : IDisposable
                 Size = 1000,
             },
             4,
-            new byte[10]
+            new byte[6]
         );
-        Assert.Equal((14ul, false), await Send(again, piece));
+        Assert.Equal((10ul, false), await Send(again, piece));
     }
 
     [Fact]

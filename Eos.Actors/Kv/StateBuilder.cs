@@ -1,0 +1,67 @@
+using Eos.Kernel;
+using Eos.Raft;
+
+namespace Eos.Kv;
+
+/// <summary>Builds a state's file from a snapshot whose own file still grows.</summary>
+/// <remarks>Its methods throw <see cref="InvalidDataException"/> if the snapshot is broken.</remarks>
+internal sealed class StateBuilder : IDisposable
+{
+    private const int Buffer = 1 << 20;
+
+    private readonly string _target;
+    private readonly FileStream _source;
+    private readonly IEnumerator<long> _steps;
+    private SqliteFile? _db;
+    private long _needed;
+
+    public StateBuilder(string source, string target, string cluster, LogPosition position, StateSettings settings)
+    {
+        Source = source;
+        _target = target;
+        _source = new FileStream(source, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, Buffer);
+        _steps = StateImage
+            .Read(_source, cluster, Begin, (key, value) => StateTables.PutInOwnTable(_db!, key, value))
+            .GetEnumerator();
+
+        void Begin(StateMark mark)
+        {
+            if (mark.Position != position)
+                throw new InvalidDataException($"it is of {mark.Position} instead of {position}");
+            _db = StateDatabase.OpenBuilder(target, cluster, mark, settings);
+            _db.Run("BEGIN");
+        }
+    }
+
+    public string Source { get; }
+
+    /// <summary>The bytes that are read, with those of the next step.</summary>
+    public long Position => _needed;
+
+    /// <summary>Takes the rows that end before that offset.</summary>
+    public void ReadUpTo(long offset)
+    {
+        while (_needed <= offset && _steps.MoveNext())
+            _needed = _steps.Current;
+    }
+
+    /// <summary>The snapshot is whole: takes the rest, and puts the state on stable storage.</summary>
+    public void Finish()
+    {
+        ReadUpTo(long.MaxValue);
+        if (_source.Position != _source.Length)
+            throw new InvalidDataException("it is longer than it says");
+        _db!.Run("COMMIT");
+        _db.Dispose();
+        _db = null;
+        using var handle = File.OpenHandle(_target, FileMode.Open, FileAccess.ReadWrite);
+        StableStorage.FlushFile(handle, _target);
+    }
+
+    public void Dispose()
+    {
+        _steps.Dispose();
+        _source.Dispose();
+        _db?.Dispose();
+    }
+}
