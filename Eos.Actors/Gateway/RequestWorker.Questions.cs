@@ -287,7 +287,7 @@ internal sealed partial class RequestWorker : IOperationContext
 
     /// <summary>
     /// The second time after half as long again, and so on: a directory that is only slow must not drown in
-    /// repetitions.
+    /// repetitions. At most four times as long, so that one that is back is asked soon.
     /// </summary>
     private void Repeat()
     {
@@ -297,6 +297,8 @@ internal sealed partial class RequestWorker : IOperationContext
             _parts.Mover.Tell(order, Self);
         Order([.. _orders?.Unanswered ?? []]);
         _pause = _hasAsked ? _settings.RetryInterval : _pause * 1.5;
+        if (_pause > _settings.RetryInterval * 4)
+            _pause = _settings.RetryInterval * 4;
         _hasAsked = false;
         RepeatAfter(_pause);
     }

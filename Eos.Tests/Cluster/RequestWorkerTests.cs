@@ -36,7 +36,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     {
         var worker = Worker();
         var asked = ExpectMsg<DirectoryProtocol.IQuery>();
-        foreach (var pause in new[] { 1, 1, 1.5, 2.25, 3.375 })
+        foreach (var pause in new[] { 1, 1, 1.5, 2.25, 3.375, 4, 4 })
         {
             Pass(worker, Reference.RetryInterval * pause - TimeSpan.FromMilliseconds(100));
             Pass(worker, TimeSpan.FromMilliseconds(100), asked);

@@ -1,0 +1,38 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Fst.FstProtocol;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>A gateway that has just joined can place files at once: it does not wait for the next reports.</summary>
+[Collection(ClustersCollection.Name)]
+public sealed class ReportRelayTests
+{
+    [Fact]
+    public async Task A_view_whose_subscription_is_not_known_yet_gets_the_last_reports_and_those_of_new_filesystems()
+    {
+        var roles = ConfigurationFactory.ParseString("akka.cluster.roles = [mgm]");
+        await using var cluster = await LoopbackCluster.Start(2, rest: roles.WithFallback(EosSerializer.Bindings));
+        var local = new Collector(cluster[0]);
+        var relay = cluster[0].ActorOf(ReportRelay.Props(local.Ref));
+        var early = EosInProcess.Report(SystemClock.Instance.Now);
+        relay.Tell(early, new Collector(cluster[0]).Ref);
+        await local.Next<FsReport>();
+
+        var view = new Collector(cluster[1]);
+        cluster[1].ActorOf(Props.Create(() => new Forwarder(view.Ref)), "views");
+        Assert.Equal(early.Identity, (await view.Next<FsReport>()).Identity);
+
+        var late = early with { Identity = early.Identity with { Id = new FsId(77) } };
+        relay.Tell(late, new Collector(cluster[0]).Ref);
+        Assert.Equal(late.Identity, (await view.Next<FsReport>()).Identity);
+    }
+
+    private sealed class Forwarder : ReceiveActor
+    {
+        public Forwarder(IActorRef to) => ReceiveAny(to.Forward);
+    }
+}
