@@ -83,10 +83,12 @@ internal sealed class HostNodes : IAsyncDisposable
         );
 
     /// <summary>All at once, as after a loss of power: nothing is awake then that nobody asked for.</summary>
-    public async Task RestartAsync()
+    public async Task RestartAsync(Func<Task>? between = null)
     {
         await DisposeAsync();
         _nodes.Clear();
+        if (between is not null)
+            await between();
         for (var i = 0; i < _starts.Count; i++)
             Start(i);
     }

@@ -7,7 +7,7 @@ internal static class ChaosCommand
 {
     private const string Usage = """
         usage: ./eos chaos [--minutes N] [--nodes 3|5]       nodes of role qdb under a nemesis: are histories linearizable?
-               ./eos chaos --instance [MINUTES]              three nodes with all roles under a nemesis: is every acknowledged file there?
+               ./eos chaos --instance [MINUTES [SEED]]       three nodes with all roles under a nemesis: is every acknowledged file there?
                ./eos chaos --namespace [KILLS]               kill -9 under a load of creates: how long does nothing happen, where?
                ./eos chaos --trees [ROUNDS [SEED]]           random commands while nodes are killed: does the namespace behave as its model?
                ./eos chaos --pause [SECONDS]                 SIGSTOP for long, then SIGCONT: how soon does the node serve again?
@@ -19,6 +19,7 @@ internal static class ChaosCommand
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
                ./eos chaos --failover [KILLS [PRESET]]
                ./eos chaos --boot KEYS [ROUNDS]
+               ./eos chaos --catch-up MIB
         """;
 
     public static async Task<int> RunAsync(IReadOnlyList<string> words)
@@ -42,6 +43,8 @@ internal static class ChaosCommand
                 mounted,
                 int.TryParse(words.ElementAtOrDefault(2), out var named) ? named : Random.Shared.Next()
             );
+        if (words is ["--catch-up", var size] && int.TryParse(size, out var mebibytes) && mebibytes > 0)
+            return await CatchUp.RunAsync(mebibytes, Console.WriteLine);
         if (words is ["--upgrade"] or ["--upgrade", _])
             return await UpgradeAsync(words.ElementAtOrDefault(1));
         if (words.Count > 0 && words[0] == "--sim")
@@ -69,13 +72,11 @@ internal static class ChaosCommand
             && kills > 0
         )
             return await new NamespaceFailover(Console.WriteLine).RunAsync(kills);
-        if (
-            words.Count is 1 or 2
-            && words[0] == "--instance"
-            && double.TryParse(words.ElementAtOrDefault(1) ?? "5", CultureInfo.InvariantCulture, out var minutesLong)
-            && minutesLong > 0
-        )
-            return await new InstanceChaos(Console.WriteLine).RunAsync(TimeSpan.FromMinutes(minutesLong));
+        if (words is ["--instance", ..] && MinutesOf(words.ElementAtOrDefault(1) ?? "5") is { } harmed)
+            return await new InstanceChaos(
+                int.TryParse(words.ElementAtOrDefault(2), out var drawn) ? drawn : Random.Shared.Next(),
+                Console.WriteLine
+            ).RunAsync(harmed);
         if (
             words.Count is 1 or 2 or 3
             && words[0] == "--trees"

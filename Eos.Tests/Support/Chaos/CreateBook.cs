@@ -11,6 +11,7 @@ internal sealed class CreateBook(string path)
     private long _last = Stopwatch.GetTimestamp();
     private long _acknowledged;
     private TimeSpan _longest;
+    private TaskCompletionSource<long>? _next;
 
     /// <summary>What is known of a file: whoever heard nothing does not know.</summary>
     public enum Fate
@@ -43,7 +44,15 @@ internal sealed class CreateBook(string path)
                 _longest = gap;
             _last = now;
             _acknowledged++;
+            _next?.TrySetResult(now);
         }
+    }
+
+    /// <summary>When the next create is acknowledged, by <see cref="Stopwatch"/>.</summary>
+    public Task<long> NextCreateAsync()
+    {
+        lock (_gate)
+            return (_next = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
     }
 
     /// <summary>The longest time without an acknowledged create since this was asked last.</summary>

@@ -6,23 +6,29 @@ namespace Eos.Tests.Support.Chaos;
 /// <summary>
 /// A whole instance under a nemesis: three nodes with all roles, clients that make and remove files through each of
 /// them. In the end every acknowledged file is there with its bytes, nothing is there that was refused or removed, the
-/// master role was one node's at a time, and all states of the group are the same.
+/// master role was one node's at a time, and all states of the group are the same. Faults come in spells; after
+/// each it is measured how soon every directory takes a create.
 /// </summary>
-internal sealed class InstanceChaos(Action<string> tell)
+internal sealed class InstanceChaos(int seed, Action<string> tell)
 {
     private const int Nodes = 3;
     private const int Directories = 12;
     private const string TakesTheRole = "takes the role with token ";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Spell = TimeSpan.FromSeconds(30);
+
+    /// <summary>A directory that takes no create for so long after the last fault is a fault itself.</summary>
+    private static readonly TimeSpan LongestRecovery = TimeSpan.FromSeconds(90);
 
     public async Task<int> RunAsync(TimeSpan time)
     {
         await using var nodes = new QdbProcesses(
             Nodes,
-            ["eos.gateway.replicas=2", "eos.raft.keep-entries=20000"],
+            ["eos.gateway.replicas=2", "eos.raft.keep-entries=20000", "akka.loglevel=INFO"],
             smallDisk: Environment.UserName == "root" ? 512 : 0,
             roles: "qdb,mgm,fst"
         );
+        tell($"seed {seed}");
         var clock = Stopwatch.StartNew();
         await nodes.StartAsync();
         await Task.WhenAll(Enumerable.Range(0, Nodes).Select(nodes.ServesAsync));
@@ -37,12 +43,17 @@ internal sealed class InstanceChaos(Action<string> tell)
         await using var load = new CreateLoad(nodes, books, Pause, removes: 3);
         for (var door = 0; door < Nodes; door++)
             load.Open(door);
-        using var end = new CancellationTokenSource(time);
-        var nemesis = new ProcessNemesis(nodes, what =>
-            tell($"{clock.Elapsed.TotalSeconds, 6:0.0} s  {books.Sum(b => b.Acknowledged), 8} acknowledged  {what}")
-        );
-        await nemesis.RunAsync(end.Token);
-        nodes.Heal();
+        var nemesis = new ProcessNemesis(nodes, seed, Note);
+        var recoveries = new List<TimeSpan>();
+        try
+        {
+            for (var left = time; left > TimeSpan.Zero; left -= Spell)
+                recoveries.Add(await HarmAsync(nemesis, left < Spell ? left : Spell, books, Note));
+        }
+        finally
+        {
+            await KeepLogsAsync(nodes);
+        }
         await nodes.SettleAsync();
         await Task.WhenAll(Enumerable.Range(0, Nodes).Select(nodes.ServesAsync));
         await load.CloseAllAsync();
@@ -62,7 +73,8 @@ internal sealed class InstanceChaos(Action<string> tell)
         );
         tell("harm done: " + string.Join(", ", nemesis.Done.Select(h => $"{h.Value} x {h.Key}")));
         tell(
-            $"longest times without an acknowledged create in one directory: {string.Join(", ", books.Select(b => b.TakeLongestGap()).OrderDescending().Take(5).Select(g => $"{g.TotalSeconds:0.0} s"))}"
+            "every directory took a create so long after the last fault of a spell: "
+                + string.Join(", ", recoveries.Order().Select(recovery => $"{recovery.TotalSeconds:0.0} s"))
         );
         tell(
             faults.Count == 0
@@ -71,6 +83,38 @@ internal sealed class InstanceChaos(Action<string> tell)
                 : "FAULT: " + string.Join('\n', faults)
         );
         return faults.Count == 0 ? 0 : 1;
+
+        void Note(string what) =>
+            tell(
+                $"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {books.Sum(b => b.Acknowledged), 8} acknowledged  {what}"
+            );
+    }
+
+    /// <returns>The time from the end of the last fault until every directory has taken a create.</returns>
+    private static async Task<TimeSpan> HarmAsync(
+        ProcessNemesis nemesis,
+        TimeSpan spell,
+        List<CreateBook> books,
+        Action<string> note
+    )
+    {
+        using var end = new CancellationTokenSource(spell);
+        await nemesis.RunAsync(end.Token);
+        var creates = await Task.WhenAll(books.Select(book => book.NextCreateAsync())).WaitAsync(LongestRecovery);
+        var recovery = Stopwatch.GetElapsedTime(nemesis.LastEnd, creates.Max());
+        note(
+            $"all directories take creates {recovery.TotalSeconds:0.0} s after the last fault; the longest gap was "
+                + $"{books.Max(book => book.TakeLongestGap()).TotalSeconds:0.0} s"
+        );
+        return recovery;
+    }
+
+    private async Task KeepLogsAsync(QdbProcesses nodes)
+    {
+        var folder = Directory.CreateTempSubdirectory("eos-chaos-").FullName;
+        foreach (var node in nodes.Nodes)
+            await File.WriteAllLinesAsync(Path.Combine(folder, $"{node.Name}.log"), node.History);
+        tell($"the logs of the nodes are in {folder}");
     }
 
     /// <summary>

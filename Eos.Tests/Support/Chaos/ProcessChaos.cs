@@ -37,7 +37,7 @@ internal static class ProcessChaos
         using var end = new CancellationTokenSource(time);
         var clients = Enumerable.Range(0, Clients).Select(_ => new HistoryClient(history, group.Ports, Work)).ToList();
         var runs = clients.Select(c => c.RunAsync(end.Token)).ToList();
-        var nemesis = new ProcessNemesis(group, what =>
+        var nemesis = new ProcessNemesis(group, Random.Shared.Next(), what =>
             tell($"{clock.Elapsed.TotalSeconds, 6:0.0} s  {history.Acknowledged, 8} acknowledged  {what}")
         );
         await nemesis.RunAsync(end.Token);

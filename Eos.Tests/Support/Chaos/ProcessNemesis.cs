@@ -1,52 +1,59 @@
+using System.Diagnostics;
+
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
 /// What goes wrong with real nodes: one hand kills, stops and fills disks, the other cuts links; both at once.
 /// </summary>
-internal sealed class ProcessNemesis(QdbProcesses group, Action<string> tell)
+/// <param name="seed">Gives the order of the faults and their lengths; who leads is up to the nodes.</param>
+internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string> tell)
 {
-    private readonly Random _random = new();
+    private readonly Random _ofNodes = new(seed);
+    private readonly Random _ofLinks = new(~seed);
 
     /// <summary>How often each thing was done.</summary>
     public SortedDictionary<string, int> Done { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>When the last fault ended, by <see cref="Stopwatch"/>.</summary>
+    public long LastEnd { get; private set; } = Stopwatch.GetTimestamp();
+
+    /// <summary>Returns when the last fault has ended.</summary>
     public async Task RunAsync(CancellationToken end)
     {
         await Task.WhenAll(OnNodes(), OnLinks());
 
         async Task OnNodes()
         {
-            while (await Rest(500, 4000))
+            while (await WaitAsync(_ofNodes.Next(500, 4000), end))
                 await HarmNodeAsync(end);
         }
 
         async Task OnLinks()
         {
-            while (await Rest(1000, 6000))
+            while (await WaitAsync(_ofLinks.Next(1000, 6000), end))
                 await HarmLinksAsync(end);
         }
-
-        Task<bool> Rest(int from, int to) => WaitAsync(from, to, end);
     }
 
     private async Task HarmNodeAsync(CancellationToken end)
     {
         var leader = await group.LeaderAsync();
-        var victim = leader >= 0 && _random.Next(2) == 0 ? leader : _random.Next(group.Nodes.Count);
+        var any = _ofNodes.Next(group.Nodes.Count);
+        var victim = _ofNodes.Next(2) == 0 && leader >= 0 ? leader : any;
         var node = group.Nodes[victim];
         var role = victim == leader ? "leader" : "node";
-        switch (_random.Next(group.SmallDisk is null ? 2 : 3))
+        switch (_ofNodes.Next(group.SmallDisk is null ? 2 : 3))
         {
             case 0:
                 Note($"kill -9 of the {role}", node.Name);
                 await node.KillAsync();
-                await WaitAsync(50, 3000, end);
+                await WaitAsync(_ofNodes.Next(50, 3000), end);
                 node.Start();
                 break;
             case 1:
                 Note($"SIGSTOP of the {role}", node.Name);
                 node.Pause();
-                await WaitAsync(500, 8000, end);
+                await WaitAsync(_ofNodes.Next(500, 8000), end);
                 node.Continue();
                 break;
             default:
@@ -54,6 +61,7 @@ internal sealed class ProcessNemesis(QdbProcesses group, Action<string> tell)
                 await FillAsync(group.SmallDisk!, end);
                 break;
         }
+        Ended("the nodes run");
     }
 
     private async Task FillAsync(TinyMount disk, CancellationToken end)
@@ -71,15 +79,15 @@ internal sealed class ProcessNemesis(QdbProcesses group, Action<string> tell)
                 // full
             }
         }
-        await WaitAsync(500, 5000, end);
+        await WaitAsync(_ofNodes.Next(500, 5000), end);
         File.Delete(filler);
     }
 
     private async Task HarmLinksAsync(CancellationToken end)
     {
         var nodes = Enumerable.Range(0, group.Nodes.Count).ToArray();
-        _random.Shuffle(nodes);
-        switch (_random.Next(4))
+        _ofLinks.Shuffle(nodes);
+        switch (_ofLinks.Next(4))
         {
             case 0:
                 Note("cut between two", $"node{nodes[0] + 1} and node{nodes[1] + 1}");
@@ -91,8 +99,8 @@ internal sealed class ProcessNemesis(QdbProcesses group, Action<string> tell)
                 group.Links[nodes[0], nodes[1]].Cut();
                 break;
             default:
-                var oneWay = _random.Next(3) == 0;
-                var side = nodes[..(1 + _random.Next(nodes.Length - 1))];
+                var oneWay = _ofLinks.Next(3) == 0;
+                var side = nodes[..(1 + _ofLinks.Next(nodes.Length - 1))];
                 Note(
                     oneWay ? "one-way split" : "split",
                     string.Join(", ", side.Select(n => $"node{n + 1}")) + " from the others"
@@ -100,8 +108,15 @@ internal sealed class ProcessNemesis(QdbProcesses group, Action<string> tell)
                 group.Links.Split(side, oneWay);
                 break;
         }
-        await WaitAsync(300, 8000, end);
+        await WaitAsync(_ofLinks.Next(300, 8000), end);
         group.Links.Heal();
+        Ended("the links are whole");
+    }
+
+    private void Ended(string what)
+    {
+        LastEnd = Stopwatch.GetTimestamp();
+        tell(what);
     }
 
     private void Note(string what, string whom)
@@ -111,12 +126,12 @@ internal sealed class ProcessNemesis(QdbProcesses group, Action<string> tell)
         tell($"{what}: {whom}");
     }
 
-    /// <summary>Waits for a time between the two; false when it is over.</summary>
-    private async Task<bool> WaitAsync(int fromMs, int toMs, CancellationToken end)
+    /// <summary>False when the run is over.</summary>
+    private static async Task<bool> WaitAsync(int milliseconds, CancellationToken end)
     {
         try
         {
-            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(_random.Next(fromMs, toMs)));
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(milliseconds));
             await timer.WaitForNextTickAsync(end);
             return true;
         }

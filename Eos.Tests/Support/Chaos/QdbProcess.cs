@@ -6,6 +6,7 @@ namespace Eos.Tests.Support.Chaos;
 /// </summary>
 internal sealed class QdbProcess(string name, string folder, int redis, IReadOnlyList<string> words) : IAsyncDisposable
 {
+    private readonly List<IReadOnlyCollection<string>> _runs = [];
     private NodeProcess? _process;
 
     public string Name => name;
@@ -28,6 +29,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
             Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
             [Child.PathOf("Eos.Host.dll"), "--data", folder, "--name", name, .. words]
         );
+        _runs.Add(_process.Said);
     }
 
     /// <summary>kill -9.</summary>
@@ -110,6 +112,9 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
 
     /// <summary>Everything that this run of the node printed.</summary>
     public IReadOnlyCollection<string> Said => _process?.Said ?? [];
+
+    /// <summary>Everything that all runs of the node printed.</summary>
+    public IEnumerable<string> History => _runs.SelectMany(run => run);
 
     /// <summary>What the node printed last.</summary>
     public string Transcript() => _process?.Transcript() ?? "";

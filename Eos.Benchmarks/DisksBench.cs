@@ -1,0 +1,78 @@
+using System.Diagnostics;
+using Eos.Kernel;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Fst.FstProtocol;
+
+namespace Eos.Benchmarks;
+
+/// <summary>
+/// The part of an open that looks at filesystems, among made-up ones in groups of 25. A report comes before each open,
+/// so none finds what the one before has computed; its time counts too.
+/// </summary>
+public sealed class DisksBench : IBenchmark
+{
+    private const int Opens = 100_000;
+    private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
+    private ulong _reports;
+
+    public string Name => "disks";
+
+    public string Purpose => "what an open spends on choosing among 500 and 50 000 filesystems";
+
+    public async Task Run(string[] args)
+    {
+        foreach (var disks in new uint[] { 500, 50_000 })
+        {
+            var facts = new PlacementFacts(Silence);
+            var view = ViewState.Empty;
+            for (var fs = 1u; fs <= disks; fs++)
+                view = view.Apply(ReportOf(fs), Instant.Epoch);
+
+            await MeasureAsync("for reading", (fs, _) =>
+                ViewRules.Holders(view, [new FsId(fs), new FsId((fs % disks) + 1)], Instant.Epoch, Silence).Length
+            );
+            await MeasureAsync("for writing", (_, turn) =>
+            {
+                facts.Spaces(view, Instant.Epoch);
+                var request = new PlacementRequest("default", 2, 4096, turn);
+                return facts.ChooseForUpload(view, Instant.Epoch, request, []).Chosen.Length;
+            });
+
+            Task MeasureAsync(string what, Func<uint, ulong, int> open) =>
+                Report.Median($"{disks:N0} filesystems: an open {what}, two replicas", "ns", () =>
+                {
+                    var clock = Stopwatch.StartNew();
+                    for (var turn = 0u; turn < Opens; turn++)
+                    {
+                        var fs = (turn * 7919 % disks) + 1;
+                        view = view.Apply(ReportOf(fs), Instant.Epoch);
+                        if (open(fs, turn) != 2)
+                            throw new InvalidOperationException($"an open {what} has not found two filesystems");
+                    }
+                    return Task.FromResult(clock.Elapsed.TotalNanoseconds / Opens);
+                });
+        }
+    }
+
+    private FsReport ReportOf(uint fs) =>
+        new(
+            new FsIdentity(
+                new FsId(fs),
+                "uuid",
+                $"node{fs % 25}",
+                8001,
+                "/",
+                "default",
+                $"default.{(fs - 1) / 25}",
+                ""
+            ),
+            ConfigStatus.ReadWrite,
+            new FsHealth(BootStatus.Booted, Errno.None, ""),
+            new FsUsage(1ul << 41, 1ul << 40, 0, 100, 100, 0),
+            FsLoad.Idle,
+            1,
+            ++_reports,
+            Instant.Epoch
+        );
+}
