@@ -58,6 +58,25 @@ public sealed class MountBench : IBenchmark
         }
     }
 
+    /// <summary>Of the clone that the near mount has made.</summary>
+    private static async Task CompareFarAsync(List<MountedFolder> all)
+    {
+        const string status = "git -C clone status --short > /dev/null";
+        (string Name, string Line)[] lines =
+        [
+            ("at 20 ms: reading docs/", "find clone/docs -type f -exec cat {} + > /dev/null"),
+            ("git status, cold", status),
+            ("git status, warm", status),
+        ];
+        foreach (var (name, line) in lines)
+        {
+            Console.Write($"{name, -34}");
+            foreach (var mount in all)
+                Console.Write(mount.HasFarPoint ? $"{await mount.RunAsync(line, isFar: true), 11:f3}" : $"{"-", 11}");
+            Console.WriteLine();
+        }
+    }
+
     private static async Task CompareAsync(List<MountedFolder> all, int mebibytes, int files)
     {
         var few = Math.Max(4, files / 10);
@@ -102,6 +121,8 @@ public sealed class MountBench : IBenchmark
 
             Console.WriteLine();
         }
+
+        await CompareFarAsync(all);
 
         string Each(string program, int processes) =>
             $"seq -f many/%.0f {few} | xargs -P {processes} -n {few / processes} {program} > /dev/null";

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 
 namespace Eos.Benchmarks;
 
@@ -11,35 +12,45 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
 
     public string Point { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "mount")).FullName;
 
-    private string Data => Directory.CreateDirectory(Path.Combine(folder, name, "data")).FullName;
+    /// <summary>Shows the same over a link of 20 ms, if the file system has a network.</summary>
+    public string FarPoint { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "far")).FullName;
 
-    private bool IsMounted => File.ReadAllText("/proc/self/mounts").Contains($" {Point} ", StringComparison.Ordinal);
+    public bool HasFarPoint => IsMounted(FarPoint);
+
+    private string Data => Directory.CreateDirectory(Path.Combine(folder, name, "data")).FullName;
 
     /// <summary>One node with one disk, by its Unix socket.</summary>
     public async Task MountEosAsync()
     {
         var node = Environment.GetEnvironmentVariable("EOS_NODE")
             ?? throw new InvalidOperationException("run it by ./eos bench mount");
-        string[] ports =
-        [
-            "http.mgm-port",
-            "http.fst-port",
-            "resp.port",
-            "root.port",
-            "root.fst-port",
-            "dav.port",
-            "s3.port",
-        ];
-        var nodes = await HostNodes.StartAsync(Data, 1, "qdb,mgm,fst", _ => ports.Select(key => $"eos.{key}=0"));
+        string[] ports = ["http.mgm-port", "resp.port", "root.port", "root.fst-port", "dav.port", "s3.port"];
+        var dataPort = ServerProcess.FreePorts(1)[0];
+        var settings = ports.Select(key => $"eos.{key}=0").Append($"eos.http.fst-port={dataPort}");
+        var nodes = await HostNodes.StartAsync(Data, 1, "qdb,mgm,fst", _ => settings);
         _processes.Push(nodes);
         await using (var client = nodes.Connect())
             await client.PutAsync("/eos/dev/first", new MemoryStream([1]));
         var socket = Path.Combine(Data, "node1", "socket");
         var program = Path.Combine(Path.GetDirectoryName(node)!, "eos");
-        await MountAsync(program, "mount", Point, "--path", "/eos/dev", "--socket", socket, "--foreground");
+        string[] options = ["--path", "/eos/dev", "--foreground"];
+        await MountAsync(Point, program, ["mount", Point, "--socket", socket, .. options]);
+
+        var farSocket = Path.Combine(Data, "far");
+        var (near, far) = (new UnixDomainSocketEndPoint(farSocket), new UnixDomainSocketEndPoint(socket));
+        _processes.Push(new SlowLink(near, far, (PortInRedirect(dataPort), PortInRedirect(SlowPortOf(dataPort)))));
+        await MountAsync(FarPoint, program, ["mount", FarPoint, "--socket", farSocket, .. options]);
+
+        // the field of the port, and the tag of the next one
+        static byte[] PortInRedirect(int port)
+        {
+            var fields = new Wire.FieldWriter();
+            fields.UInt(3, (ulong)port);
+            return [.. fields.ToArray(), 0x22];
+        }
     }
 
-    public Task MountBindfsAsync() => MountAsync("bindfs", "-f", "--no-allow-other", Data, Point);
+    public Task MountBindfsAsync() => MountAsync(Point, "bindfs", "-f", "--no-allow-other", Data, Point);
 
     /// <summary>Master, volume server and filer in one process, as they come: they sync nothing.</summary>
     public async Task MountSeaweedAsync()
@@ -52,21 +63,30 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         _processes.Push(ServerProcess.Start("weed", Data, "server.log", words));
         await AnswersAsync("fid", $"http://127.0.0.1:{ports[0]}/dir/assign");
         await AnswersAsync("size", "-F", "f=1;filename=first", $"http://127.0.0.1:{ports[4]}/");
-        await MountAsync(
-            "weed",
-            "mount",
-            $"-filer=127.0.0.1:{ports[4]}.{ports[5]}",
-            $"-dir={Point}",
-            $"-cacheDir={Data}",
-            "-allowOthers=false"
-        );
+        await MountWeedAsync(Point, ports[4], ports[5], "direct");
+        await MountWeedAsync(FarPoint, SlowPortOf(ports[4]), SlowPortOf(ports[5]), "filerProxy");
+
+        Task MountWeedAsync(string point, int http, int grpc, string access) =>
+            MountAsync(
+                point,
+                "weed",
+                "mount",
+                $"-filer=127.0.0.1:{http}.{grpc}",
+                $"-dir={point}",
+                $"-cacheDir={Data}",
+                "-allowOthers=false",
+                $"-volumeServerAccess={access}"
+            );
     }
 
     /// <summary>Runs a line of bash there, with `$L` for the local folder of the benchmark.</summary>
     /// <returns>Its seconds.</returns>
-    public async Task<double> RunAsync(string line)
+    public async Task<double> RunAsync(string line, bool isFar = false)
     {
-        var start = new ProcessStartInfo("bash", ["-euo", "pipefail", "-c", $"cd '{Point}'; {line}"]);
+        var start = new ProcessStartInfo(
+            "bash",
+            ["-euo", "pipefail", "-c", $"cd '{(isFar ? FarPoint : Point)}'; {line}"]
+        );
         start.Environment["L"] = folder;
         var began = Stopwatch.GetTimestamp();
         using var process = Process.Start(start)!;
@@ -78,10 +98,20 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
 
     public async ValueTask DisposeAsync()
     {
-        if (IsMounted)
-            await ServerProcess.RunAsync("fusermount3", "-uz", Point);
+        foreach (var point in ((string[])[Point, FarPoint]).Where(IsMounted))
+            await ServerProcess.RunAsync("fusermount3", "-uz", point);
         foreach (var process in _processes)
             await process.DisposeAsync();
+    }
+
+    private static bool IsMounted(string point) =>
+        File.ReadAllText("/proc/self/mounts").Contains($" {point} ", StringComparison.Ordinal);
+
+    private int SlowPortOf(int port)
+    {
+        var link = SlowLink.To(port);
+        _processes.Push(link);
+        return link.Port;
     }
 
     private Task AnswersAsync(string field, params string[] words) =>
@@ -94,9 +124,11 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
             name
         );
 
-    private Task MountAsync(string program, params string[] words)
+    private Task MountAsync(string point, string program, params string[] words)
     {
-        _processes.Push(ServerProcess.Start(program, Path.Combine(folder, name), "mount.log", words));
-        return ServerProcess.UntilAsync(() => Task.FromResult(IsMounted), $"the mount of {name}");
+        _processes.Push(
+            ServerProcess.Start(program, Path.Combine(folder, name), $"{Path.GetFileName(point)}.log", words)
+        );
+        return ServerProcess.UntilAsync(() => Task.FromResult(IsMounted(point)), $"the mount of {name}");
     }
 }

@@ -139,12 +139,15 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             return;
         }
 
+        if ((wanted.Mode & Api.SetIds.Both) > 0) // a later commit would clear them
+            await file.CommitAsync();
+
         // a later commit would set the time of the last write
         if (wanted.Modified is { } modified && file.Changes is { } changes && !node.IsRemoved)
         {
             // as `tar` and `cp -p` do it: the commit takes the owner's time along
             if (modified > Instant.Epoch && request.Uid == node.Stored.Attributes.Owner.Uid)
-                changes.Modified = modified;
+                changes.SetModified(modified);
             await file.CommitAsync();
             if (
                 wanted is { Accessed: null, Mode: null, Uid: null, Gid: null }
@@ -160,7 +163,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     {
         if (node.IsRemoved)
         {
-            node.Stored = wanted.Over(node.Stored);
+            parts.Nodes.Learn(node, wanted.Over(node.Stored), parts.Nodes.Tick());
             return;
         }
 
@@ -174,7 +177,14 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         if (isGivenAway)
             await client.ChangeOwnerAsync(path, $"{wanted.Uid}", $"{wanted.Gid}", isLink);
         if (wanted.Mode is { } mode && !isLink)
-            await client.ChangeModeAsync(path, (now.Mode & Inherits) == 0 ? mode | NoInheritance : mode);
+        {
+            var bits = (mode & Node.PermissionBits) | ((now.Mode & Inherits) == 0 ? NoInheritance : 0);
+            await client.AskAsync<Done>(
+                head => new ChangeMode(head, path, bits) { SetIds = mode & Api.SetIds.Both },
+                default
+            );
+        }
+
         if ((wanted.Accessed ?? wanted.Modified) is not null)
             await client.AskAsync<Done>(head => new ChangeTimes(head, path, wanted.Accessed, wanted.Modified), default);
         await parts.Nodes.LocateAsync(node, client);
@@ -206,7 +216,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
                 If(Fields.Size, size),
                 If(Fields.Accessed, TimeOf(accessed, request.Skip(8).U32())),
                 If(Fields.Modified, TimeOf(modified, request.U32())),
-                If(Fields.Mode, request.Skip(4).U32() & Node.PermissionBits),
+                If(Fields.Mode, request.Skip(4).U32() & (Node.PermissionBits | Api.SetIds.Both)),
                 If(Fields.Uid, request.Skip(4).U32()),
                 If(Fields.Gid, request.U32())
             );
@@ -222,7 +232,8 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             var times = old.Times with { Modified = Modified ?? old.Times.Modified };
             return entry with
             {
-                Attributes = new EntryAttributes(Mode ?? old.Mode, owner, times, old.Extended),
+                Attributes = new EntryAttributes((Mode & Node.PermissionBits) ?? old.Mode, owner, times, old.Extended),
+                SetIds = (Mode & Api.SetIds.Both) ?? entry.SetIds,
                 Accessed = Accessed ?? entry.Accessed,
             };
         }

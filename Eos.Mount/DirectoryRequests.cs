@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Text;
 using Eos.Api;
 using Eos.Client;
+using Eos.Wire;
 using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -12,21 +14,32 @@ internal sealed class DirectoryRequests(MountParts parts)
     /// <summary>`fuse_dirent` without its name.</summary>
     private const int RowSize = 24;
 
-    private readonly Dictionary<ulong, OpenListing> _listings = [];
+    private readonly Dictionary<ulong, OpenListing> _listings = parts
+        .Journal.Inherited(Table.Listings, Progress.Shape)
+        .ToDictionary(
+            row => row.Key,
+            row => new OpenListing(parts.Callers.ClientOf(row.Value.Login)) { Inherited = row.Value }
+        );
+
     private ulong _lastId;
 
     public async Task OpenAsync(FuseRequest request)
     {
         var client = request.Caller;
         await parts.Nodes.LocateAsync(parts.Nodes[request.Node], client, Rights.Read);
-        var id = ++_lastId;
-        if (request.Answer(new FuseAnswer().U64(id).U64(0)))
-            _listings[id] = new OpenListing(client);
+        while (!_listings.TryAdd(++_lastId, new OpenListing(client)))
+        {
+            // the last worker has given that number
+        }
+
+        Note(_lastId, client, 0, []);
+        if (!request.Answer(new FuseAnswer().U64(_lastId).U64(0)))
+            Close(_lastId);
     }
 
     public Task ReleaseAsync(FuseRequest request)
     {
-        _listings.Remove(request.U64());
+        Close(request.U64());
         return Task.CompletedTask;
     }
 
@@ -34,7 +47,8 @@ internal sealed class DirectoryRequests(MountParts parts)
     public async Task ReadAsync(FuseRequest request)
     {
         var directory = parts.Nodes[request.Node];
-        var listing = _listings[request.U64()];
+        var id = request.U64();
+        var listing = _listings[id];
         var offset = request.U64();
         var room = request.U32();
         await SeekAsync(directory, listing, offset);
@@ -54,7 +68,28 @@ internal sealed class DirectoryRequests(MountParts parts)
             answer.Add(name).Zeros(padding);
         }
 
+        if (offset > listing.First)
+            Note(
+                id,
+                listing.Client,
+                listing.First,
+                [.. listing.Rows.Take((int)(offset - listing.First)).Select(row => row.Entry.Name)]
+            );
         request.Answer(answer);
+    }
+
+    private void Note(ulong id, EosClient client, ulong first, ImmutableArray<string> names) =>
+        parts.Journal.Put(
+            Table.Listings,
+            id,
+            Progress.Shape,
+            new Progress(parts.Callers.LoginOf(client), first, names)
+        );
+
+    private void Close(ulong id)
+    {
+        _listings.Remove(id);
+        parts.Journal.Remove(Table.Listings, id);
     }
 
     /// <summary>Of an entry that may have changed since its page came, the kernel gets only the name.</summary>
@@ -75,6 +110,18 @@ internal sealed class DirectoryRequests(MountParts parts)
     /// <summary>Makes the rows begin with that entry. They are empty at the end.</summary>
     private async Task SeekAsync(Node directory, OpenListing listing, ulong offset)
     {
+        // entries before that one may be gone by now, so they can't be counted again
+        if (
+            listing is { After: null, Inherited: { } last }
+            && offset > Math.Max(last.First, 2)
+            && offset - last.First <= (ulong)last.Names.Length
+        )
+        {
+            listing.First = offset;
+            listing.After = last.Names[(int)(offset - last.First - 1)];
+            listing.HasMore = true;
+        }
+
         if (offset == 0 || offset < listing.First || listing.After is null)
         {
             var above = directory.Names is [.., var named] ? named.Parent : directory;
@@ -111,9 +158,31 @@ internal sealed class DirectoryRequests(MountParts parts)
 
     private sealed record Row(Entry Entry, long AskedAt, long Came);
 
+    /// <summary>A listing in the journal: the names of its last answer, and how many lie before them.</summary>
+    private sealed record Progress(Login Login, ulong First, ImmutableArray<string> Names)
+    {
+        public static readonly Shape<Progress> Shape = new(
+            "mount-listing",
+            (v, w) =>
+            {
+                w.Part(1, Login.Shape, v.Login);
+                w.UInt(2, v.First);
+                w.Text(3, string.Join('/', v.Names));
+            },
+            r => new Progress(
+                r.Part(1, Login.Shape),
+                r.UInt(2),
+                [.. r.Text(3).Split('/', StringSplitOptions.RemoveEmptyEntries)]
+            )
+        );
+    }
+
     private sealed class OpenListing(EosClient client)
     {
         public EosClient Client => client;
+
+        /// <summary>How far the last worker has come; null: this one has opened it.</summary>
+        public Progress? Inherited { get; init; }
 
         public Queue<Row> Rows { get; set; } = [];
 

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Text;
 using System.Text.Unicode;
 using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
@@ -43,14 +44,27 @@ internal sealed class ExtendedRequests(MountParts parts)
         var path = await PathToChangeAsync(request, key);
         if ((flags & OnlyOld) != 0 && await FindAsync(request, key) is null)
             throw Missing(key);
-        var change = request.Caller.SetAttributesAsync(path, [new(key, value)], (flags & OnlyNew) != 0);
+        var change = parts.Unanswered.AskOnceAsync(request, head => new ChangeAttributes(
+            head,
+            path,
+            NoOptions.Add(key, value),
+            "",
+            (flags & OnlyNew) != 0
+        ));
         await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
     }
 
     public async Task RemoveAsync(FuseRequest request)
     {
         var key = request.Name();
-        var change = request.Caller.RemoveAttributeAsync(await PathToChangeAsync(request, key), key);
+        var path = await PathToChangeAsync(request, key);
+        var change = parts.Unanswered.AskOnceAsync(request, head => new ChangeAttributes(
+            head,
+            path,
+            NoOptions,
+            key,
+            false
+        ));
         await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
     }
 

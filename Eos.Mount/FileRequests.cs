@@ -36,6 +36,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             var keepsCache = !isNew && await CheckAsync(handle, flags);
             if (flags.HasFlag(OpenFlags.Truncate) && !isNew && !request.IsAnswered)
                 handle.File.Truncate(handle.Client, 0);
+            files.Note(handle);
             isOpen = request.Answer(answer.U64(handle.Id).U32(keepsCache ? KeepsCache : 0).U32(0));
         }
         finally
@@ -67,7 +68,10 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         using (await file.Turns.TakeAsync())
         {
             await files.MakeRoomAsync(file, size);
-            await file.WriteAsync(handle.Client, offset, request.Skip(4).Take(size), isAppend);
+            await file.AdmitAsync(handle.Client);
+
+            // nothing comes between a write and its answer, so the journal has both or neither
+            file.Write(handle.Client, offset, request.Skip(4).Take(size).Span, isAppend);
             request.Answer(new FuseAnswer().U32((uint)size).U32(0));
             if (!isAppend || file.End == offset + size)
                 return;
@@ -89,7 +93,9 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
     public Task SyncAsync(FuseRequest request) => CommitAsync(files[request.U64()]);
 
-    public Task ReleaseAsync(FuseRequest request) => files.CloseAsync(files[request.U64()]);
+    /// <summary>The last worker may have closed it.</summary>
+    public Task ReleaseAsync(FuseRequest request) =>
+        files.Find(request.U64()) is { } handle ? files.CloseAsync(handle) : Task.CompletedTask;
 
     public async Task GetLockAsync(FuseRequest request)
     {

@@ -5,27 +5,17 @@ namespace Eos.Mount;
 /// <summary>Answers the requests of the kernel. It runs on one thread at a time, so nothing is locked.</summary>
 internal sealed class FileSystem
 {
-    /// <summary>
-    /// Of `FUSE_INIT`: locks of `fcntl`, O_TRUNC with the open, large writes, locks of `flock`, cached bytes expire
-    /// with the time of modification, listings with attributes, lookups in parallel, 256 pages, no set-ID bits to
-    /// clear. Reads are not asynchronous, so they come in order.
-    /// </summary>
-    private const uint Features =
-        (1 << 1) | (1 << 3) | (1 << 5) | (1 << 10) | (1 << 12) | (1 << 13) | (1 << 18) | (1 << 22) | (1 << 28);
-
     private readonly MountParts _parts;
-    private readonly Callers _callers;
     private readonly OpenFiles _files;
     private readonly NodeShedder _shedder;
     private readonly Dictionary<Opcode, Func<FuseRequest, Task>> _handlers;
-    private readonly Dictionary<ulong, FuseRequest> _running = [];
     private readonly HashSet<Task> _work = [];
     private bool _isEnding;
 
-    public FileSystem(MountParts parts, Callers callers)
+    public FileSystem(MountParts parts)
     {
         _parts = parts;
-        _callers = callers;
+        parts.Channel.Answering = Save;
         _shedder = new NodeShedder(parts);
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
@@ -35,7 +25,6 @@ internal sealed class FileSystem
         var directories = new DirectoryRequests(parts);
         _handlers = new()
         {
-            [Opcode.Initialize] = InitializeAsync,
             [Opcode.Lookup] = names.LookupAsync,
             [Opcode.MakeDirectory] = names.MakeDirectoryAsync,
             [Opcode.MakeNode] = names.MakeNodeAsync,
@@ -70,6 +59,17 @@ internal sealed class FileSystem
         };
     }
 
+    /// <summary>Goes on where the last worker has stopped.</summary>
+    public void TakeOver()
+    {
+        foreach (var task in _files.Inherit())
+            Track(task);
+        if (_parts.Unanswered.TakeOver() is > 0 and var failed)
+            _parts.Log($"{failed} calls have failed with the last worker: this kernel does not repeat them");
+    }
+
+    public Task AwaitWorkAsync() => Task.WhenAll(_work);
+
     public void Take(FuseRequest request)
     {
         switch (request.Opcode)
@@ -82,7 +82,7 @@ internal sealed class FileSystem
                     _parts.Nodes.Forget(request.U64(), request.U64());
                 break;
             case Opcode.Interrupt:
-                _running.GetValueOrDefault(request.U64())?.IsInterrupted = true;
+                _parts.Unanswered.Interrupt(request.U64());
                 break;
             default:
                 Track(ServeAsync(request));
@@ -96,32 +96,32 @@ internal sealed class FileSystem
     public void Tick()
     {
         foreach (
-            var request in _running.Values.Where(one =>
+            var request in _parts.Unanswered.Running.Where(one =>
                 one is { IsInterrupted: true, IsAnswered: false, IsCallerKilled: true }
             )
         )
             request.Refuse(Errno.Interrupted);
         foreach (var task in _files.Tend())
             Track(task);
-        Track(_callers.CloseUnusedAsync());
+        Track(_parts.Callers.CloseUnusedAsync());
         _shedder.Shed();
+        _parts.Save();
     }
 
     /// <summary>Refuses further requests, and stores what was written.</summary>
     public async Task EndAsync()
     {
         _isEnding = true;
-        foreach (var request in _running.Values)
+        foreach (var request in _parts.Unanswered.Running)
             request.IsInterrupted = true;
-        await Task.WhenAll(_work);
+        await AwaitWorkAsync();
         await _files.CloseAllAsync();
     }
 
     private static bool NeedsCaller(Opcode opcode) =>
         opcode
             is not (
-                Opcode.Initialize
-                or Opcode.ReadLink
+                Opcode.ReadLink
                 or Opcode.ReadDirectory
                 or Opcode.ReleaseDirectory
                 or Opcode.Read
@@ -133,6 +133,12 @@ internal sealed class FileSystem
                 or Opcode.SetLock
                 or Opcode.AwaitLock
             );
+
+    private void Save(FuseRequest request, int code, ReadOnlySpan<byte> body)
+    {
+        NodeRow.NoteChanged(_parts.Nodes, _parts.Journal);
+        _parts.Unanswered.Save(request, code, body);
+    }
 
     private void Track(Task task)
     {
@@ -146,11 +152,11 @@ internal sealed class FileSystem
     /// <summary>A handler that has not answered has succeeded.</summary>
     private async Task ServeAsync(FuseRequest request)
     {
-        _running[request.Number] = request;
+        _parts.Unanswered.Begin(request);
         try
         {
             if (_handlers.ContainsKey(request.Opcode) && NeedsCaller(request.Opcode))
-                request.Caller = await _callers.FindAsync(request);
+                request.Caller = await _parts.Callers.FindAsync(request);
             if (_isEnding)
                 request.Refuse(Errno.InputOutput);
             else if (_handlers.TryGetValue(request.Opcode, out var handle))
@@ -171,7 +177,7 @@ internal sealed class FileSystem
         }
         finally
         {
-            _running.Remove(request.Number);
+            _parts.Unanswered.End(request);
             request.Dispose();
         }
     }
@@ -190,14 +196,4 @@ internal sealed class FileSystem
             IOException { HResult: (int)Errno.NoSpace or (int)Errno.QuotaExceeded } => Errno.NoSpace,
             _ => Errno.InputOutput,
         };
-
-    /// <summary>Agrees on version 7.33 of the protocol, and on its features.</summary>
-    private static Task InitializeAsync(FuseRequest request)
-    {
-        const uint backgroundRequests = 64 | (48 << 16);
-        var readAhead = request.Skip(8).U32();
-        var answer = new FuseAnswer().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
-        request.Answer(answer.U32(backgroundRequests).U32(FuseChannel.MostWritten).U32(1).U32(256).Zeros(32));
-        return Task.CompletedTask;
-    }
 }

@@ -1,57 +1,125 @@
+using System.Security.Cryptography;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>One mount, from its beginning to its end.</summary>
-internal static class MountSession
+/// <summary>One worker: it mounts or takes over, and serves until the mount ends or another follows.</summary>
+/// <param name="logins">Null: processes don't log in by themselves.</param>
+internal sealed class MountSession(
+    MountOptions options,
+    EosClient client,
+    OwnLogins? logins,
+    SupervisorLink supervisor,
+    Action<string> log
+)
 {
     /// <summary>How long the beginning waits for a node, and the end for commits.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>Serves until the folder is unmounted, or unmounts it when it is told to stop.</summary>
-    /// <param name="logins">Null: processes don't log in by themselves.</param>
-    /// <param name="mounted">Is called when programs can use the folder.</param>
-    public static async Task RunAsync(
-        MountOptions options,
-        EosClient client,
-        OwnLogins? logins,
-        Action mounted,
-        Action<string> log,
-        CancellationToken stop
+    /// <summary>How long a worker that leaves waits for its requests. The next one takes the rest.</summary>
+    private static readonly TimeSpan LongestLeaving = TimeSpan.FromSeconds(2);
+
+    private static readonly Shape<(ulong Id, bool IsTrusted)> MountShape = new(
+        "mount",
+        (v, w) =>
+        {
+            w.UInt(1, v.Id);
+            w.Flag(2, v.IsTrusted);
+        },
+        r => (r.UInt(1), r.Flag(2))
+    );
+
+    private readonly TaskFactory _loop = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+    private readonly TaskCompletionSource _toldToStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>From any thread: the mount stores its changes, and ends.</summary>
+    public void Stop() => _toldToStop.TrySetResult();
+
+    /// <param name="serving">Is called when programs can use the folder.</param>
+    public async Task RunAsync(Action serving)
+    {
+        if (supervisor.TakeOver() is not { } inherited)
+            return;
+
+        var toldToLeave = AwaitLeaveAsync();
+        var journal = new Journal(inherited.GetValueOrDefault(Word.Journal), file =>
+            supervisor.Send(Word.Journal, file)
+        );
+        var parts = inherited.TryGetValue(Word.Device, out var device)
+            ? Assemble(journal.Inherited(Table.Mount, MountShape)[0], new FuseChannel(device), NodeRow.Inherit(journal))
+            : await MountAsync(journal, Assemble);
+        var system = new FileSystem(parts);
+        if (device is not null)
+            await _loop.StartNew(system.TakeOver);
+        journal.ForgetInherited();
+        serving();
+        supervisor.Send(Word.Serving);
+        await ServeAsync(parts, system, toldToLeave);
+
+        MountParts Assemble((ulong Id, bool IsTrusted) mount, FuseChannel channel, NodeTable nodes)
+        {
+            var callers = new Callers(client, options.AllowsOthers, mount.IsTrusted, logins);
+            var spools = new Spools(options.Spool, supervisor, inherited);
+            return new MountParts(mount.Id, options, client, callers, channel, nodes, journal, spools, log);
+        }
+    }
+
+    private static Task OnOwnThread(Action blocking) =>
+        Task.Factory.StartNew(blocking, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private async Task<MountParts> MountAsync(
+        Journal journal,
+        Func<(ulong, bool), FuseChannel, NodeTable, MountParts> assemble
     )
     {
         CheckSpool(options.Spool);
-        var top = await InTimeAsync(NodeTable.LookAsync(client, NodeTable.Join(options.Path, "")), stop);
-        var distrust = options.AllowsOthers ? await InTimeAsync(FindDistrustAsync(client), stop) : null;
+        var top = await InTimeAsync(NodeTable.LookAsync(client, NodeTable.Join(options.Path, "")));
+        var distrust = options.AllowsOthers ? await InTimeAsync(FindDistrustAsync(client)) : null;
         if (distrust is not null && logins is null)
             throw distrust;
 
-        var channel = new FuseChannel(await Fusermount.MountAsync(options.Folder, FlagsOf(options, top)));
-        var parts = new MountParts(options, client, channel, new NodeTable(top), log);
-        var system = new FileSystem(parts, new Callers(client, options.AllowsOthers, distrust is null, logins));
+        var device = await Fusermount.MountAsync(options.Folder, FlagsOf(options, top));
+        var channel = new FuseChannel(device);
+        channel.Initialize();
+        var mount = (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), distrust is null);
+        var parts = assemble(mount, channel, new NodeTable(top));
+        journal.Put(Table.Mount, 0, MountShape, mount);
+        parts.Save();
+        supervisor.Send(Word.Device, device);
+        return parts;
+    }
+
+    private async Task ServeAsync(MountParts parts, FileSystem system, Task toldToLeave)
+    {
         var evicted = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var renewals = new LeaseRenewals(parts, reason => evicted.TrySetResult(reason));
-        var loop = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
-        var receiving = Task.Factory.StartNew(
-            ReceiveAll,
-            default,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
-        await using var timer = new Timer(_ => loop.StartNew(Tick), null, 0, 250);
-        mounted();
+        var receiving = OnOwnThread(ReceiveAll);
+        await using var timer = new Timer(_ => _loop.StartNew(Tick), null, 0, 250);
 
-        var end = await Task.WhenAny(receiving, evicted.Task, Task.Delay(Timeout.Infinite, stop));
+        var end = await Task.WhenAny(receiving, evicted.Task, _toldToStop.Task, toldToLeave);
+        if (toldToLeave.IsCompleted)
+        {
+            await EndsWithinAsync(LeaveAsync(), LongestLeaving);
+            return;
+        }
+
         if (end == evicted.Task)
             log($"an administrator has evicted it: {await evicted.Task}");
         if (end != receiving)
-            await LeaveAsync(options.Folder, log);
-        var ending = loop.StartNew(system.EndAsync).Unwrap();
-        if (await Task.WhenAny(ending, Task.Delay(Patience, CancellationToken.None)) != ending)
+            await Fusermount.LeaveAsync(options.Folder, log);
+        var isStored = await EndsWithinAsync(_loop.StartNew(system.EndAsync).Unwrap(), Patience);
+        supervisor.Send(Word.Ended);
+        if (!isStored)
             throw new EosException(Errno.TimedOut, "the instance does not answer: changes of open files may be lost");
-        await ending;
+
+        async Task LeaveAsync()
+        {
+            await receiving;
+            await _loop.StartNew(system.AwaitWorkAsync).Unwrap();
+        }
 
         Task Tick()
         {
@@ -61,9 +129,38 @@ internal static class MountSession
 
         void ReceiveAll()
         {
-            while (channel.Receive() is { } request)
-                loop.StartNew(() => system.Take(request));
+            while (parts.Channel.Receive(toldToLeave) is { } request)
+                _loop.StartNew(() => system.Take(request));
         }
+    }
+
+    /// <summary>Returns when another worker waits. Without a supervisor, none ever does.</summary>
+    private async Task AwaitLeaveAsync()
+    {
+        var isToLeave = false;
+        await OnOwnThread(() =>
+        {
+            while (!isToLeave && supervisor.Receive() is var (word, _))
+            {
+                isToLeave = word == Word.Leave;
+                if (word == Word.Stop)
+                    Stop();
+            }
+        });
+        if (isToLeave)
+            return;
+
+        log($"its supervisor has died; it ends with its worker {Environment.ProcessId}, and can't be upgraded");
+        await Task.Delay(Timeout.Infinite);
+    }
+
+    private static async Task<bool> EndsWithinAsync(Task work, TimeSpan time)
+    {
+        if (await Task.WhenAny(work, Task.Delay(time)) != work)
+            return false;
+
+        await work;
+        return true;
     }
 
     private static IEnumerable<string> FlagsOf(MountOptions options, Status top)
@@ -76,43 +173,26 @@ internal static class MountSession
             yield return "default_permissions";
     }
 
-    private static async Task LeaveAsync(string folder, Action<string> log)
-    {
-        try
-        {
-            await Fusermount.UnmountAsync(folder, isLazy: true);
-        }
-        catch (EosException stays)
-        {
-            log(stays.Message);
-        }
-    }
-
     private static void CheckSpool(string folder)
     {
         try
         {
-            new Spool(folder).Dispose();
+            Spools.MakeFile(folder).Dispose();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new EosException(
-                e is IOException ? Errno.NoEntry : Errno.AccessDenied,
+                e.HResult == (int)Errno.AccessDenied ? Errno.AccessDenied : Errno.NoEntry,
                 $"--spool: no file can be made in {folder}"
             );
         }
     }
 
-    private static async Task<T> InTimeAsync<T>(Task<T> answer, CancellationToken stop)
+    private async Task<T> InTimeAsync<T>(Task<T> answer)
     {
-        try
-        {
-            return await answer.WaitAsync(Patience, stop);
-        }
-        catch (TimeoutException)
-        {
+        if (!await EndsWithinAsync(Task.WhenAny(answer, _toldToStop.Task), Patience))
             throw new EosException(Errno.NoNetwork, $"no node has answered within {Patience.TotalSeconds} s");
-        }
+        return answer.IsCompleted ? await answer : throw new EosException(Errno.Interrupted, "mount: interrupted");
     }
 
     /// <returns>Why the mount can't act as other users; null: it can.</returns>

@@ -24,8 +24,9 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         )
             return AnswerEntryAsync(request, name);
 
-        if (request.Answer(new FuseAnswer().Entry(node.Id, node.Attributes, life)))
-            node.Lookups++;
+        node.Lookups++;
+        Nodes.NoteChange(node);
+        AnswerEntry(request, node, life);
         return Task.CompletedTask;
     }
 
@@ -70,7 +71,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             var source = await Nodes.LocateAsync(file, client);
             if (NodeTable.Join(NodeTable.PathOf(parent) ?? "", System.IO.Path.GetFileName(source)) != source)
                 throw new EosException(Errno.CrossDevice, "the names of a file lie in one directory");
-            var link = client.AskAsync<Done>(head => new MakeHardLink(head, source, name), default);
+            var link = parts.Unanswered.AskOnceAsync(request, head => new MakeHardLink(head, source, name));
             await parts.Leases.ChangingAsync(parent, link);
         });
         await AnswerEntryAsync(request, name);
@@ -81,17 +82,19 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var flags = (OpenFlags)request.U32();
         var mode = request.U32();
         var name = request.Skip(8).Name();
-        var isNew = true;
+        Node? made = null;
         try
         {
-            await ChangeAsync(request, name, (head, path) => NewFile(head, path, mode));
+            made = await ChangeAsync(request, name, (head, path) => NewFile(head, path, mode));
         }
         catch (EosException taken) when (taken.Why == Errno.Exists && !flags.HasFlag(OpenFlags.Exclusive))
         {
-            isNew = false; // another machine was faster
+            // another machine was faster
         }
 
-        var node = await LookAsync(request, name);
+        // what a later look finds may be another's file, so it is opened by the rights to that
+        var isNew = made is not null;
+        var node = made ?? await LookAsync(request, name);
         try
         {
             if (Node.TypeOf(node.Stored) != Node.FileType)
@@ -149,17 +152,30 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         {
             var source = NodeTable.Join(await PathAsync(from.Parent, client), from.Name);
             var destination = NodeTable.Join(await PathAsync(to.Parent, client), to.Name);
-            var rename = client.AskAsync<Done>(
-                head => new Rename(head, source, destination, Overwrite: flags == 0) { IsExact = true },
-                default
+            var rename = parts.Unanswered.AskOnceAsync(request, head => new Rename(
+                head,
+                source,
+                destination,
+                Overwrite: flags == 0
+            )
+            {
+                IsExact = true,
+            });
+            var renaming = parts.Leases.ChangingAsync(
+                from.Parent,
+                Nodes.RenameAsync(rename, from, to, parts.Unanswered.WasSent(request))
             );
-            var renaming = parts.Leases.ChangingAsync(from.Parent, Nodes.RenameAsync(rename, from, to));
             await parts.Leases.ChangingAsync(to.Parent, renaming);
         });
     }
 
     private static TouchFile NewFile(Head head, string path, uint mode) =>
-        new(head, path, Placed: true, Truncate: false) { NewMode = mode & Node.PermissionBits };
+        new(head, path, Placed: true, Truncate: false)
+        {
+            NewMode = mode & Node.PermissionBits,
+            SetIds = mode & SetIds.Both,
+            WantsStatus = true,
+        };
 
     /// <summary>While this mount renames something, the path is asked for: it may be a directory above.</summary>
     private async Task<string> PathAsync(Node directory, EosClient client) =>
@@ -168,7 +184,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     /// <summary>Takes a name from a file in such a way that programs which have it open can go on.</summary>
     private Task RemovingAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
     {
-        if (Nodes.Find(parent, name) is not { IsDirectory: false } node)
+        if (Nodes.Find(parent, name) is not { IsDirectory: false } node || parts.Unanswered.WasSent(request))
             return remove();
 
         var client = request.Caller;
@@ -195,22 +211,27 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
     private async Task MakeAsync(FuseRequest request, string name, Func<Head, string, IRequest> make)
     {
-        await ChangeAsync(request, name, make);
-        await AnswerEntryAsync(request, name);
+        var node = await ChangeAsync(request, name, make) ?? await LookAsync(request, name);
+        AnswerEntry(request, node, parts.Options.Cache);
     }
 
-    private Task ChangeAsync(FuseRequest request, string name, Func<Head, string, IRequest> change) =>
-        parts.Leases.ChangingAsync(
-            Nodes[request.Node],
-            Nodes.InAsync(Nodes[request.Node], name, path =>
-                request.Caller.AskAsync<Done>(head => change(head, path), default)
-            )
-        );
-
-    private async Task AnswerEntryAsync(FuseRequest request, string name)
+    /// <returns>What was made, if the answer describes it.</returns>
+    private async Task<Node?> ChangeAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
     {
-        var node = await LookAsync(request, name);
-        if (!request.Answer(new FuseAnswer().Entry(node.Id, node.Attributes, parts.Options.Cache)))
+        var parent = Nodes[request.Node];
+        var asking = Nodes.InAsync(parent, name, path =>
+            parts.Unanswered.AskOnceAsync(request, head => change(head, path))
+        );
+        await parts.Leases.ChangingAsync(parent, asking);
+        return await asking is Status made ? Nodes.Add(parent, name, made.Entry, Nodes.Tick()) : null;
+    }
+
+    private async Task AnswerEntryAsync(FuseRequest request, string name) =>
+        AnswerEntry(request, await LookAsync(request, name), parts.Options.Cache);
+
+    private void AnswerEntry(FuseRequest request, Node node, TimeSpan life)
+    {
+        if (!request.Answer(new FuseAnswer().Entry(node.Id, node.Attributes, life)))
             Nodes.Forget(node.Id, 1);
     }
 

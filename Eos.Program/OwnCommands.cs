@@ -30,7 +30,7 @@ internal static class OwnCommands
         (
             "mount DIR [options]",
             """
-            Show the instance as a file system in DIR, by FUSE. Returns when it can be used.
+            Show the instance as a file system in DIR, by FUSE. Returns when it can be used. SIGHUP upgrades it.
               --path PATH      the directory of the instance that shows there; default: /eos
               --allow-other    let all users of this machine in, each as himself; for root and sudoers of the instance
               --own-logins     each process logs in by its own token, key or Kerberos; needs --mgm https://…

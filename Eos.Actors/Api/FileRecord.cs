@@ -82,6 +82,12 @@ public sealed record FileRecord(
 
     internal SpecialFile Special { get; init; }
 
+    /// <inheritdoc cref="Api.SetIds"/>
+    internal uint SetIds { get; init; }
+
+    /// <inheritdoc cref="AppendMarks"/>
+    internal string Appends { get; init; } = "";
+
     public FileRecord ChangedAt(Instant now) => this with { Times = Times.ChangedAt(now) };
 
     public FileRecord ModifiedAt(Instant now) => this with { Times = Times.ModifiedAt(now) };
@@ -124,6 +130,12 @@ public sealed record DirectoryRecord(
 
     /// <summary>What lies below is accounted here and no further up.</summary>
     public bool IsQuotaNode { get; init; }
+
+    /// <inheritdoc cref="Api.SetIds"/>
+    internal uint SetIds { get; init; }
+
+    /// <summary>The time of access that a mount has given it; the epoch: none.</summary>
+    internal Instant Accessed { get; init; }
 
     /// <summary>About what its attributes take in memory.</summary>
     public long Bytes => Attributes.Sum(a => 100L + (2 * (a.Key.Length + a.Value.Length)));

@@ -31,6 +31,12 @@ public static partial class GatewayProtocol
 
         internal SpecialFile Special { get; init; }
 
+        /// <inheritdoc cref="Api.SetIds"/>
+        internal uint SetIds { get; init; }
+
+        /// <summary>The new file is answered as <see cref="Status"/>; EEXIST if another has its name by then.</summary>
+        internal bool WantsStatus { get; init; }
+
         string IRequest.Command => "Touch";
     }
 
@@ -77,11 +83,15 @@ public static class GatewayEntryWire
                     w.Optional(30, m.NewMode);
                     w.UInt(31, m.Special.Type);
                     w.UInt(32, m.Special.Device);
+                    w.UInt(40, m.SetIds);
+                    w.Flag(41, m.WantsStatus);
                 },
                 r => new TouchFile(GatewayWire.HeadOf(r), r.Text(2), r.Flag(3), r.Flag(4))
                 {
                     NewMode = (uint?)r.Optional(30),
                     Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
+                    SetIds = r.UInt32(40),
+                    WantsStatus = r.Flag(41),
                 }
             ),
             GatewayWire.Request<RenameWithLink>(

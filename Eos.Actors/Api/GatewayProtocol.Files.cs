@@ -103,6 +103,9 @@ public static partial class GatewayProtocol
         /// <summary>The modification time that the file gets; null: that of the transfer.</summary>
         internal Instant? Modified { get; init; }
 
+        /// <summary>It only appends, and leaves its mark among the <see cref="AppendMarks"/>.</summary>
+        internal bool IsAppend { get; init; }
+
         string IRequest.Command => "OpenUpdate";
     }
 
@@ -190,6 +193,9 @@ public static partial class GatewayProtocol
 
         /// <summary>The keys of which the data port shows one by TLS. None: it is reached in the clear.</summary>
         internal KeyPins ServerKeys { get; init; } = new("");
+
+        /// <summary>For an append: the file's <see cref="AppendMarks"/>.</summary>
+        internal string Appends { get; init; } = "";
 
         /// <summary>The URL to PUT to or GET from.</summary>
         public Uri Url
@@ -305,6 +311,9 @@ public static partial class GatewayProtocol
         internal Instant Accessed { get; init; }
 
         internal SpecialFile Special { get; init; }
+
+        /// <inheritdoc cref="Api.SetIds"/>
+        internal uint SetIds { get; init; }
     }
 
     /// <param name="Mode">Permission bits (07777).</param>

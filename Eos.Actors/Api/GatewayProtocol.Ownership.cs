@@ -27,6 +27,9 @@ public static partial class GatewayProtocol
     {
         public bool Recursive { get; init; }
 
+        /// <inheritdoc cref="Api.SetIds"/>
+        internal uint SetIds { get; init; }
+
         string IRequest.Command => "Chmod";
     }
 
@@ -108,8 +111,13 @@ public static class GatewayOwnershipWire
                     w.Text(2, m.Path);
                     w.UInt(3, m.Mode);
                     w.Flag(4, m.Recursive);
+                    w.UInt(40, m.SetIds);
                 },
-                r => new ChangeMode(GatewayWire.HeadOf(r), r.Text(2), r.UInt32(3)) { Recursive = r.Flag(4) }
+                r => new ChangeMode(GatewayWire.HeadOf(r), r.Text(2), r.UInt32(3))
+                {
+                    Recursive = r.Flag(4),
+                    SetIds = r.UInt32(40),
+                }
             ),
             GatewayWire.Request<ChangeOwner>(
                 "gw.chown",

@@ -39,6 +39,7 @@ public static partial class GatewayWire
                     w.Filesystems(9, m.Locations);
                     w.Text(10, m.Warning);
                     w.Text(11, m.ServerKeys.Text);
+                    w.Text(40, m.Appends);
                 },
                 r => new Redirect(
                     OpOf(r),
@@ -54,6 +55,7 @@ public static partial class GatewayWire
                     Locations = r.Filesystems(9),
                     Warning = r.Text(10),
                     ServerKeys = new KeyPins(r.Text(11)),
+                    Appends = r.Text(40),
                 }
             ),
             Reply<Listing>(

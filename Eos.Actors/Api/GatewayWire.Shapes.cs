@@ -51,7 +51,7 @@ public static partial class GatewayWire
         r => new Head(r.Part(1, KernelShapes.Op), r.UInt(2), r.Part(3, ClaimShape))
     );
 
-    private static readonly Shape<Entry> EntryShape = new(
+    internal static readonly Shape<Entry> EntryShape = new(
         "listed",
         (v, w) =>
         {
@@ -73,6 +73,7 @@ public static partial class GatewayWire
             w.At(32, v.Accessed);
             w.UInt(33, v.Special.Type);
             w.UInt(34, v.Special.Device);
+            w.UInt(40, v.SetIds);
         },
         r => new Entry(
             r.Text(1),
@@ -91,6 +92,7 @@ public static partial class GatewayWire
             OtherLinks = r.UInt(31),
             Accessed = r.At(32),
             Special = new SpecialFile(r.UInt32(33), r.UInt32(34)),
+            SetIds = r.UInt32(40),
         }
     );
 

@@ -167,11 +167,13 @@ public static partial class GatewayWire
                     w.Text(2, m.Path);
                     w.UInt(3, (ulong)m.Opening);
                     w.Optional(30, (ulong?)m.Modified?.Nanoseconds);
+                    w.Flag(40, m.IsAppend);
                 },
                 r => new OpenUpdate(HeadOf(r), r.Text(2))
                 {
                     Opening = (Opening)r.UInt(3),
                     Modified = MountProtocol.TimeOf(r, 30),
+                    IsAppend = r.Flag(40),
                 }
             ),
             Request<OpenRead>(

@@ -66,6 +66,8 @@ public static class RecordShapes
             w.UInt(31, v.Origin.Value);
             w.UInt(32, v.Special.Type);
             w.UInt(33, v.Special.Device);
+            w.UInt(40, v.SetIds);
+            w.Text(41, v.Appends);
         },
         r => new FileRecord(
             new FileId(r.UInt(1)),
@@ -82,6 +84,8 @@ public static class RecordShapes
             IsHardLink = r.Flag(30),
             Origin = new FileId(r.UInt(31)),
             Special = new SpecialFile(r.UInt32(32), r.UInt32(33)),
+            SetIds = r.UInt32(40),
+            Appends = r.Text(41),
         }
     );
 
@@ -96,6 +100,8 @@ public static class RecordShapes
             w.Value(5, Times, v.Times);
             w.Map(6, v.Attributes);
             w.Flag(8, v.IsQuotaNode);
+            w.UInt(40, v.SetIds);
+            w.At(41, v.Accessed);
         },
         r => new DirectoryRecord(
             new DirectoryId(r.UInt(1)),
@@ -107,6 +113,8 @@ public static class RecordShapes
         )
         {
             IsQuotaNode = r.Flag(8),
+            SetIds = r.UInt32(40),
+            Accessed = r.At(41),
         }
     );
 

@@ -67,6 +67,8 @@ public sealed record GatewayParts(
     /// <summary>Directories of this node that are awake.</summary>
     public AwakeDirectories Awake { get; init; } = new();
 
+    internal Mounts.MountCounts Mounts { get; init; } = new();
+
     /// <summary>For timeouts: it never jumps.</summary>
     public IClock SteadyClock { get; init; } = BootClock.Instance;
 }

@@ -19,6 +19,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
 
     private readonly string _self;
     private readonly ChangeLog _log;
+    private readonly MountCounts _counts;
     private readonly Func<IEnumerable<Address>> _nodes;
     private readonly IClock _clock;
     private readonly LeaseBook _book = new();
@@ -28,9 +29,9 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
 
     /// <param name="nodes">All members that have directories, also those that can't be reached.</param>
     /// <param name="clock">One that never jumps.</param>
-    public KeeperActor(Address self, ChangeLog log, Func<IEnumerable<Address>> nodes, IClock clock)
+    public KeeperActor(Address self, ChangeLog log, MountCounts counts, Func<IEnumerable<Address>> nodes, IClock clock)
     {
-        (_self, _log, _nodes, _clock) = (NameOf(self), log, nodes, clock);
+        (_self, _log, _counts, _nodes, _clock) = (NameOf(self), log, counts, nodes, clock);
         Receive<Grant>(Renew);
         Receive<Tick>(_ => AskNodes());
         Receive<AskChanges>(Answer);
@@ -40,8 +41,13 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(Address self, ChangeLog log, Func<IEnumerable<Address>> nodes, IClock clock) =>
-        Akka.Actor.Props.Create(() => new KeeperActor(self, log, nodes, clock));
+    public static Props Props(
+        Address self,
+        ChangeLog log,
+        MountCounts counts,
+        Func<IEnumerable<Address>> nodes,
+        IClock clock
+    ) => Akka.Actor.Props.Create(() => new KeeperActor(self, log, counts, nodes, clock));
 
     private static string NameOf(Address node) => $"{node.Host}:{node.Port}";
 
@@ -58,6 +64,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
     {
         var now = _clock.Now;
         _book.ForgetSilent(now);
+        _book.Count(_counts, now);
         if (_book.Mounts.Count == 0)
             Timers.Cancel(nameof(Tick));
         var nodes = _book.Mounts.Count > 0 ? _nodes().Distinct().ToList() : [];

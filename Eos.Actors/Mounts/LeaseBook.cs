@@ -17,6 +17,9 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 
     public Instant Heard { get; set; }
 
+    /// <summary>The time between its last two renewals.</summary>
+    public TimeSpan Pause { get; set; }
+
     public string Eviction { get; set; } = "";
 
     public ulong Epoch { get; set; } = LeaseBook.NewNumber();
@@ -50,10 +53,17 @@ internal sealed class LeaseBook
         MostLeases = 500_000,
         MostRemembered = 65_536;
 
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30);
+    /// <summary>For each user but root, who may have a mount on each machine of a farm.</summary>
+    public const int MostMountsOfUser = MostMounts / 10,
+        MostLeasesOfUser = MostLeases / 5;
+
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30),
+        LongestActivePause = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<(ulong Mount, uint Uid), LeaseHolder> _mounts = [];
     private readonly Dictionary<ulong, HashSet<LeaseHolder>> _holders = [];
+
+    private readonly Dictionary<uint, Share> _shares = [];
 
     /// <summary>The position of the last change of each directory, if that lies above <see cref="_floor"/>.</summary>
     private readonly Dictionary<ulong, ulong> _changed = [];
@@ -72,11 +82,14 @@ internal sealed class LeaseBook
     {
         if (!_mounts.TryGetValue((renewal.Mount, uid), out var holder))
         {
-            if (_mounts.Count >= MostMounts)
+            if (_mounts.Count >= MostMounts || (uid != 0 && _shares.GetValueOrDefault(uid)?.Mounts >= MostMountsOfUser))
                 return Terms.None;
+            _shares.TryAdd(uid, new Share());
+            _shares[uid].Mounts++;
             _mounts[(renewal.Mount, uid)] = holder = new LeaseHolder(renewal.Mount, uid);
         }
 
+        holder.Pause = now - holder.Heard;
         (holder.Host, holder.Place, holder.Heard) = (host, renewal.Place, now);
         if (knownAt is not { } known)
             return Terms.None with { Eviction = holder.Eviction };
@@ -122,7 +135,16 @@ internal sealed class LeaseBook
         {
             Drop(holder);
             _mounts.Remove((holder.Mount, holder.Uid));
+            if (--_shares[holder.Uid].Mounts == 0)
+                _shares.Remove(holder.Uid);
         }
+    }
+
+    public void Count(MountCounts counts, Instant now)
+    {
+        counts.Mounts = _mounts.Count;
+        counts.Active = Mounts.Count(one => one.Pause < LongestActivePause && now - one.Heard < LongestActivePause);
+        counts.Leases = _leases;
     }
 
     private Terms Apply(LeaseHolder holder, Renewal renewal)
@@ -145,7 +167,10 @@ internal sealed class LeaseBook
 
     private void Take(LeaseHolder holder, Lease lease)
     {
-        var hasRoom = _leases < MostLeases && holder.Leases.Count < MostOfMount;
+        var hasRoom =
+            _leases < MostLeases
+            && holder.Leases.Count < MostOfMount
+            && (holder.Uid == 0 || _shares[holder.Uid].Leases < MostLeasesOfUser);
         if (!hasRoom || _changed.GetValueOrDefault(lease.Directory, _floor) > lease.Since)
         {
             End(holder, lease.Directory);
@@ -156,6 +181,7 @@ internal sealed class LeaseBook
             _holders.TryAdd(lease.Directory, []);
             _holders[lease.Directory].Add(holder);
             _leases++;
+            _shares[holder.Uid].Leases++;
         }
     }
 
@@ -165,9 +191,18 @@ internal sealed class LeaseBook
             return;
 
         _leases--;
+        _shares[holder.Uid].Leases--;
         var others = _holders[directory];
         others.Remove(holder);
         if (others.Count == 0)
             _holders.Remove(directory);
+    }
+
+    /// <summary>What one user has.</summary>
+    private sealed class Share
+    {
+        public int Mounts { get; set; }
+
+        public int Leases { get; set; }
     }
 }

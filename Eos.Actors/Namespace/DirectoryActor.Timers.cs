@@ -18,7 +18,7 @@ public sealed partial class DirectoryActor
     {
         StartReportTimer();
         var hasOrders = !_state.Opens.IsEmpty || !_state.Unlinked.IsEmpty || !_state.Prepared.IsEmpty;
-        if (hasOrders && !Timers.IsTimerActive("tick"))
+        if ((hasOrders || !_state.Locked.IsEmpty) && !Timers.IsTimerActive("tick"))
             Timers.StartSingleTimer("tick", new Tick(), _parts.Settings.TickInterval);
         var hasLeaving = !_state.Outbox.IsEmpty || !_state.Moves.IsEmpty;
         if (hasLeaving && !Timers.IsTimerActive("handovers"))

@@ -56,6 +56,9 @@ public static partial class DirectoryProtocol
 
         internal SpecialFile Special { get; init; }
 
+        /// <inheritdoc cref="Api.SetIds"/>
+        internal uint SetIds { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.TouchFile(directory, this, facts);
@@ -169,6 +172,7 @@ public static class EntryWire
                     w.Optional(30, m.NewMode);
                     w.UInt(31, m.Special.Type);
                     w.UInt(32, m.Special.Device);
+                    w.UInt(40, m.SetIds);
                 },
                 r => new TouchFile(
                     To(r),
@@ -182,6 +186,7 @@ public static class EntryWire
                     Attributes = r.Map(7),
                     NewMode = (uint?)r.Optional(30),
                     Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
+                    SetIds = r.UInt32(40),
                 }
             ),
             Command<TagPlace>(

@@ -59,6 +59,9 @@ public static partial class DirectoryProtocol
         /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.Continues"/>
         internal bool Continues { get; init; }
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.IsAppend"/>
+        internal bool IsAppend { get; init; }
+
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];

@@ -22,6 +22,9 @@ public static partial class DirectoryProtocol
     /// </summary>
     public sealed record ChangeMode(DirectoryId Directory, Call Call, string Name, uint Mode) : IOwnershipCommand
     {
+        /// <inheritdoc cref="Api.SetIds"/>
+        internal uint SetIds { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             OwnershipRules.ChangeMode(directory, this, facts);
     }
@@ -89,6 +92,9 @@ public static partial class DirectoryProtocol
     /// <param name="Name">Empty: of the directory itself, here and in the events below.</param>
     public sealed record ModeChanged(Stamp Stamp, string Name, uint Mode) : IDoneEvent
     {
+        /// <inheritdoc cref="Api.SetIds"/>
+        internal uint SetIds { get; init; }
+
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithMode(this);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.FileOrSelf(Name);
@@ -132,8 +138,12 @@ public static class OwnershipWire
         [
             Command<ChangeMode>(
                 "dir.change-mode",
-                (m, w) => w.UInt(4, m.Mode),
-                (d, c, n, r) => new ChangeMode(d, c, n, r.UInt32(4))
+                (m, w) =>
+                {
+                    w.UInt(4, m.Mode);
+                    w.UInt(40, m.SetIds);
+                },
+                (d, c, n, r) => new ChangeMode(d, c, n, r.UInt32(4)) { SetIds = r.UInt32(40) }
             ),
             Command<ChangeOwner>(
                 "dir.change-owner",
@@ -187,8 +197,12 @@ public static class OwnershipWire
             ),
             Event<ModeChanged>(
                 "dir.e.mode",
-                (m, w) => w.UInt(3, m.Mode),
-                (s, n, r) => new ModeChanged(s, n, r.UInt32(3)),
+                (m, w) =>
+                {
+                    w.UInt(3, m.Mode);
+                    w.UInt(40, m.SetIds);
+                },
+                (s, n, r) => new ModeChanged(s, n, r.UInt32(3)) { SetIds = r.UInt32(40) },
                 m => m.Name
             ),
             Event<OwnerChanged>(

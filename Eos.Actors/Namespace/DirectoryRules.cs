@@ -26,12 +26,14 @@ public static class DirectoryRules
             _ => throw new InvalidOperationException($"no rule for {message.GetType().Name}"),
         };
 
-    /// <summary>What is due without being asked: opens out of time end, orders not yet obeyed are repeated.</summary>
+    /// <summary>What is due without being asked: opens and locks expire, orders not yet obeyed are repeated.</summary>
     public static Decision Tick(DirectoryState s, Facts facts, OpId op)
     {
         var expired = OpenRules.Expired(s, facts.Now);
+        var stamp = new Stamp(op, 0, facts.Now);
+        var swept = RangeLockRules.Sweep(s, stamp);
         return new Decision(
-            expired.IsEmpty ? [] : [new OpensEnded(new Stamp(op, 0, facts.Now), expired)],
+            expired.IsEmpty ? [.. swept] : [new OpensEnded(stamp, expired), .. swept],
             null,
             [.. DeletionRules.Repeat(s, facts.Settings.OrdersPerTick), .. MoveRules.Overdue(s, facts)]
         );

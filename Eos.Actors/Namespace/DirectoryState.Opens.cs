@@ -82,7 +82,7 @@ public sealed partial record DirectoryState
             var left = open.Plan.LeftBehind(x.Locations);
             var updated = answered
                 .WithoutOpen(x.Open)
-                .WithRecord(there, Updated(there.File, x, left).WithDropsOf(left))
+                .WithRecord(there, Updated(Marked(there.File, open), x, left).WithDropsOf(left))
                 .WithUnlinked(open.File, left);
             return x.Next is { } next ? updated.WithOpen(next) : updated;
         }
@@ -110,10 +110,14 @@ public sealed partial record DirectoryState
             .ModifiedAt(x.Stamp.At);
     }
 
+    private static FileRecord Marked(FileRecord file, OpenRecord open) =>
+        open.Plan.IsAppend ? file with { Appends = AppendMarks.Add(file.Appends, file.Content.Size, open.Id) } : file;
+
     private static FileRecord Updated(FileRecord file, FileCommitted x, ImmutableArray<FsId> left) =>
         file with
         {
             Open = x.Open,
+            SetIds = 0,
             Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
             Times = file.Times with { Changed = x.Stamp.At, Modified = x.Modified },
             Content = file.Content with

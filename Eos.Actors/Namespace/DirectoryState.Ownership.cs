@@ -12,13 +12,13 @@ public sealed partial record DirectoryState
 {
     internal DirectoryState WithMode(ModeChanged x) =>
         x.Name.Length == 0
-            ? WithSelf(x.Stamp.At, self => self with { Mode = x.Mode })
-            : WithFile(x.Name, x.Stamp.At, file => file with { Mode = x.Mode });
+            ? WithSelf(x.Stamp.At, self => self with { Mode = x.Mode, SetIds = x.SetIds })
+            : WithFile(x.Name, x.Stamp.At, file => file with { Mode = x.Mode, SetIds = x.SetIds });
 
     internal DirectoryState WithOwner(OwnerChanged x) =>
         x.Name.Length == 0
             ? WithSelf(x.Stamp.At, self => self with { Owner = x.Owner })
-            : WithFile(x.Name, x.Stamp.At, file => file with { Owner = x.Owner });
+            : WithFile(x.Name, x.Stamp.At, file => file with { Owner = x.Owner, SetIds = 0 });
 
     internal DirectoryState WithAttributes(AttributesChanged x)
     {

@@ -51,6 +51,10 @@ public sealed partial record DirectoryState
     /// <summary>Kept for <see cref="Outcomes.Keep"/>: a late order to remove such a child is refused.</summary>
     public ImmutableList<AbortedRemoval> Aborted { get; init; } = [];
 
+    /// <summary>The names of files on which mounts have locks, and when these were last claimed.</summary>
+    internal ImmutableSortedDictionary<string, Instant> Locked { get; init; } =
+        ImmutableSortedDictionary.Create<string, Instant>(StringComparer.Ordinal);
+
     public Outcomes Seen { get; init; } = Outcomes.Empty;
 
     /// <summary>In a snapshot: pages of the one before it that this one does not name.</summary>

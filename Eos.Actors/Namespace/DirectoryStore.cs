@@ -245,6 +245,7 @@ public static class DirectoryStore
         TotalsStore.Write(s.Totals, w);
         w.Part(35, QuotaStore.Book, s.Quota);
         w.UInts(51, s.ReplacedPages);
+        w.Parts(70, PosixProtocol.LockedShape, s.Locked);
     }
 
     private static DirectoryState ReadState(FieldReader r)
@@ -271,6 +272,7 @@ public static class DirectoryStore
             Totals = TotalsStore.Read(r),
             Quota = r.Part(35, QuotaStore.Book),
             ReplacedPages = r.UInts(51),
+            Locked = DirectoryState.Unborn.Locked.AddRange(r.Parts(70, PosixProtocol.LockedShape)),
         };
         return DetachedWire.ReadState(MoveWire.ReadState(HandoverWire.ReadState(state, r), r), r);
     }

@@ -11,7 +11,7 @@ public static class EntryRules
     /// <summary>Permission bits of every symbolic link; they decide nothing.</summary>
     private const uint LinkMode = 0x1ff;
 
-    /// <summary>No file has the bits that set a user or a group.</summary>
+    /// <summary>The bits that set a user or a group are not among them.</summary>
     private const uint FileBits = 0x3ff;
 
     public static Decision RemoveFile(DirectoryState s, RemoveFile c, Facts facts)
@@ -23,6 +23,8 @@ public static class EntryRules
             return c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory");
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, entry) is { } denied)
             return c.Refuse(denied);
+        if (HardLinkRules.AgainstTaking(s, entry) is { } shared)
+            return c.Refuse(shared);
         if (!file.IsLink && c.Only is { } only && only != file.Id)
             return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
         if (WriterRules.AgainstRemoving(s, c.Name, file, c.Unwritten) is { } written)
@@ -48,8 +50,8 @@ public static class EntryRules
             return c.Refuse(denied);
         if (c.From == c.To)
             return Decision.Answer(c.Done());
-        if (HardLinkRules.IsShared(source))
-            return c.Refuse(Errno.Busy, $"'{c.From}' has the bytes of hard links, and keeps its name");
+        if (HardLinkRules.AgainstTaking(s, source) is { } shared)
+            return c.Refuse(shared);
         if (source is ChildEntry child && s.Totals.Rows[child.Id].IsQuotaNode)
             return c.Refuse(Errno.AccessDenied, $"'{c.From}' is a quota node and can't be renamed");
         var target = s.Entries.Find(c.To);
@@ -92,6 +94,8 @@ public static class EntryRules
         var intent = old is null ? Intent.Create : Intent.Update;
         if (AccessRules.Check(c.Call.Caller, s.Self!, intent, old) is { } denied)
             return c.Refuse(denied);
+        if (HardLinkRules.AgainstTaking(s, old) is { } shared)
+            return c.Refuse(shared);
 
         var link = EmptyFile(s, c.Call, c.File, LinkMode, default, facts) with { Link = c.Target };
         return Decision.Accept(
@@ -134,7 +138,12 @@ public static class EntryRules
             c.Layout,
             facts
         );
-        file = file with { Attributes = file.Attributes.SetItems(c.Attributes), Special = c.Special };
+        file = file with
+        {
+            Attributes = file.Attributes.SetItems(c.Attributes),
+            Special = c.Special,
+            SetIds = OwnershipRules.AllowedSetIds(c.Call.Caller, file.Owner, c.SetIds),
+        };
         return Decision.Accept(new FileMade(c.StampAt(facts), c.Name, file), c.Done());
     }
 

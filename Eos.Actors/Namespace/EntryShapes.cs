@@ -62,6 +62,7 @@ public static class EntryShapes
             w.Optional(19, v.Mode);
             w.Flag(20, v.IsHeldOpen);
             w.Flag(30, v.Continues);
+            w.Flag(45, v.IsAppend);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
         {
@@ -74,6 +75,7 @@ public static class EntryShapes
             Mode = (uint?)r.Optional(19),
             IsHeldOpen = r.Flag(20),
             Continues = r.Flag(30),
+            IsAppend = r.Flag(45),
         }
     );
 

@@ -35,6 +35,8 @@ public static class HandoverRules
     /// <summary>What is against replacing a file by renaming; null: nothing.</summary>
     public static Refusal? AgainstDisplacing(DirectoryState s, FileEntry replaced, Displacement? plan)
     {
+        if (HardLinkRules.AgainstTaking(s, replaced) is { } shared)
+            return shared;
         if (plan is { Versions: not null } && !replaced.File.IsLink)
             return AgainstVersions(s, replaced.Name);
         return plan is { Bin: { } bin } && bin.File != replaced.File.Id
@@ -126,6 +128,8 @@ public static class HandoverRules
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' is another file by now");
         if (WriterRules.AgainstRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
             return c.Refuse(written);
+        if (HardLinkRules.AgainstTaking(s, file) is { } shared)
+            return c.Refuse(shared);
         if (file.File.IsHardLink) // its other names keep the bytes
             return Decision.Accept(new FileRemoved(c.StampAt(facts), c.Name), c.Done());
 

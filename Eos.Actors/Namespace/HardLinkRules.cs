@@ -17,12 +17,20 @@ internal static class HardLinkRules
     /// <summary>So many of the longest names fit into an attribute.</summary>
     private const int MostNames = 250;
 
+    private static readonly string[] RuleKeys = [EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.EvaluateKey];
+
     /// <summary>Whether it is the hidden file of hard links.</summary>
     public static bool IsShared(DirectoryEntry entry) =>
         HiddenNames.IsShared(entry.Name) && entry is FileEntry file && file.File.Attributes.ContainsKey(NamesKey);
 
     /// <summary>Empty: the file has one name.</summary>
     public static string[] NamesOf(FileRecord file) => file.Attributes.GetValueOrDefault(NamesKey)?.Split('/') ?? [];
+
+    /// <summary>What is against removing, renaming or replacing an entry: names lead to it. Null: none do.</summary>
+    public static Refusal? AgainstTaking(DirectoryState s, DirectoryEntry? entry) =>
+        entry is FileEntry file && IsShared(file) && NamesOf(file.File).Any(name => SharedBy(s, name) == file.Name)
+            ? new Refusal(Errno.Busy, $"'{entry.Name}' has the bytes of hard links, and goes with their last name")
+            : null;
 
     public static Decision Link(DirectoryState s, PosixProtocol.AddName c, Facts facts)
     {
@@ -77,14 +85,18 @@ internal static class HardLinkRules
         return AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file);
     }
 
-    /// <summary>Adds to a decision what follows for the files of the hard links that it removes or renames.</summary>
+    /// <summary>Adds to a decision what follows for the hard links that it touches, and for their files.</summary>
     public static Decision Count(DirectoryState s, Decision decision)
     {
         if (decision.Events.IsEmpty)
             return decision;
 
         var touched = decision.Events.SelectMany(e => e.TouchedIn(s).Names).ToList();
-        var files = touched.Select(name => SharedBy(s, name)).OfType<string>().Distinct().ToList();
+        var files = touched
+            .Select(name => HiddenNames.IsShared(name) ? name : SharedBy(s, name))
+            .OfType<string>()
+            .Distinct()
+            .ToList();
         if (files.Count == 0)
             return decision;
 
@@ -96,9 +108,30 @@ internal static class HardLinkRules
             var names = before.Union(touched).Where(name => SharedBy(after, name) == shared.Name).ToImmutableArray();
             if (!names.IsEmpty && !names.SequenceEqual(before))
                 decision = decision.And(new PosixProtocol.NamesCounted(stamp, shared.Name, names));
+            if (names.Length > 1)
+                decision = names
+                    .SelectMany(name => Align(after, stamp, name, shared.File))
+                    .Aggregate(decision, (all, e) => all.And(e));
         }
 
         return decision;
+    }
+
+    /// <summary>The right to take a name is judged by its link, which needs the file's owner and rules.</summary>
+    private static IEnumerable<IEvent> Align(DirectoryState s, Stamp stamp, string name, FileRecord file)
+    {
+        var link = ((FileEntry)s.Entries.Find(name)!).File;
+        if (link.Owner != file.Owner)
+            yield return new OwnerChanged(stamp, name, file.Owner);
+
+        var differing = RuleKeys
+            .Where(key => link.Attributes.GetValueOrDefault(key) != file.Attributes.GetValueOrDefault(key))
+            .ToList();
+        if (differing.Count == 0)
+            yield break;
+
+        var set = file.Attributes.RemoveRange(file.Attributes.Keys.Except(differing));
+        yield return new AttributesChanged(stamp, name, set, [.. differing.Except(set.Keys)]);
     }
 
     public static DirectoryState Apply(DirectoryState s, PosixProtocol.NamesCounted x)

@@ -35,10 +35,23 @@ public static class OwnershipRules
         if (file is null && (c.Mode & NoInheritance) == 0)
             mode |= Permission.Inherit;
         return Decision.Accept(
-            new ModeChanged(c.StampAt(facts), c.Name, mode),
+            new ModeChanged(c.StampAt(facts), c.Name, mode)
+            {
+                SetIds = AllowedSetIds(c.Call.Caller, file?.Owner ?? s.Self!.Owner, c.SetIds),
+            },
             c.Done(),
             file is null ? InformParent(s, c, s.Self!.Owner, mode) : []
         );
+    }
+
+    /// <summary>A program may run as its owner only by his will, and in a group only if he is in it.</summary>
+    internal static uint AllowedSetIds(Caller caller, Owner owner, uint wanted)
+    {
+        if (caller.IsRoot)
+            return wanted & SetIds.Both;
+        if (caller.Uid != owner.Uid)
+            return 0;
+        return wanted & (caller.IsIn(owner.Gid) ? SetIds.Both : SetIds.User);
     }
 
     public static Decision ChangeOwner(DirectoryState s, ChangeOwner c, Facts facts)

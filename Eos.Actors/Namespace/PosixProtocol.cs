@@ -72,6 +72,16 @@ internal static class PosixProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }
 
+    public static readonly Shape<KeyValuePair<string, Instant>> LockedShape = new(
+        "locked-name",
+        (v, w) =>
+        {
+            w.Text(1, v.Key);
+            w.At(2, v.Value);
+        },
+        r => KeyValuePair.Create(r.Text(1), r.At(2))
+    );
+
     public static IEnumerable<Manifest> Manifests =>
         [
             Command<AddName>(

@@ -16,6 +16,11 @@ internal static class RangeLockRules
     private const int MostLocks = 500;
     private const string Kinds = "rwsx";
 
+    /// <summary>Locks that nobody has renewed for so long are removed, also if no other mount wants the file.</summary>
+    private static readonly TimeSpan LongestKept = TimeSpan.FromSeconds(90);
+
+    private const int MostSwept = 64;
+
     public static Decision Set(DirectoryState s, PosixProtocol.SetLocks c, Facts facts)
     {
         if (s.Entries.Find(c.Name) is not FileEntry { File: var file } || file.Id != c.File)
@@ -60,9 +65,20 @@ internal static class RangeLockRules
     public static IEnumerable<RangeLock> OfOthers(FileRecord file, ulong mount, Instant now) =>
         Read(file).Where(held => held.Mount != mount && held.Until > now.Seconds).Select(held => held.Lock);
 
+    /// <summary>Removes what dead mounts have left. Live locks of a renamed file stay.</summary>
+    public static IEnumerable<DirectoryProtocol.IEvent> Sweep(DirectoryState s, DirectoryProtocol.Stamp stamp) =>
+        from name in s.Locked.Where(one => stamp.At - one.Value > LongestKept).Select(one => one.Key).Take(MostSwept)
+        let all = s.Entries.Find(name) is FileEntry { File: var file } ? Read(file) : []
+        select new PosixProtocol.LocksSet(
+            stamp,
+            name,
+            string.Join(',', all.Where(held => held.Until > stamp.At.Seconds))
+        );
+
     /// <summary>No time of the file changes.</summary>
     public static DirectoryState Apply(DirectoryState s, PosixProtocol.LocksSet x)
     {
+        s = s with { Locked = x.Locks.Length > 0 ? s.Locked.SetItem(x.Name, x.Stamp.At) : s.Locked.Remove(x.Name) };
         if (s.Entries.Find(x.Name) is not FileEntry { File: var file })
             return s;
         var attributes = x.Locks.Length > 0 ? file.Attributes.SetItem(Key, x.Locks) : file.Attributes.Remove(Key);

@@ -36,6 +36,7 @@ internal static class RewriteRules
         {
             Owner = old.Owner,
             Mode = old.Mode,
+            SetIds = uploaded.Content.Size == 0 && old.Content.Size == 0 ? old.SetIds : 0,
             Accessed = old.Accessed,
             Origin = isOldKept ? default : new Kernel.FileId(old.Inode),
             Attributes = uploaded.Attributes.SetItems(

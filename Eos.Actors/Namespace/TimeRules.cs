@@ -2,7 +2,7 @@ using Eos.Api;
 
 namespace Eos.Namespace;
 
-/// <summary>Times that a caller gives. A directory has no time of access.</summary>
+/// <summary>Times that a caller gives. Listings don't change a directory's time of access.</summary>
 internal static class TimeRules
 {
     /// <summary>Who may change the mode, or the content: an upload may name its time too.</summary>
@@ -21,7 +21,10 @@ internal static class TimeRules
     public static DirectoryState Apply(DirectoryState s, PosixProtocol.TimesSet x)
     {
         if (x.Name.Length == 0)
-            return s with { Self = s.Self! with { Times = Changed(s.Self.Times) } };
+            return s with
+            {
+                Self = s.Self! with { Times = Changed(s.Self.Times), Accessed = x.Accessed ?? s.Self.Accessed },
+            };
         return s.Entries.Find(x.Name) is FileEntry { File: var file }
             ? s.WithFile(x.Name, file with { Times = Changed(file.Times), Accessed = x.Accessed ?? file.Accessed })
             : s;

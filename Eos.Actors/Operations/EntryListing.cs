@@ -25,6 +25,7 @@ internal static class EntryListing
             OtherLinks = (ulong)Math.Max(0, HardLinkRules.NamesOf(file).Length - 1),
             Accessed = file.Accessed,
             Special = file.Special,
+            SetIds = file.SetIds,
             Layout = file.Content.Layout is { IsCoded: true } coded ? coded : default,
         };
 
@@ -37,5 +38,9 @@ internal static class EntryListing
             bytes,
             1,
             Checksum.None
-        );
+        )
+        {
+            SetIds = directory.SetIds,
+            Accessed = directory.Accessed,
+        };
 }

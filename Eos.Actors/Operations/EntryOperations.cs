@@ -72,11 +72,14 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             {
                 NewMode = request.NewMode,
                 Special = request.Special,
+                SetIds = request.SetIds,
             },
             links
         );
         if (end is not null)
             return end;
+        if (reply is DirectoryProtocol.Done && request.WantsStatus)
+            return await DescribeAsync(place.Directory, place.Path.Child(path.Name));
         if (reply is not DirectoryProtocol.LinkMet met)
             return OutcomeOf(reply, path);
         (var target, end) = Follow(place, path.Name, met.Target);
@@ -86,6 +89,19 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             ? Refuse(Errno.IsADirectory, $"{path}: is a directory")
             : await TouchAsync(target, file, place.Links + 1);
     }
+
+    /// <summary>Only the file that this request has made: its caller opens it without a further check.</summary>
+    private async Task<IFinal> DescribeAsync(DirectoryId directory, EosPath path) =>
+        await AskAsync(Lookup(directory, path.Name)) switch
+        {
+            DirectoryProtocol.Found { Entry: FileEntry { File: var file } } when file.Open.Op == Op => new Status(
+                Op,
+                path.ToString(),
+                EntryListing.ToEntry(path.Name, file)
+            ),
+            DirectoryProtocol.Found { Entry: not null } => Refuse(Errno.Exists, $"{path}: is another file by now"),
+            _ => new Done(Op),
+        };
 
     /// <summary>A file that is there is touched without quota.</summary>
     private async Task<Refusal?> AskQuotaForNewAsync(KnownPlace directory, EosPath path, string space)

@@ -90,6 +90,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Updates = file.Open,
             Limit = capability.Allowed,
             IsHeldOpen = Held is not null,
+            IsAppend = request.IsAppend,
         };
         var call = Held is null ? Call : Call with { Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules } };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(
@@ -105,7 +106,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (reply is DirectoryProtocol.Refused { Why: Errno.Stale })
             return new Unknown(Op, $"{path}: it has changed just now");
         return reply is DirectoryProtocol.FileOpened opened
-            ? RedirectTo(capability with { Open = opened.Open.Id, Directory = opened.Directory })
+            ? RedirectTo(capability with { Open = opened.Open.Id, Directory = opened.Directory }) with
+            {
+                Appends = request.IsAppend ? file.Appends : "",
+            }
             : Refuse(reply, path);
     }
 

@@ -24,7 +24,10 @@ public static class OwnershipCommands
         switch (request)
         {
             case ChangeMode x:
-                return ((d, call, name) => new DirectoryProtocol.ChangeMode(d, call, name, x.Mode), null);
+                return (
+                    (d, call, name) => new DirectoryProtocol.ChangeMode(d, call, name, x.Mode) { SetIds = x.SetIds },
+                    null
+                );
             case ChangeOwner x:
                 return Owner(x, users);
             case EditAcl x:

@@ -70,9 +70,9 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
             ("ns.memory.growth", Figure(s, "ns.memory.growth")),
             ("ns.stat.threads", Text(s.Process.Threads)),
             ("ns.fds.all", Text(s.Process.Handles)),
-            ("ns.fusex.caps", "0"),
-            ("ns.fusex.clients", "0"),
-            ("ns.fusex.activeclients", "0"),
+            ("ns.fusex.caps", Figure(s, "ns.fusex.caps")),
+            ("ns.fusex.clients", Figure(s, "ns.fusex.clients")),
+            ("ns.fusex.activeclients", Figure(s, "ns.fusex.activeclients")),
             ("ns.fusex.lockedclients", "0"),
             ("ns.hanging", "0"),
             ("ns.hanging.since", "0"),
@@ -141,9 +141,9 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
         Line(output, "current file id", Text(s.Namespace.CurrentFile.Value));
         Line(output, "current container id", Text(s.Namespace.CurrentDirectory.Value));
         output.WriteLine(Rule);
-        Line(output, "eosxd caps", "0");
-        Line(output, "eosxd clients", "0");
-        Line(output, "eosxd active clients", "0");
+        Line(output, "eosxd caps", Figure(s, "ns.fusex.caps"));
+        Line(output, "eosxd clients", Figure(s, "ns.fusex.clients"));
+        Line(output, "eosxd active clients", Figure(s, "ns.fusex.activeclients"));
         Line(output, "eosxd locked clients", "0");
         output.WriteLine(Rule);
         Line(output, "File cache max num", Figure(s, "ns.cache.files.maxsize"));

@@ -1,13 +1,40 @@
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Mount;
 
-/// <summary>What programs have changed of a file since its last commit. The bytes lie in a spool file.</summary>
-internal sealed class Changes(Spool spool, EosClient writer) : IDisposable
+/// <summary>Appends were sent to this place, and no answer has said that they did not count.</summary>
+/// <param name="Mark">By which the file tells that try from others; see <see cref="Api.AppendMarks"/>.</param>
+/// <param name="Upload">The file that they were to become; 0: they were an update.</param>
+internal sealed record Doubt(long Offset, ulong Mark, FileId Upload);
+
+/// <summary>
+/// What programs have changed of a file since its last commit. The bytes lie in a spool file, all else in the journal.
+/// </summary>
+internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClient writer) : IDisposable
 {
+    private static readonly Shape<(long Start, long End)> RangeShape = new(
+        "mount-range",
+        (v, w) =>
+        {
+            w.Int(1, v.Start);
+            w.Int(2, v.End);
+        },
+        r => (r.Int(1), r.Int(2))
+    );
+
+    private static readonly Shape<IEnumerable<(long Start, long End)>> RangesShape = new(
+        "mount-ranges",
+        (v, w) => w.Parts(1, RangeShape, v),
+        r => r.Parts(1, RangeShape)
+    );
+
     /// <summary>The length that the last truncate has set; null: there was none.</summary>
     private long? _length;
+
+    /// <summary>The ranges that were added to the journal since it has got all.</summary>
+    private int _appended;
 
     public Extents Written { get; } = new();
 
@@ -20,13 +47,36 @@ internal sealed class Changes(Spool spool, EosClient writer) : IDisposable
     /// <summary>All are appends, in one range. They go behind whatever the file has at the commit.</summary>
     public bool AreAppends { get; private set; } = true;
 
-    /// <summary>Where appends were sent without an answer that they did not count; null: nowhere.</summary>
-    public long? DoubtedAt { get; set; }
+    public Doubt? Doubt { get; private set; }
 
-    public Instant Modified { get; set; } = SystemClock.Instance.Now;
+    public Instant Modified { get; private set; } = SystemClock.Instance.Now;
 
     /// <summary>When they began, or a commit of them has last failed.</summary>
     public Instant WaitingSince { get; set; } = SystemClock.Instance.Now;
+
+    /// <summary>Those that the last worker has left, by their nodes.</summary>
+    public static Dictionary<ulong, Changes> Inherit(MountParts parts)
+    {
+        var ranges = parts.Journal.Inherited(Table.Ranges, RangesShape);
+        return parts
+            .Journal.Inherited(Table.Changes, Row.Shape)
+            .ToDictionary(row => row.Key, row => Of(row.Key, row.Value));
+
+        Changes Of(ulong node, Row row)
+        {
+            var changes = new Changes(node, parts, parts.Spools.Inherit(row.Spool), parts.Callers.ClientOf(row.Writer))
+            {
+                _length = row.Length,
+                Kept = row.Kept,
+                AreAppends = row.AreAppends,
+                Doubt = row.Doubt,
+                Modified = row.Modified,
+            };
+            foreach (var (start, end) in ranges.GetValueOrDefault(node, []))
+                changes.Written.Add(start, end);
+            return changes;
+        }
+    }
 
     /// <summary>The length of the file with them.</summary>
     public long LengthOver(ulong stored) => Math.Max(_length ?? (long)stored, Written.End);
@@ -34,6 +84,7 @@ internal sealed class Changes(Spool spool, EosClient writer) : IDisposable
     public FuseAttributes Over(FuseAttributes stored) =>
         stored with
         {
+            Mode = stored.Mode & ~Api.SetIds.Both,
             Size = (ulong)LengthOver(stored.Size),
             Times = stored.Times.ModifiedAt(Modified),
         };
@@ -43,7 +94,11 @@ internal sealed class Changes(Spool spool, EosClient writer) : IDisposable
         spool.Write(offset, bytes);
         Written.Add(offset, offset + bytes.Length);
         AreAppends &= isAppend;
-        Modified = SystemClock.Instance.Now;
+        if (++_appended > 1024 + Written.All.Count)
+            NoteRanges();
+        else
+            parts.Journal.Append(Table.Ranges, node, RangesShape, [(offset, offset + bytes.Length)]);
+        SetModified(SystemClock.Instance.Now);
     }
 
     public void Truncate(long length)
@@ -52,7 +107,22 @@ internal sealed class Changes(Spool spool, EosClient writer) : IDisposable
         Kept = Math.Min(length, Kept ?? length);
         _length = length;
         AreAppends = false;
-        Modified = SystemClock.Instance.Now;
+        NoteRanges();
+        SetModified(SystemClock.Instance.Now);
+    }
+
+    public void SetModified(Instant time)
+    {
+        Modified = time;
+        Note();
+    }
+
+    /// <summary>The next worker knows of it before the bytes leave.</summary>
+    public void SetDoubt(Doubt? doubt)
+    {
+        Doubt = doubt;
+        Note();
+        parts.Save();
     }
 
     /// <summary>Puts what was written over the bytes that the file has at this offset.</summary>
@@ -62,5 +132,59 @@ internal sealed class Changes(Spool spool, EosClient writer) : IDisposable
             spool.Read(start, bytes[(int)(start - offset)..(int)(end - offset)]);
     }
 
-    public void Dispose() => spool.Dispose();
+    public void Dispose()
+    {
+        parts.Journal.Remove(Table.Changes, node);
+        parts.Journal.Remove(Table.Ranges, node);
+        parts.Save();
+        spool.Dispose();
+    }
+
+    private void NoteRanges()
+    {
+        parts.Journal.Put(Table.Ranges, node, RangesShape, Written.All);
+        _appended = 0;
+    }
+
+    private void Note()
+    {
+        var row = new Row(spool.Id, parts.Callers.LoginOf(Writer), _length, Kept, AreAppends, Modified, Doubt);
+        parts.Journal.Put(Table.Changes, node, Row.Shape, row);
+    }
+
+    private sealed record Row(
+        Word Spool,
+        Login Writer,
+        long? Length,
+        long? Kept,
+        bool AreAppends,
+        Instant Modified,
+        Doubt? Doubt
+    )
+    {
+        public static readonly Shape<Row> Shape = new(
+            "mount-changes",
+            (v, w) =>
+            {
+                w.UInt(1, (ulong)v.Spool);
+                w.Part(2, Login.Shape, v.Writer);
+                w.Optional(3, (ulong?)v.Length);
+                w.Optional(4, (ulong?)v.Kept);
+                w.Flag(5, v.AreAppends);
+                w.At(6, v.Modified);
+                w.Optional(7, (ulong?)v.Doubt?.Offset);
+                w.UInt(8, v.Doubt?.Mark ?? 0);
+                w.UInt(9, v.Doubt?.Upload.Value ?? 0);
+            },
+            r => new Row(
+                (Word)r.UInt(1),
+                r.Part(2, Login.Shape),
+                (long?)r.Optional(3),
+                (long?)r.Optional(4),
+                r.Flag(5),
+                r.At(6),
+                r.Optional(7) is { } offset ? new Doubt((long)offset, r.UInt(8), new FileId(r.UInt(9))) : null
+            )
+        );
+    }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -74,9 +75,9 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
     {
         var options = OptionsFor(node, length, changes.Modified);
         var redirect = await _client.OpenWriteAsync(path, options, _retries.Avoided);
-        node.Successor = redirect.File;
+        table.Expect(node, redirect.File);
         await SendAsync(
-            0,
+            new Doubt(0, 0, redirect.File),
             to => CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
             body => _client.DataPorts.PutAsync(redirect, body, (ulong)length, null, default)
         );
@@ -88,15 +89,12 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
     {
         // after this open, no earlier try can be committed any more
         var redirect = await _client.AskAsync<Redirect>(
-            head => new OpenUpdate(head, path) { Modified = changes.Modified },
+            head => new OpenUpdate(head, path) { Modified = changes.Modified, IsAppend = changes.AreAppends },
             default
         );
         if (redirect.File.Value != node.Stored.Id)
             throw NodeTable.Gone();
-        if (
-            changes is { AreAppends: true, DoubtedAt: { } doubted }
-            && await HasAppendsAtAsync(doubted, path, redirect.Size)
-        )
+        if (changes is { AreAppends: true, Doubt: { } doubt } && await WasStoredAsync(doubt, path, redirect))
         {
             Note(node.Stored with { Size = redirect.Size });
             return;
@@ -104,7 +102,8 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
 
         var shift = changes.AreAppends ? (long)redirect.Size - changes.Written.All[0].Start : 0;
         var length = changes.AreAppends ? changes.Written.End + shift : changes.LengthOver(redirect.Size);
-        await SendAsync((long)redirect.Size, WriteAsync, body => _client.DataPorts.PatchAsync(redirect, body, default));
+        var attempt = new Doubt((long)redirect.Size, AppendMarks.Of(redirect.Open), default);
+        await SendAsync(attempt, WriteAsync, body => _client.DataPorts.PatchAsync(redirect, body, default));
         Note(node.Stored with { Size = (ulong)length });
 
         async Task WriteAsync(Stream to)
@@ -120,7 +119,15 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
         }
     }
 
-    /// <summary>Appends must not be made twice: looks whether those whose answer was lost are in the file.</summary>
+    /// <summary>Appends must be made once: looks whether those whose answer was lost are in the file.</summary>
+    private async Task<bool> WasStoredAsync(Doubt doubt, string path, Redirect now)
+    {
+        if (doubt.Upload != default)
+            return doubt.Upload == now.File;
+        return AppendMarks.Tell(now.Appends, (ulong)doubt.Offset, doubt.Mark)
+            ?? await HasAppendsAtAsync(doubt.Offset, path, now.Size);
+    }
+
     private async Task<bool> HasAppendsAtAsync(long offset, string path, ulong size)
     {
         var (start, end) = changes.Written.All[0];
@@ -139,8 +146,7 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
         return areThere;
     }
 
-    /// <param name="end">Where the file ends before the transfer.</param>
-    private async Task SendAsync(long end, Func<Stream, Task> write, Func<Stream, Task> send)
+    private async Task SendAsync(Doubt attempt, Func<Stream, Task> write, Func<Stream, Task> send)
     {
         var pipe = new Pipe(
             new PipeOptions(
@@ -149,15 +155,15 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
                 minimumSegmentSize: 64 << 10
             )
         );
+        changes.SetDoubt(attempt);
         var writing = WriteAllAsync();
-        changes.DoubtedAt = end;
         try
         {
             await send(pipe.Reader.AsStream(leaveOpen: true));
         }
         catch (TransferFault refused) when (refused.Why is Errno.Busy or Errno.Stale)
         {
-            changes.DoubtedAt = null;
+            changes.SetDoubt(null);
             throw;
         }
         finally
@@ -200,6 +206,6 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
     private void Note(Entry stored)
     {
         var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };
-        table.Learn(node, stored with { Attributes = attributes }, table.Tick());
+        table.Learn(node, stored with { Attributes = attributes, SetIds = 0 }, table.Tick());
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,7 +11,20 @@ namespace Eos.Mount;
 /// <summary>A lock of a program on this machine.</summary>
 /// <param name="Owner">The kernel's number for the process, or for the open file.</param>
 /// <param name="Handle">The descriptor by which it was taken.</param>
-internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uint Pid);
+internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uint Pid)
+{
+    public static readonly Shape<LocalLock> Shape = new(
+        "mount-lock",
+        (v, w) =>
+        {
+            w.Part(1, RangeLock.Shape, v.Range);
+            w.UInt(2, v.Owner);
+            w.UInt(3, v.Handle);
+            w.UInt(4, v.Pid);
+        },
+        r => new LocalLock(r.Part(1, RangeLock.Shape), r.UInt(2), r.UInt(3), r.UInt32(4))
+    );
+}
 
 /// <summary>
 /// The locks on one open file. The mount decides between its own programs, and claims all their locks together from
@@ -32,6 +46,45 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     public bool NeedRenewal => _claims.IsFree && IsOld;
 
     private bool IsOld => !_claimed.IsEmpty && SystemClock.Instance.Now - _claimedAt > LockClaim.Life / 3;
+
+    /// <summary>Gives open files the locks that the last worker had on them.</summary>
+    /// <returns>Those that must call <see cref="ReclaimAsync"/>.</returns>
+    public static List<OpenFile> Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
+    {
+        var locked = new List<OpenFile>();
+        foreach (var (id, row) in parts.Journal.Inherited(Table.Locks, Row.Shape))
+        {
+            if (!open.TryGetValue(id, out var file))
+            {
+                parts.Journal.Remove(Table.Locks, id);
+                continue;
+            }
+
+            file.Locks._held = [.. row.Held];
+            file.Locks._claimed = RangesOf(row.Held);
+            file.Locks._holder = parts.Callers.ClientOf(row.Holder);
+            file.Locks._areLost = row.AreLost;
+            locked.Add(file);
+        }
+
+        return locked;
+    }
+
+    /// <summary>The last worker may have died in the middle of a claim. EIO: the locks have expired since.</summary>
+    public async Task ReclaimAsync()
+    {
+        using var turn = await _claims.TakeAsync();
+        if (!_areLost)
+            await SendAsync(_claimed);
+        RefuseIfLost();
+    }
+
+    /// <summary>The file is closed.</summary>
+    public void Forget()
+    {
+        if (_holder is not null)
+            parts.Journal.Remove(Table.Locks, file.Node.Id);
+    }
 
     /// <summary>A lock that keeps this one from being taken; null: none.</summary>
     public async Task<LocalLock?> FindAgainstAsync(EosClient client, LocalLock wanted)
@@ -71,7 +124,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
             throw;
         }
 
-        _held = next;
+        Hold(next);
         await RefreshAsync(client);
         return true;
     }
@@ -119,9 +172,20 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         }
         finally
         {
-            _held = next;
+            Hold(next);
             await ClaimAsync(next);
         }
+    }
+
+    private static ImmutableArray<RangeLock> RangesOf(IEnumerable<LocalLock> locks) =>
+        [.. locks.Select(one => one.Range).Distinct()];
+
+    private void Hold(ImmutableList<LocalLock> locks)
+    {
+        _held = locks;
+        var row = new Row([.. locks], parts.Callers.LoginOf(_holder!), _areLost);
+        parts.Journal.Put(Table.Locks, file.Node.Id, Row.Shape, row);
+        parts.Save();
     }
 
     private async Task CommitAsync()
@@ -143,7 +207,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     private async Task ClaimAsync(ImmutableList<LocalLock> locks)
     {
         using var turn = await _claims.TakeAsync();
-        var ranges = locks.Select(one => one.Range).Distinct().ToImmutableArray();
+        var ranges = RangesOf(locks);
         if (_areLost || ranges.SequenceEqual(_claimed))
             return;
 
@@ -187,6 +251,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
             {
                 _areLost = true;
                 _claimed = [];
+                Hold(_held);
                 return;
             }
         }
@@ -235,5 +300,19 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
                     Range = behind,
                 };
         }
+    }
+
+    private sealed record Row(ImmutableArray<LocalLock> Held, Login Holder, bool AreLost)
+    {
+        public static readonly Shape<Row> Shape = new(
+            "mount-locks",
+            (v, w) =>
+            {
+                w.Parts(1, LocalLock.Shape, v.Held);
+                w.Part(2, Login.Shape, v.Holder);
+                w.Flag(3, v.AreLost);
+            },
+            r => new Row(r.Parts(1, LocalLock.Shape), r.Part(2, Login.Shape), r.Flag(3))
+        );
     }
 }

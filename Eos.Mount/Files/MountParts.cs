@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Eos.Client;
 using Eos.Kernel;
 
@@ -27,18 +26,29 @@ internal sealed record MountOptions(string Folder)
 }
 
 /// <summary>What all requests of one mount work with.</summary>
+/// <param name="Mount">A random number, by which the instance tells its locks from those of others.</param>
 /// <param name="Client">Of the user who has mounted.</param>
 /// <param name="Log">Takes a line about a failure.</param>
 internal sealed record MountParts(
+    ulong Mount,
     MountOptions Options,
     EosClient Client,
+    Callers Callers,
     FuseChannel Channel,
     NodeTable Nodes,
+    Journal Journal,
+    Spools Spools,
     Action<string> Log
 )
 {
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
-    /// <summary>By which the instance tells this mount's locks from those of others.</summary>
-    public ulong Mount { get; } = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
+    public Unanswered Unanswered { get; } = new(Journal, Channel);
+
+    /// <summary>What has changed so far outlives this worker.</summary>
+    public void Save()
+    {
+        NodeRow.NoteChanged(Nodes, Journal);
+        Journal.Save();
+    }
 }

@@ -23,6 +23,12 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The <see cref="NodeTable.Tick"/> at which that was asked for.</summary>
     public long AskedAt { get; set; }
 
+    /// <summary>The tick at which the kernel was last asked to forget it.</summary>
+    public long ShedAt { get; set; }
+
+    /// <summary>It is among <see cref="NodeTable.Changed"/>.</summary>
+    public bool IsChanged { get; set; }
+
     /// <summary>The last answer about it that leases may cover.</summary>
     public Sighting? Sighting { get; set; }
 
@@ -87,7 +93,7 @@ internal sealed class Node(ulong id, Entry stored)
         var accessed = entry.Accessed == Instant.Epoch ? times.Born : entry.Accessed;
         return new FuseAttributes(
             InodeOf(entry),
-            TypeOf(entry) | (mode & PermissionBits),
+            TypeOf(entry) | (mode & PermissionBits) | entry.SetIds,
             size,
             isRemoved ? 0 : links,
             owner,

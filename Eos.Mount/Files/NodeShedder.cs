@@ -1,28 +1,42 @@
 namespace Eos.Mount;
 
 /// <summary>
-/// Has the kernel forget the oldest names of files when it knows too many. By itself it does that only when the whole
-/// machine is short of memory, and each name costs memory here too.
+/// Has the kernel forget the oldest names when it knows too many. By itself it does that only when the whole machine is
+/// short of memory, and each name costs memory here too.
 /// </summary>
 internal sealed class NodeShedder(MountParts parts)
 {
     private const int MostNodes = 50_000;
 
     private Task _shedding = Task.CompletedTask;
+    private int _lastCount;
 
-    /// <summary>Directories stay, and so do open files: programs would take them for removed.</summary>
     public void Shed()
     {
-        var surplus = parts.Nodes.All.Count - MostNodes;
-        if (surplus <= 0 || !_shedding.IsCompleted)
+        var count = parts.Nodes.All.Count;
+        if (count <= MostNodes || count == _lastCount || !_shedding.IsCompleted)
             return;
 
-        var names = parts
-            .Nodes.All.Where(node => node is { IsDirectory: false, Open: null })
-            .OrderBy(node => node.AskedAt)
-            .Take(surplus + (MostNodes / 10))
-            .SelectMany(node => node.Names)
-            .Select(name => (name.Parent.Id, name.Name));
+        // before Linux 6.18 the kernel would drop a directory that is in use too, and programs take it for removed
+        var canPrune = parts.Channel.TryPrune([]);
+        var oldest = parts
+            .Nodes.All.Where(node => node.Open is null && (canPrune || !node.IsDirectory))
+            .OrderBy(node => Math.Max(node.AskedAt, node.ShedAt))
+            .Take(count - MostNodes + (MostNodes / 10))
+            .ToList();
+        _lastCount = count;
+        foreach (var node in oldest)
+            node.ShedAt = parts.Nodes.Tick();
+
+        if (canPrune)
+        {
+            // a directory is in use until its entries have gone, which are younger
+            ulong[] ids = [.. oldest.Select(node => node.Id).OrderDescending()];
+            _shedding = Task.Run(() => parts.Channel.TryPrune(ids));
+            return;
+        }
+
+        var names = oldest.SelectMany(node => node.Names).Select(name => (name.Parent.Id, name.Name));
         _shedding = parts.Channel.ForgetNamesAsync([.. names]);
     }
 }

@@ -20,7 +20,23 @@ internal sealed class NodeTable
     private ulong _lastId = TopId;
     private long _ticks;
 
-    public NodeTable(Status top) => _byId[TopId] = new Node(TopId, top.Entry) { Place = top.Path };
+    public NodeTable(Status top) => NoteChange(_byId[TopId] = new Node(TopId, top.Entry) { Place = top.Path });
+
+    /// <param name="nodes">Those of the last worker.</param>
+    public NodeTable(IEnumerable<Node> nodes)
+    {
+        foreach (var node in nodes.OrderBy(node => node.Id))
+        {
+            _byId[_lastId = node.Id] = node;
+            if (node.Id != TopId)
+                _byInode[Node.InodeOf(node.Stored)] = node;
+            foreach (var name in node.Names)
+                _byName[name] = node;
+        }
+    }
+
+    /// <summary>The nodes of which the journal has an older state.</summary>
+    public Queue<Node> Changed { get; } = [];
 
     /// <summary>The tick at which this mount has last removed or renamed a name.</summary>
     public long NamesChangedAt { get; private set; }
@@ -31,7 +47,7 @@ internal sealed class NodeTable
 
     public bool IsRenaming => _renames.Count > 0;
 
-    public Node this[ulong id] => _byId.GetValueOrDefault(id) ?? throw Gone();
+    public Node this[ulong id] => Find(id) ?? throw Gone();
 
     public static EosException Gone() => new(Errno.Stale, "the file was removed or replaced");
 
@@ -41,12 +57,28 @@ internal sealed class NodeTable
     /// <summary>A number that orders questions and changes, so that no late answer undoes a newer one.</summary>
     public long Tick() => ++_ticks;
 
+    public Node? Find(ulong id) => _byId.GetValueOrDefault(id);
+
+    public void NoteChange(Node node)
+    {
+        if (!node.IsChanged)
+            Changed.Enqueue(node);
+        node.IsChanged = true;
+    }
+
+    /// <summary>An upload of this mount may put that file in the node's place.</summary>
+    public void Expect(Node node, FileId? successor)
+    {
+        node.Successor = successor;
+        NoteChange(node);
+    }
+
     public Node? Find(Node parent, string name) => _byName.GetValueOrDefault((parent, name));
 
     /// <summary>The kernel is about to be told that this name has that entry.</summary>
     public Node Add(Node parent, string name, Entry entry, long askedAt)
     {
-        if (!_byInode.TryGetValue(Node.InodeOf(entry), out var node))
+        if (!_byInode.TryGetValue(Node.InodeOf(entry), out var node) || HasRetired(node, parent, name))
         {
             node = new Node(++_lastId, entry);
             _byId[node.Id] = node;
@@ -62,7 +94,12 @@ internal sealed class NodeTable
 
     public void Forget(ulong id, ulong lookups)
     {
-        if (id == TopId || !_byId.TryGetValue(id, out var node) || (node.Lookups -= lookups) > 0)
+        if (id == TopId || !_byId.TryGetValue(id, out var node))
+            return;
+
+        NoteChange(node);
+        node.Lookups -= Math.Min(lookups, node.Lookups);
+        if (node.Lookups > 0)
             return;
 
         _byId.Remove(id);
@@ -79,6 +116,8 @@ internal sealed class NodeTable
 
         if (Node.InodeOf(entry) != Node.InodeOf(node.Stored) && Unlist(node))
             _byInode[Node.InodeOf(entry)] = node;
+        if (node.Stored != entry)
+            NoteChange(node);
         node.Stored = entry;
         node.AskedAt = askedAt;
     }
@@ -87,10 +126,9 @@ internal sealed class NodeTable
     public void Remove(Node parent, string name)
     {
         NamesChangedAt = Tick();
-        if (!_byName.Remove((parent, name), out var node))
+        if (Unname((parent, name)) is not { } node)
             return;
 
-        node.Names.Remove((parent, name));
         node.Place = null;
         node.IsRemoved = node.IsDirectory || node.Stored.OtherLinks == 0;
         if (!node.IsRemoved)
@@ -98,7 +136,13 @@ internal sealed class NodeTable
     }
 
     /// <summary>Moves the name when the instance has. Until then, paths through it may be wrong.</summary>
-    public async Task RenameAsync(Task rename, (Node Parent, string Name) from, (Node Parent, string Name) to)
+    /// <param name="wasSent">The last worker may have moved it already.</param>
+    public async Task RenameAsync(
+        Task rename,
+        (Node Parent, string Name) from,
+        (Node Parent, string Name) to,
+        bool wasSent
+    )
     {
         var ended = new TaskCompletionSource();
         _renames.Add(ended.Task);
@@ -107,10 +151,12 @@ internal sealed class NodeTable
             var moved = Find(from.Parent, from.Name);
             var replaced = Find(to.Parent, to.Name);
             await rename;
+            if (moved is null && wasSent)
+                return;
+
             if (replaced != moved)
                 Remove(to.Parent, to.Name);
-            if (_byName.Remove(from, out var named))
-                named.Names.Remove(from);
+            Unname(from);
             if (moved is not null)
                 Name(moved, to.Parent, to.Name);
             NamesChangedAt = Tick();
@@ -194,7 +240,7 @@ internal sealed class NodeTable
         if (!isAlike || !isUnused || entry.OtherLinks > 0)
             return false;
 
-        node.Successor = null;
+        Expect(node, null);
         Learn(node, entry, askedAt);
         return node.Stored == entry;
     }
@@ -209,8 +255,8 @@ internal sealed class NodeTable
         if (await IsAtItsNameAsync(node, client))
             return true;
 
-        if (node.Names.Remove((parent, name)))
-            _byName.Remove((parent, name));
+        if (Find(parent, name) == node)
+            Unname((parent, name));
         return false;
     }
 
@@ -272,8 +318,8 @@ internal sealed class NodeTable
 
     private void Name(Node node, Node parent, string name)
     {
-        if (_byName.Remove((parent, name), out var before))
-            before.Names.Remove((parent, name));
+        Unname((parent, name));
+        NoteChange(node);
         if (node.IsDirectory || node.Stored.OtherLinks == 0)
             DropNames(node);
 
@@ -283,8 +329,34 @@ internal sealed class NodeTable
             _byName[(parent, name)] = node;
     }
 
+    /// <returns>The node that had the name; null: none.</returns>
+    private Node? Unname((Node Parent, string Name) name)
+    {
+        if (!_byName.Remove(name, out var node))
+            return null;
+
+        node.Names.Remove(name);
+        NoteChange(node);
+        return node;
+    }
+
+    /// <summary>
+    /// A file that has become a version, or lies in a recycle bin, gets another node there: programs that know it by
+    /// its old name must not write into it.
+    /// </summary>
+    private bool HasRetired(Node node, Node parent, string name) =>
+        !node.IsDirectory && Find(parent, name) != node && IsRetired(PathOf(parent)) && !IsRetired(PathOf(node));
+
+    private static bool IsRetired(string? path) =>
+        path is not null
+        && (
+            $"{path}/".Contains("/proc/recycle/", StringComparison.Ordinal)
+            || path.Split('/').Any(Api.HiddenNames.IsVersions)
+        );
+
     private void DropNames(Node node)
     {
+        NoteChange(node);
         foreach (var name in node.Names.Where(name => Find(name.Parent, name.Name) == node))
             _byName.Remove(name);
         node.Names.Clear();

@@ -1,5 +1,6 @@
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Mount;
 
@@ -13,6 +14,12 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     private const ulong MostCopied = 1 << 30;
 
     private const int PieceSize = 1 << 20;
+
+    private static readonly Shape<Word> RemainsShape = new(
+        "mount-remains",
+        (v, w) => w.UInt(1, (ulong)v),
+        r => (Word)r.UInt(1)
+    );
 
     /// <summary>The stored bytes of a file that was removed.</summary>
     private Spool? _remains;
@@ -40,6 +47,29 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     /// <summary>Where the next append goes.</summary>
     public long End => Changes is { AreAppends: true, Written.End: > 0 and var end } ? end : Length;
 
+    /// <summary>Gives the files that are open what the last worker had of them.</summary>
+    public static void Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
+    {
+        foreach (var (id, changes) in Changes.Inherit(parts))
+        {
+            if (open.TryGetValue(id, out var file))
+                file.Changes = changes;
+            else
+                changes.Dispose(); // of a request that comes again
+        }
+
+        foreach (var (id, spool) in parts.Journal.Inherited(Table.Remains, RemainsShape))
+        {
+            if (open.TryGetValue(id, out var file))
+                file._remains = parts.Spools.Inherit(spool);
+            else
+                parts.Journal.Remove(Table.Remains, id);
+        }
+
+        parts.Save();
+        parts.Spools.FreeInherited();
+    }
+
     /// <returns>How many bytes; less than wanted only at the end.</returns>
     public async Task<int> ReadAsync(StoredReader reader, long offset, Memory<byte> into)
     {
@@ -65,14 +95,17 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     public Task BeginReadingAsync(StoredReader reader) =>
         RepeatAsync(reader.Client, retries => node.Stored.Size > 0 ? reader.BeginAsync(retries) : Task.CompletedTask);
 
-    public async Task WriteAsync(EosClient writer, long offset, ReadOnlyMemory<byte> bytes, bool isAppend)
+    /// <summary>Comes before <see cref="Write"/>.</summary>
+    public async Task AdmitAsync(EosClient writer)
     {
         // more appends would make those that may be in the file already look different
-        var areDoubted = Changes is { AreAppends: true, DoubtedAt: not null };
+        var areDoubted = Changes is { AreAppends: true, Doubt: not null };
         if (areDoubted || (Changes is not null && Changes.Writer != writer)) // each stores by his own rights
             await CommitAsync();
-        ChangesOf(writer).Write(isAppend ? End : offset, bytes.Span, isAppend);
     }
+
+    public void Write(EosClient writer, long offset, ReadOnlySpan<byte> bytes, bool isAppend) =>
+        ChangesOf(writer).Write(isAppend ? End : offset, bytes, isAppend);
 
     public void Truncate(EosClient writer, long length) => ChangesOf(writer).Truncate(length);
 
@@ -92,15 +125,6 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         await Locks.ConfirmAsync();
         await parts.Leases.ChangingAsync(node, new FileCommit(node, parts.Nodes, changes).RunAsync());
         DropChanges();
-        try
-        {
-            await parts.Nodes.LocateAsync(node, changes.Writer);
-        }
-        catch (EosException)
-        {
-            // the changes are stored, whatever has become of the file since
-        }
-
         parts.Channel.ExpireAttributes(node.Id);
     }
 
@@ -117,21 +141,20 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         var options = FileCommit.OptionsFor(node, 0, node.Stored.Attributes.Times.Modified);
         var upload = client.PutAsync(path, Stream.Null, options);
         await parts.Leases.ChangingAsync(node, upload);
-        node.Successor = (await upload).File;
+        parts.Nodes.Expect(node, (await upload).File);
         await parts.Nodes.LocateAsync(node, client);
     }
 
     /// <summary>Copies the stored bytes here, so that programs can go on when the last name is removed.</summary>
     public async Task KeepBytesAsync()
     {
-        _remains?.Dispose();
-        _remains = null;
+        DropRemains();
         if (Readers is not [var first, ..] || node.Stored.Size is 0 or > MostCopied || Changes?.Kept == 0)
             return;
 
         using var reader = new StoredReader(node, first.Client);
         var buffer = new byte[Math.Min(PieceSize, node.Stored.Size)];
-        var copy = new Spool(parts.Options.Spool);
+        var copy = parts.Spools.Take();
         try
         {
             var length = 0;
@@ -146,6 +169,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             }
 
             _remains = copy;
+            parts.Journal.Put(Table.Remains, node.Id, RemainsShape, copy.Id);
         }
         finally
         {
@@ -159,7 +183,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         if (Changes is not null)
             node.Cached = null;
         DropChanges();
-        _remains?.Dispose();
+        DropRemains();
     }
 
     private async Task RepeatAsync(EosClient client, Func<Retries, Task> attempt)
@@ -183,9 +207,20 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     private Changes ChangesOf(EosClient writer)
     {
         Locks.RefuseIfLost();
-        Changes ??= new Changes(new Spool(parts.Options.Spool), writer);
+        Changes ??= new Changes(node.Id, parts, parts.Spools.Take(), writer);
         Changes.Writer = writer;
         return Changes;
+    }
+
+    private void DropRemains()
+    {
+        if (_remains is null)
+            return;
+
+        parts.Journal.Remove(Table.Remains, node.Id);
+        parts.Save();
+        _remains.Dispose();
+        _remains = null;
     }
 
     private void DropChanges()

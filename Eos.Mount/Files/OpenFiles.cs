@@ -1,5 +1,6 @@
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Mount;
 
@@ -10,6 +11,9 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
 
     /// <summary>This open has made the file.</summary>
     public bool IsNew { get; set; }
+
+    /// <summary>The journal has it.</summary>
+    public bool IsNoted { get; set; }
 }
 
 /// <summary>The open files of a mount. It commits those that wait long or fill the spool, and renews locks.</summary>
@@ -30,16 +34,59 @@ internal sealed class OpenFiles(MountParts parts)
 
     public Handle this[ulong id] => _handles[id];
 
+    /// <summary>Null: it is closed.</summary>
+    public Handle? Find(ulong id) => _handles.GetValueOrDefault(id);
+
     public Handle Open(Node node, EosClient client, OpenFlags flags)
     {
-        var file = node.Open ??= new OpenFile(node, parts);
-        _files.Add(file);
-        file.Users++;
         var writes = (flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) != 0;
-        var handle = new Handle(++_lastId, file, new StoredReader(node, client), writes);
-        if (!flags.HasFlag(OpenFlags.WriteOnly))
-            file.Readers.Add(handle.Reader);
-        return _handles[handle.Id] = handle;
+        return Add(++_lastId, node, client, !flags.HasFlag(OpenFlags.WriteOnly), writes);
+    }
+
+    /// <summary>The kernel is about to be told of it.</summary>
+    public void Note(Handle handle, bool isClosing = false)
+    {
+        var reads = handle.File.Readers.Contains(handle.Reader);
+        var row = new Row(
+            handle.File.Node.Id,
+            parts.Callers.LoginOf(handle.Client),
+            reads,
+            handle.Writes,
+            handle.IsNew,
+            isClosing
+        );
+        parts.Journal.Put(Table.Handles, handle.Id, Row.Shape, row);
+        handle.IsNoted = true;
+    }
+
+    /// <summary>Opens what the last worker had open.</summary>
+    /// <returns>The work that follows from it.</returns>
+    public List<Task> Inherit()
+    {
+        var closing = new List<Handle>();
+        foreach (var (id, row) in parts.Journal.Inherited(Table.Handles, Row.Shape))
+        {
+            _lastId = Math.Max(_lastId, id);
+            if (parts.Nodes.Find(row.Node) is not { } node) // its program has closed it, and the kernel waits no more
+            {
+                parts.Journal.Remove(Table.Handles, id);
+                continue;
+            }
+
+            var handle = Add(id, node, parts.Callers.ClientOf(row.Login), row.Reads, row.Writes);
+            handle.IsNew = row.IsNew;
+            handle.IsNoted = true;
+            if (row.IsClosing)
+                closing.Add(handle);
+        }
+
+        var open = _files.ToDictionary(file => file.Node.Id);
+        OpenFile.Inherit(parts, open);
+        return
+        [
+            .. FileLocks.Inherit(parts, open).Select(file => LoggedAsync(file, file.Locks.ReclaimAsync)),
+            .. closing.Select(CloseAsync),
+        ];
     }
 
     /// <summary>
@@ -61,6 +108,13 @@ internal sealed class OpenFiles(MountParts parts)
     public async Task CloseAsync(Handle handle)
     {
         var file = handle.File;
+        if (handle is { IsNew: true, IsNoted: true, File.Node.Stored.Replicas: 0 })
+        {
+            // an upload that is left unfinished keeps its directory busy, so the next worker repeats it before all else
+            Note(handle, isClosing: true);
+            parts.Save();
+        }
+
         _handles.Remove(handle.Id);
         file.Readers.Remove(handle.Reader);
         await LoggedAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
@@ -71,6 +125,8 @@ internal sealed class OpenFiles(MountParts parts)
             await LoggedAsync(file, file.CommitAsync);
         if (handle.IsNew)
             await LoggedAsync(file, () => file.PlaceEmptyAsync(handle.Client));
+        if (handle.IsNoted)
+            parts.Journal.Remove(Table.Handles, handle.Id);
         if (--file.Users > 0)
             return;
 
@@ -84,14 +140,14 @@ internal sealed class OpenFiles(MountParts parts)
 
         _files.Remove(file);
         file.Node.Open = null;
+        file.Locks.Forget();
         file.Dispose();
     }
 
     /// <summary>Runs something in the file's turn, whether a program has it open or not.</summary>
     public async Task UseAsync(Node node, EosClient client, Func<OpenFile, Task> use)
     {
-        var handle = Open(node, client, OpenFlags.WriteOnly) with { Writes = false };
-        _handles[handle.Id] = handle;
+        var handle = Add(++_lastId, node, client, reads: false, writes: false);
         try
         {
             using var turn = await handle.File.Turns.TakeAsync();
@@ -133,6 +189,17 @@ internal sealed class OpenFiles(MountParts parts)
         file is { Turns.IsFree: true, Node.IsRemoved: false }
         && SystemClock.Instance.Now - file.Changes?.WaitingSince > LongestWait;
 
+    private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes)
+    {
+        var file = node.Open ??= new OpenFile(node, parts);
+        _files.Add(file);
+        file.Users++;
+        var handle = new Handle(id, file, new StoredReader(node, client), writes);
+        if (reads)
+            file.Readers.Add(handle.Reader);
+        return _handles[id] = handle;
+    }
+
     private async Task CommitAsync(OpenFile file)
     {
         using var turn = await file.Turns.TakeAsync();
@@ -149,5 +216,22 @@ internal sealed class OpenFiles(MountParts parts)
         {
             parts.Log($"{NodeTable.PathOf(file.Node)}: {failure.Message}");
         }
+    }
+
+    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes, bool IsNew, bool IsClosing)
+    {
+        public static readonly Shape<Row> Shape = new(
+            "mount-handle",
+            (v, w) =>
+            {
+                w.UInt(1, v.Node);
+                w.Part(2, Login.Shape, v.Login);
+                w.Flag(3, v.Reads);
+                w.Flag(4, v.Writes);
+                w.Flag(5, v.IsNew);
+                w.Flag(6, v.IsClosing);
+            },
+            r => new Row(r.UInt(1), r.Part(2, Login.Shape), r.Flag(3), r.Flag(4), r.Flag(5), r.Flag(6))
+        );
     }
 }

@@ -3,29 +3,65 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Mount;
 
-/// <summary>A sparse local file without a name, which leaves nothing when the process dies.</summary>
-internal sealed class Spool : IDisposable
+/// <summary>The spool files of a mount. The supervisor holds each too, and a few empty ones are used again.</summary>
+/// <param name="inherited">What the last worker has left.</param>
+internal sealed class Spools(string folder, SupervisorLink supervisor, Dictionary<Word, SafeFileHandle> inherited)
 {
-    private readonly FileStream _file;
+    private const int MostFree = 16;
 
-    public Spool(string folder)
+    private readonly Stack<Spool> _free = new();
+    private Word _last = inherited.Keys.Append(Word.FirstSpool).Max();
+
+    /// <summary>A sparse local file without a name, which leaves nothing when the mount ends.</summary>
+    public static SafeFileHandle MakeFile(string folder)
     {
         var path = Path.Combine(folder, $"eos-mount-{Guid.NewGuid():n}");
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.ReadWrite,
-            Share = FileShare.ReadWrite,
-            BufferSize = 0,
-        };
-        if (OperatingSystem.IsLinux())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        _file = new FileStream(path, options);
+        var file = Libc.CreatePrivate(path);
         File.Delete(path);
-        Handle = _file.SafeFileHandle;
+        return file;
     }
 
-    private SafeFileHandle Handle { get; }
+    public Spool Take()
+    {
+        if (_free.TryPop(out var used))
+            return used;
+
+        var spool = new Spool(this, ++_last, MakeFile(folder));
+        supervisor.Send(spool.Id, spool.Handle);
+        return spool;
+    }
+
+    /// <summary>One that a row of the journal names.</summary>
+    public Spool Inherit(Word id) =>
+        inherited.Remove(id, out var file) ? new Spool(this, id, file) : throw new KeyNotFoundException($"spool {id}");
+
+    /// <summary>Gives back those that no row has named.</summary>
+    public void FreeInherited()
+    {
+        foreach (var id in inherited.Keys.Where(id => id >= Word.FirstSpool).ToList())
+            Inherit(id).Dispose();
+    }
+
+    public void Free(Spool spool)
+    {
+        if (_free.Count < MostFree)
+        {
+            RandomAccess.SetLength(spool.Handle, 0);
+            _free.Push(spool);
+            return;
+        }
+
+        spool.Handle.Dispose();
+        supervisor.Send(spool.Id);
+    }
+}
+
+/// <summary>Bytes of one file. No saved row of the journal may name it when it is disposed.</summary>
+internal sealed class Spool(Spools all, Word id, SafeFileHandle handle) : IDisposable
+{
+    public Word Id => id;
+
+    public SafeFileHandle Handle => handle;
 
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
@@ -50,5 +86,5 @@ internal sealed class Spool : IDisposable
         }
     }
 
-    public void Dispose() => _file.Dispose();
+    public void Dispose() => all.Free(this);
 }

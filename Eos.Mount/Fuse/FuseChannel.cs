@@ -13,15 +13,46 @@ internal sealed class FuseChannel(SafeFileHandle device)
     public const int MostWritten = 1 << 20;
 
     private const int InvalidateInode = 2,
-        InvalidateEntry = 3;
+        InvalidateEntry = 3,
+        Resend = 7,
+        Prune = 9;
+
+    /// <summary>
+    /// Of `FUSE_INIT`: locks of `fcntl`, O_TRUNC with the open, large writes, locks of `flock`, cached bytes expire
+    /// with the time of modification, listings with attributes, lookups in parallel, 256 pages, set-ID bits are cleared
+    /// here. Reads are not asynchronous, so they come in order.
+    /// </summary>
+    private const uint Features =
+        (1 << 1) | (1 << 3) | (1 << 5) | (1 << 10) | (1 << 12) | (1 << 13) | (1 << 18) | (1 << 22) | (1 << 28);
+
+    private static readonly TimeSpan LongestRead = TimeSpan.FromMilliseconds(250);
 
     private readonly byte[] _received = new byte[MostWritten + 4096];
 
-    /// <summary>Blocks until a request comes; null: the file system is unmounted. For one thread.</summary>
-    public FuseRequest? Receive()
+    public delegate void AnswerWatcher(FuseRequest request, int code, ReadOnlySpan<byte> body);
+
+    /// <summary>Is called before the kernel gets an answer.</summary>
+    public AnswerWatcher? Answering { get; set; }
+
+    /// <summary>Answers the first request: agrees on version 7.33 of the protocol, and on its features.</summary>
+    public void Initialize()
     {
-        while (true)
+        const uint backgroundRequests = 64 | (48 << 16);
+        using var request = Receive(null) ?? throw new EosException(Errno.NoDevice, "it was unmounted at once");
+        var readAhead = request.Skip(8).U32();
+        var answer = new FuseAnswer().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
+        request.Answer(answer.U32(backgroundRequests).U32(MostWritten).U32(1).U32(256).Zeros(32));
+    }
+
+    /// <summary>Blocks until a request comes. For one thread.</summary>
+    /// <returns>Null: the file system is unmounted, or that task has ended.</returns>
+    public FuseRequest? Receive(Task? until)
+    {
+        while (until is not { IsCompleted: true })
         {
+            if (!Libc.AwaitReadable(device, LongestRead))
+                continue;
+
             var length = (int)Libc.Read(device, _received, _received.Length);
             if (length > 0)
             {
@@ -35,9 +66,22 @@ internal sealed class FuseChannel(SafeFileHandle device)
                 length == 0
                 || (Errno)Marshal.GetLastPInvokeError() is not (Errno.Interrupted or Errno.TryAgain or Errno.NoEntry)
             )
-                return null;
+                break;
         }
+
+        return null;
     }
+
+    /// <summary>The kernel sends again all that was read and not answered. False: it is older than Linux 6.9.</summary>
+    public bool TryResend() => Send(0, Resend, default);
+
+    /// <summary>The kernel drops those of the nodes that nobody uses. False: it is older than Linux 6.18.</summary>
+    public bool TryPrune(ulong[] nodes) =>
+        Send(
+            0,
+            Prune,
+            new FuseAnswer().U32((uint)nodes.Length).Zeros(12).Add(MemoryMarshal.AsBytes(nodes.AsSpan())).Bytes
+        );
 
     /// <summary>The kernel asks for the attributes of the node when it needs them next.</summary>
     public void ExpireAttributes(ulong node) => Invalidate(node, -1);

@@ -37,6 +37,9 @@ internal sealed class FuseRequest : IDisposable
 
     public ulong Number { get; }
 
+    /// <summary>The number without the bit that says that the kernel has sent it before.</summary>
+    public ulong FirstNumber => Number & long.MaxValue;
+
     public ulong Node { get; }
 
     public uint Uid { get; }
@@ -114,6 +117,7 @@ internal sealed class FuseRequest : IDisposable
             return false;
 
         IsAnswered = true;
+        _channel.Answering?.Invoke(this, code, body);
         return _channel.Send(Number, code, body);
     }
 }

@@ -35,7 +35,7 @@ internal static class Fusermount
                 await RunAsync(["-o", string.Join(',', all), "--", folder], $"{inherited.DangerousGetHandle()}");
             }
 
-            return Libc.ReceiveDescriptor(own)
+            return Libc.Receive(own)?.Descriptor
                 ?? throw new EosException(Errno.InputOutput, "fusermount3 has not handed over /dev/fuse");
         }
     }
@@ -45,6 +45,19 @@ internal static class Fusermount
         IsMounted(folder)
             ? RunAsync([isLazy ? "-uz" : "-u", "--", folder], null)
             : throw new EosException(Errno.Invalid, $"{folder} is no mount of Eos");
+
+    /// <summary>Unmounts at once; logs why it can't.</summary>
+    public static async Task LeaveAsync(string folder, Action<string> log)
+    {
+        try
+        {
+            await UnmountAsync(folder, isLazy: true);
+        }
+        catch (EosException stays)
+        {
+            log(stays.Message);
+        }
+    }
 
     /// <summary>The path as the table of mounts has it. The folder itself is not touched: it may be dead.</summary>
     public static string RealPathOf(string folder)

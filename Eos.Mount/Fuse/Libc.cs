@@ -12,12 +12,17 @@ internal static unsafe partial class Libc
         SetDescriptorFlags = 2,
         CloseOnExec = 1,
         OpenCloseOnExec = 0x80000,
+        NewForReadWrite = 0xc2,
+        Readable = 1,
+        NoSignal = 0x4000,
         OnlyPath = 0x200000,
         ReceiveCloseOnExec = 0x40000000;
 
     public static uint Uid => GetUid();
 
     public static uint Gid => GetGid();
+
+    private static bool WasInterrupted => (Errno)Marshal.GetLastPInvokeError() == Errno.Interrupted;
 
     /// <summary>Two connected sockets. Programs that this one starts inherit the second.</summary>
     public static (SafeFileHandle Own, SafeFileHandle Inherited) SocketPair()
@@ -31,23 +36,54 @@ internal static unsafe partial class Libc
         return (new SafeFileHandle(pair[0], ownsHandle: true), new SafeFileHandle(pair[1], ownsHandle: true));
     }
 
-    /// <summary>The descriptor that the other end has sent; null: none.</summary>
-    public static SafeFileHandle? ReceiveDescriptor(SafeFileHandle socket)
+    /// <summary>Owns a descriptor that this process has inherited, and passes it on to none.</summary>
+    public static SafeFileHandle Adopt(int descriptor) =>
+        Control(descriptor, SetDescriptorFlags, CloseOnExec) == 0
+            ? new SafeFileHandle(descriptor, ownsHandle: true)
+            : throw new EosException(Errno.Invalid, $"the descriptor {descriptor} is not open");
+
+    /// <summary>Up to eight bytes, and the descriptor that came with them. Null: the other end is closed.</summary>
+    public static (ulong Data, SafeFileHandle? Descriptor)? Receive(SafeFileHandle socket)
     {
-        byte data;
+        ulong data = 0;
         var control = default(DescriptorMessage);
-        var piece = new Piece(&data, 1);
-        var message = new Message
-        {
-            Pieces = &piece,
-            PieceCount = 1,
-            Control = &control,
-            ControlLength = (nuint)sizeof(DescriptorMessage),
-        };
-        return ReceiveMessage(socket, &message, ReceiveCloseOnExec) > 0 && message.ControlLength > 0
-            ? new SafeFileHandle(control.Descriptor, ownsHandle: true)
-            : null;
+        var piece = new Piece((byte*)&data, sizeof(ulong));
+        var message = new Message(&piece, &control);
+        nint length;
+        do length = ReceiveMessage(socket, &message, ReceiveCloseOnExec);
+        while (length < 0 && WasInterrupted);
+        if (length <= 0)
+            return null;
+        return (data, message.ControlLength > 0 ? new SafeFileHandle(control.Descriptor, ownsHandle: true) : null);
     }
+
+    /// <summary>Does nothing if the other end is closed.</summary>
+    public static void Send(SafeFileHandle socket, ulong data, SafeFileHandle? descriptor)
+    {
+        var control = new DescriptorMessage((int)(descriptor?.DangerousGetHandle() ?? 0));
+        var piece = new Piece((byte*)&data, sizeof(ulong));
+        var message = new Message(&piece, descriptor is null ? null : &control);
+        nint length;
+        do length = SendMessage(socket, &message, NoSignal);
+        while (length < 0 && WasInterrupted);
+        GC.KeepAlive(descriptor);
+    }
+
+    /// <summary>Whether a read would return within that time.</summary>
+    public static bool AwaitReadable(SafeFileHandle file, TimeSpan time)
+    {
+        var wanted = stackalloc int[2] { (int)file.DangerousGetHandle(), Readable };
+        int ready;
+        do ready = Poll(wanted, 1, (int)time.TotalMilliseconds);
+        while (ready < 0 && WasInterrupted);
+        return ready > 0;
+    }
+
+    /// <summary>A new file that only this user can open.</summary>
+    public static SafeFileHandle CreatePrivate(string path) =>
+        Open(path, NewForReadWrite | OpenCloseOnExec, 0x180) is >= 0 and var file
+            ? new SafeFileHandle(file, ownsHandle: true)
+            : throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetLastPInvokeError());
 
     /// <summary>Leaves the terminal and the pipes of whoever has started this process.</summary>
     public static void Detach()
@@ -72,7 +108,7 @@ internal static unsafe partial class Libc
     }
 
     /// <summary>Only names a file, so that no device or pipe is opened. Invalid: there is none.</summary>
-    public static SafeFileHandle Pin(string path) => new(Open(path, OnlyPath | OpenCloseOnExec), ownsHandle: true);
+    public static SafeFileHandle Pin(string path) => new(Open(path, OnlyPath | OpenCloseOnExec, 0), ownsHandle: true);
 
     /// <summary>Null: it is no plain file.</summary>
     public static uint? OwnerOfPlainFile(SafeFileHandle file)
@@ -95,8 +131,8 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "writev", SetLastError = true)]
     public static partial nint Write(SafeFileHandle file, Piece* pieces, int count);
 
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags, int mode);
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Status(SafeFileHandle file, string path, int flags, uint fields, uint* status);
@@ -110,7 +146,13 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(int descriptor, int command, int value);
 
-    [LibraryImport("libc", EntryPoint = "recvmsg")]
+    [LibraryImport("libc", EntryPoint = "sendmsg", SetLastError = true)]
+    private static partial nint SendMessage(SafeFileHandle socket, Message* message, int flags);
+
+    [LibraryImport("libc", EntryPoint = "poll", SetLastError = true)]
+    private static partial int Poll(int* wanted, nuint count, int milliseconds);
+
+    [LibraryImport("libc", EntryPoint = "recvmsg", SetLastError = true)]
     private static partial nint ReceiveMessage(SafeFileHandle socket, Message* message, int flags);
 
     [LibraryImport("libc", EntryPoint = "opendir", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
@@ -144,26 +186,37 @@ internal static unsafe partial class Libc
 
     /// <summary>`struct msghdr`.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 56)]
-    private struct Message
+    private struct Message(Piece* piece, DescriptorMessage* control)
     {
         [FieldOffset(16)]
-        public Piece* Pieces;
+        public Piece* Pieces = piece;
 
         [FieldOffset(24)]
-        public nuint PieceCount;
+        public nuint PieceCount = 1;
 
         [FieldOffset(32)]
-        public DescriptorMessage* Control;
+        public DescriptorMessage* Control = control;
 
         [FieldOffset(40)]
-        public nuint ControlLength;
+        public nuint ControlLength = control is null ? 0 : (nuint)sizeof(DescriptorMessage);
     }
 
     /// <summary>`struct cmsghdr` with one descriptor.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 24)]
-    private struct DescriptorMessage
+    private struct DescriptorMessage(int descriptor)
     {
+        [FieldOffset(0)]
+        public nuint Length = 20;
+
+        /// <summary>`SOL_SOCKET`.</summary>
+        [FieldOffset(8)]
+        public int Level = 1;
+
+        /// <summary>`SCM_RIGHTS`.</summary>
+        [FieldOffset(12)]
+        public int Type = 1;
+
         [FieldOffset(16)]
-        public int Descriptor;
+        public int Descriptor = descriptor;
     }
 }

@@ -26,7 +26,6 @@ internal enum Opcode : uint
     ListExtended = 23,
     RemoveExtended = 24,
     Flush = 25,
-    Initialize = 26,
     OpenDirectory = 27,
     ReleaseDirectory = 29,
     GetLock = 31,

@@ -17,12 +17,12 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
     public EosClient Nobody => field ??= Connect(_ => null);
 
     /// <returns>Null: the process has nothing to log in with.</returns>
-    public async Task<EosClient?> FindAsync(uint pid, uint uid)
+    public static async Task<(ProcessLogin Login, byte[] Cache)?> ReadAsync(uint pid, uint uid)
     {
         var reading = Task.Run(() => ProcessLogin.Read(pid, uid));
         try
         {
-            return await reading.WaitAsync(Patience) is var (login, cache) ? ClientOf(login, cache) : null;
+            return await reading.WaitAsync(Patience);
         }
         catch (TimeoutException)
         {
@@ -45,7 +45,7 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
     private EosClient Connect(Func<string, byte[]?> tickets) =>
         new(HttpLink.WithTickets(nodes, tickets), Claim.Nobody with { App = app }, timeout);
 
-    private EosClient ClientOf(ProcessLogin login, byte[] cache)
+    public EosClient ClientOf(ProcessLogin login, byte[] cache)
     {
         if (!_sessions.TryGetValue(login, out var session))
         {

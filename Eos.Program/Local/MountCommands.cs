@@ -15,6 +15,9 @@ internal static class MountCommands
     /// <summary>Tells a process that it serves in the background, and that its parent waits.</summary>
     private const string Background = "EOS_MOUNT_IN_BACKGROUND";
 
+    /// <summary>Tells a process that it is a worker: `SOCKET:FOLDER`.</summary>
+    private const string OfWorker = "EOS_MOUNT_WORKER";
+
     private const string Mounted = "mounted";
 
     private static readonly string[] OfConnection = ["--mgm", "--socket", "--key", "--timeout"];
@@ -38,7 +41,8 @@ internal static class MountCommands
                 .. OfConnection.Select(option => $"{option}="),
             ]
         );
-        var options = new MountOptions(FolderOf(given))
+        var ofWorker = Home.Variable(OfWorker)?.Split(':', 2);
+        var options = new MountOptions(ofWorker?[1] ?? FolderOf(given))
         {
             AllowsOthers = given["--allow-other"] is not null,
             ChecksModes = given["--check-modes"] is not null,
@@ -53,13 +57,25 @@ internal static class MountCommands
         if (!options.Path.StartsWith('/'))
             throw given.Invalid($"--path begins with a slash, '{options.Path}' does not");
 
-        var isInBackground = Home.Variable(Background) is not null;
-        if (given["--foreground"] is null && !isInBackground)
+        var messages = new Messages(options.Folder);
+        if (given["--foreground"] is null && !messages.IsInBackground)
             return await StartAsync(words);
 
-        var connection = ConnectionOf(home, given);
-        await ServeAsync(options, connection, LoginsOf(given, connection), isInBackground);
-        return 0;
+        try
+        {
+            if (ofWorker is not null)
+                return await WorkAsync(options, given, int.Parse(ofWorker[0], CultureInfo.InvariantCulture), messages);
+
+            // all workers inherit the instance that is found now
+            ClientPointer.Point(home);
+            Connection.RequireInstance(ConnectionOf(given));
+            return await SuperviseAsync(options.Folder, words, messages);
+        }
+        catch (EosException failure) when (messages.IsDetached)
+        {
+            messages.Log(failure.Message);
+            throw;
+        }
     }
 
     public static async Task<int> UnmountAsync(Home home, string[] words)
@@ -99,9 +115,8 @@ internal static class MountCommands
     }
 
     /// <summary>As of any command. Files are named from the root: the mount leaves its working directory.</summary>
-    private static GlobalOptions ConnectionOf(Home home, OwnOptions given)
+    private static GlobalOptions ConnectionOf(OwnOptions given)
     {
-        ClientPointer.Point(home);
         var arguments = new GlobalArguments();
         var root = new RootCommand();
         arguments.AddTo(root);
@@ -136,54 +151,81 @@ internal static class MountCommands
         return server.ExitCode;
     }
 
-    private static async Task ServeAsync(
-        MountOptions options,
-        GlobalOptions connection,
-        OwnLogins? logins,
-        bool isInBackground
-    )
+    /// <summary>Runs workers one after the other. SIGHUP starts the program anew.</summary>
+    private static async Task<int> SuperviseAsync(string folder, string[] words, Messages messages)
     {
-        using var stopping = new CancellationTokenSource();
-        using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-        using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-        var isDetached = false;
-        Connection.RequireInstance(connection);
-        var client = Connection.Open(connection, Log);
-        try
-        {
-            await MountSession.RunAsync(options, client, logins, Announce, Log, stopping.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            throw new EosException(Errno.Interrupted, "mount: interrupted");
-        }
-        catch (EosException failure) when (isDetached)
-        {
-            Log(failure.Message);
-            throw;
-        }
-
-        void Stop(PosixSignalContext signal)
-        {
-            signal.Cancel = true;
-            stopping.Cancel();
-        }
+        var program = ThisProgram.Words;
+        var began = Environment.CurrentDirectory;
+        var supervisor = new Supervisor(folder, DescribeWorker, Announce, messages.Log);
+        using var terminated = On(PosixSignal.SIGTERM, supervisor.Stop);
+        using var interrupted = On(PosixSignal.SIGINT, supervisor.Stop);
+        using var hungUp = On(PosixSignal.SIGHUP, supervisor.Upgrade);
+        return await supervisor.RunAsync();
 
         void Announce()
         {
-            Environment.CurrentDirectory = "/";
-            if (!isInBackground)
-                return;
-
-            Console.WriteLine(Mounted);
-            Libc.Detach();
-            isDetached = true;
+            // a worker that began in its own mount would wait for itself
+            if ($"{began}/".StartsWith($"{folder}/", StringComparison.Ordinal))
+                began = "/";
+            if (messages.IsInBackground)
+                Console.WriteLine(Mounted);
+            messages.Detach();
         }
 
-        void Log(string text)
+        ProcessStartInfo DescribeWorker(nint socket) =>
+            new(program[0], [.. program.Skip(1), "mount", .. words])
+            {
+                WorkingDirectory = Directory.Exists(began) ? began : "/",
+                Environment = { [OfWorker] = $"{socket}:{folder}" },
+            };
+    }
+
+    private static async Task<int> WorkAsync(MountOptions options, OwnOptions given, int socket, Messages messages)
+    {
+        var connection = ConnectionOf(given);
+        var client = Connection.Open(connection, messages.Log);
+        var link = SupervisorLink.Inherit(socket);
+        var session = new MountSession(options, client, LoginsOf(given, connection), link, messages.Log);
+        using var terminated = On(PosixSignal.SIGTERM, session.Stop);
+        using var interrupted = On(PosixSignal.SIGINT, session.Stop);
+        using var hungUp = On(PosixSignal.SIGHUP, () => { });
+        await session.RunAsync(messages.Detach);
+        return 0;
+    }
+
+    private static PosixSignalRegistration On(PosixSignal signal, Action act) =>
+        PosixSignalRegistration.Create(signal, context =>
         {
-            var line = $"eos mount {options.Folder}: {text}";
-            if (isDetached)
+            context.Cancel = true;
+            act();
+        });
+
+    /// <summary>Failures go to standard error while somebody reads that, then to the log of the system.</summary>
+    private sealed class Messages(string folder)
+    {
+        /// <summary>Tells later workers that their supervisor has left its terminal.</summary>
+        private const string Detached = "detached";
+
+        public bool IsInBackground { get; } = Home.Variable(Background) is not null;
+
+        public bool IsDetached { get; private set; } = Home.Variable(Background) == Detached;
+
+        /// <summary>Leaves the working directory, and in the background the terminal.</summary>
+        public void Detach()
+        {
+            Environment.CurrentDirectory = "/";
+            if (!IsInBackground)
+                return;
+
+            Libc.Detach();
+            Environment.SetEnvironmentVariable(Background, Detached);
+            IsDetached = true;
+        }
+
+        public void Log(string text)
+        {
+            var line = $"eos mount {folder}: {text}";
+            if (IsDetached)
                 Libc.Log(line);
             else
                 Console.Error.WriteLine(line);

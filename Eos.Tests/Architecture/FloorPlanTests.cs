@@ -64,6 +64,7 @@ public class FloorPlanTests
         "Eos.Host",
         // the mount
         "Eos.Mount/Fuse",
+        "Eos.Mount/Restarts",
         "Eos.Mount/Logins",
         "Eos.Mount/Files",
         "Eos.Mount",

@@ -78,6 +78,9 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             fails 'not empty' rmdir many
             eos attr set sys.versioning=2 $E/d; echo 1 > d/v; echo 2 > d/v
             is "v 1 2" "$(ls -A d) $(cat d/.sys.v#.v/* d/v | xargs)"
+            exec 3<> d/v; echo 3 > $B/d/v; ls -l d/.sys.v#.v; fails Stale sh -c 'dd if=f conv=fsync >&3'
+            exec 3>&-; is "1 2 3" "$(cat $B/d/.sys.v#.v/* d/v | sort | xargs)"
+            chmod 6755 f; touch -a -d @7 d; is "6755 7" "$(stat -c %a f) $(stat -c %X d)"
             """
         );
 
@@ -110,7 +113,30 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
-    [FuseFact]
+    [FuseFact("python3", "pgrep")]
+    public Task What_programs_have_open_outlives_a_kill_and_an_upgrade_of_the_worker() =>
+        eos.RunAsync(
+            $"""
+            mkdir m; eos mount m --path $E --foreground 2> log & server=$!; soon mountpoint -q m
+            {Calls} what_is_open $server $L/m
+            is "1 1 2" "$(grep -c 'has died' log) $(grep -c 'takes over from' log) $(wc -l < log)"
+            worker=$(pgrep -P $server); kill -9 $server; echo alone > m/f; is alone "$(cat $B/f)"
+            eos umount m; soon test ! -e /proc/$worker/fd/0
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task Calls_under_way_count_once_when_the_worker_is_killed() =>
+        eos.RunAsync(
+            $$"""
+            printf '%s\n' 6.9 $(uname -r) | sort -VC || exit 0 # older kernels fail them
+            mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
+            {{Calls}} calls_under_way $server $L/m 5
+            eos umount m; wait $server
+            """
+        );
+
+    [FuseFact("pgrep")]
     public Task Leases_answer_stat_and_end_with_a_change_a_pause_or_an_order() =>
         eos.RunAsync(
             """
@@ -119,9 +145,11 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             looks() { eos ns stat -m | grep -oP 'cmd=Stat total=\K\d+'; }
             warm() { stat m/d/f; local before=$(looks); sleep 2; stat m/d/f; [ "$before" -eq "$(looks)" ]; }
             soon warm; id=$(eos fusex ls -m | grep "$L/m" | grep -oP 'id=\K\w+')
+            soon sh -c 'eos ns stat -m | grep -q "ns.fusex.caps=[1-9]"'
             eos fusex caps $id | grep -w "cid:$(($(stat -c %i m/d) / 2))"
             echo longer > $B/d/f; sleep 2; is 7 "$(stat -c %s m/d/f)"
-            stat m/d/f; sleep 0.5; kill -STOP $server; eos rm $E/d/f; sleep 2; kill -CONT $server
+            stat m/d/f; sleep 0.5; worker=$(pgrep -P $server)
+            kill -STOP $worker; eos rm $E/d/f; sleep 2; kill -CONT $worker
             fails 'No such file' stat m/d/f
 
             eos fusex dropcaps $id; is "" "$(eos fusex caps $id -m)"
@@ -213,7 +241,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
-    [FuseFact]
+    [FuseFact("pgrep")]
     public Task A_mount_begins_ends_and_takes_the_place_of_a_dead_one() =>
         eos.RunAsync(
             """
@@ -230,7 +258,8 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             kill $server; wait $server; exec 3>&-; is "unsynced" "$(cat $B/open)$(ls m)"
 
             eos mount m --path $E --foreground & server=$!; soon test -e m/f
-            kill -9 $server; wait $server || true; fails 'not connected' ls m
+            kill -9 $server $(pgrep -P $server); wait $server || true
+            ls m || true; fails 'not connected' ls m
             is kept "$(sh $REPOSITORY/deploy/mount.fuse.eos $E m -n -o ro,_netdev,cache=0 2>&1; cat m/f)"
             fails 'Read-only' touch m/g; eos umount m; is "" "$(ls m)"
             """

@@ -1,5 +1,6 @@
 """Calls of programs on a mount, for MountTests. The first word names a function; A and B are two mounts."""
 import errno, fcntl, mmap, os, random, signal, sys, threading, time
+from concurrent.futures import ThreadPoolExecutor
 
 A, B = os.environ["A"], os.environ["B"]
 
@@ -161,6 +162,106 @@ def through_a_failure(pid):
     appender.join()
     assert lines[-1] == b"", "an append has failed"
     assert (read(f"{B}/w"), read(f"{B}/log")) == (content[:2 << 20], b"".join(lines))
+
+
+def worker_of(supervisor):
+    """The live process that a supervisor has started last, or None."""
+    found = []
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        try:
+            fields = read(f"/proc/{pid}/stat").rsplit(b")")[-1].split()
+        except OSError:
+            continue
+        if int(fields[1]) == int(supervisor) and fields[0] != b"Z":
+            found.append((int(fields[19]), int(pid)))
+    return max(found)[1] if found else None
+
+
+def replace_worker(supervisor, mount, how):
+    """Kills the worker or upgrades it, and returns when another one answers."""
+    while (old := worker_of(supervisor)) is None:
+        time.sleep(0.01)
+    os.kill(*((old, signal.SIGKILL) if how == "kill" else (int(supervisor), signal.SIGHUP)))
+    while os.path.exists(f"/proc/{old}/fd/0"):
+        time.sleep(0.01)
+    os.statvfs(mount)
+
+
+def what_is_open(supervisor, mount):
+    """All that programs have in their hands outlives the worker."""
+    os.makedirs(f"{mount}/d/many")
+    os.chdir(f"{mount}/d")
+    for name in range(700):
+        os.mkfifo(f"many/{name}")
+    for name in ("read", "patched", "log", "removed", "locked"):
+        write(name, b"0123456789")
+    reader, patched, removed, locked = (os.open(name, os.O_RDWR) for name in ("read", "patched", "removed", "locked"))
+    log, new = os.open("log", os.O_WRONLY | os.O_APPEND), os.open("new", os.O_WRONLY | os.O_CREAT)
+    os.unlink("removed")
+    os.ftruncate(patched, 4)
+    fcntl.lockf(locked, fcntl.LOCK_EX, 5, 0)
+    os.rename(f"{mount}/d", f"{mount}/e")
+    listing = os.scandir("many")
+
+    for step, how in enumerate(("kill", "upgrade")):
+        os.write(log, b"+")
+        os.write(new, b"n")
+        os.pwrite(patched, b"p", 6 + step)
+        os.pwrite(removed, b"r", step)
+        for _ in range(250):
+            os.unlink(next(listing).path)
+        replace_worker(supervisor, mount, how)
+
+    for entry in listing:
+        os.unlink(entry.path)
+    os.rmdir("many")
+    os.posix_fadvise(removed, 0, 0, os.POSIX_FADV_DONTNEED)
+    assert (os.read(reader, 99), os.read(removed, 99)) == (b"0123456789", b"rr23456789")
+    with open(f"{B}/e/locked", "r+b") as other:
+        fails(errno.EAGAIN, fcntl.lockf, other, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        os.close(locked)
+        fcntl.lockf(other, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    for file in (log, new, patched):
+        os.close(file)
+    stored = [read(f"{B}/e/{name}") for name in ("log", "new", "patched")]
+    assert stored == [b"0123456789++", b"nn", b"0123\0\0pp"], stored
+
+
+def calls_under_way(supervisor, mount, kills):
+    """No call fails or counts twice, whenever the worker dies."""
+    done, chance = threading.Event(), random.Random(3)
+
+    def names(top):
+        while not done.is_set():
+            os.mkdir(top)
+            os.close(os.open(f"{top}/a", os.O_WRONLY | os.O_CREAT | os.O_EXCL))
+            os.link(f"{top}/a", f"{top}/b")
+            os.symlink("a", f"{top}/c")
+            os.setxattr(f"{top}/a", "user.x", b"1", os.XATTR_CREATE)
+            os.rename(f"{top}/b", f"{top}/d")
+            for name in "acd":
+                os.unlink(f"{top}/{name}")
+            os.rmdir(top)
+
+    def appends(name, per_close):
+        count = 0
+        while not done.is_set():
+            with open(f"{mount}/{name}", "ab", buffering=0) as log:
+                fcntl.flock(log, fcntl.LOCK_EX)
+                count += sum(log.write(b"same\n") for _ in range(per_close))
+        assert read(f"{B}/{name}") == b"same\n" * (count // 5), f"{name} has not {count} bytes"
+
+    with ThreadPoolExecutor(8) as pool:
+        work = [pool.submit(names, f"{mount}/names{n}") for n in range(5)]
+        work += [pool.submit(appends, f"log{n}", n) for n in (1, 2, 500)]
+        try:
+            for _ in range(int(kills)):
+                time.sleep(chance.uniform(0.3, 0.7))
+                replace_worker(supervisor, mount, "kill")
+        finally:
+            done.set()
+        for one in work:
+            one.result()
 
 
 def close_to_open(seed, stop):

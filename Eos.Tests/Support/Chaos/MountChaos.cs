@@ -1,18 +1,29 @@
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>`./eos chaos --mount`: two mounts write and read each other's files while nodes are killed.</summary>
+/// <summary>`./eos chaos --mount`: two mounts write and read each other's files while nodes and workers die.</summary>
 internal static class MountChaos
 {
+    /// <summary>Those of this instance, by the folder that their workers were given.</summary>
+    private const string NoteSupervisors = """
+        for mount in a b; do
+          folder=$(realpath $ROOT)/$mount
+          worker=$(grep -lsz "^EOS_MOUNT_WORKER=[0-9]*:$folder$" /proc/[0-9]*/environ | cut -d/ -f3 || true)
+          ps -o ppid= -p $worker | xargs > $ROOT/$mount.pid
+        done
+        """;
+
     private const string Round = """
+        strike() { soon pgrep -P $(cat $ROOT/$1.pid); kill -9 $(pgrep -n -P $(cat $ROOT/$1.pid)) || true; }
         victim=$(eos status | sed -n "s/^node$NODE pid=\([0-9]*\).*/\1/p")
         python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py close_to_open $SEED stop > $ROOT/checked & checker=$!
-        sleep $((2 + SEED % 5)); kill -9 $victim; sleep $((1 + SEED % 11)); eos up; sleep 3
+        sleep $((2 + SEED % 5)); kill -9 $victim; sleep $((1 + SEED % 11)); strike a; eos up; strike b; sleep 3
+        strike a; strike b
         touch stop; wait $checker; rm -r $A
         """;
 
     public static async Task<int> RunAsync(TimeSpan time, int seed)
     {
-        if (new FuseFactAttribute("python3").Skip is { } lack)
+        if (new FuseFactAttribute("python3", "pgrep").Skip is { } lack)
         {
             Console.Error.WriteLine(lack);
             return 1;
@@ -24,6 +35,7 @@ internal static class MountChaos
         await eos.InitializeAsync();
         try
         {
+            await eos.RunAsync(NoteSupervisors);
             var began = TimeProvider.System.GetTimestamp();
             do
             {
@@ -31,7 +43,7 @@ internal static class MountChaos
                 var said = await eos.AskAsync(
                     $"NODE={node} SEED={random.Next()}\n{{ {Round}\n}} >&2; cat $ROOT/checked"
                 );
-                Console.Write($"node{node} killed: {said}");
+                Console.Write($"node{node} and both workers killed: {said}");
             } while (TimeProvider.System.GetElapsedTime(began) < time);
             Console.WriteLine("every open saw what was closed before it, and no call failed");
             return 0;

@@ -64,13 +64,7 @@ public sealed class HardLinkTests
     public void The_last_name_gets_the_file_however_the_other_goes(string how, bool hasBin)
     {
         if (hasBin)
-            _eos.Must(h => new ChangeAttributes(
-                h,
-                D,
-                NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle/"),
-                "",
-                false
-            ));
+            Set(D, RecycleBin.Key, "/eos/dev/proc/recycle/");
         var other = how == "mv" ? $"{D}/other" : "/eos/dev/other";
         _eos.Put(other);
         _eos.Must(h => new Rename(h, $"{D}/b", $"{D}/last", false));
@@ -105,6 +99,48 @@ public sealed class HardLinkTests
         MustBeSound();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_hidden_name_is_neither_removed_nor_replaced(bool hasBin)
+    {
+        var hidden = $"{D}/{_eos.Ls(D).Single(HiddenNames.IsShared)}";
+        if (hasBin)
+            Set(D, RecycleBin.Key, "/eos/dev/proc/recycle/");
+        _eos.Put($"{D}/near");
+        _eos.Put("/eos/dev/far");
+
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => new RemoveFile(h, hidden)));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, $"{D}/near", hidden, true)));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, "/eos/dev/far", hidden, true)));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => new MakeLink(h, hidden, "near", true)));
+
+        Assert.Equal(_file, Look("b").Id);
+        MustBeSound();
+    }
+
+    [Fact]
+    public void Each_name_is_removed_by_the_owner_and_rules_that_the_file_has_now()
+    {
+        const uint ann = 1001,
+            bob = 1002;
+        _eos.Must(h => new ChangeMode(h, D, 0x3ff));
+        _eos.Must(h => new ChangeOwner(h, $"{D}/a", $"{ann}", "", false));
+        _eos.Must(h => new MakeHardLink(h, $"{D}/a", "c"));
+        _eos.Must(h => new MakeHardLink(h, $"{D}/a", "d"));
+        _eos.Must(h => new ChangeOwner(h, $"{D}/a", $"{bob}", "", false));
+
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new RemoveFile(h, $"{D}/c"), ann));
+        _eos.Must(h => new RemoveFile(h, $"{D}/c"), bob);
+
+        _eos.Must(h => new ChangeMode(h, D, 0x1ff));
+        Set($"{D}/a", "sys.acl", $"u:{ann}:!d");
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new RemoveFile(h, $"{D}/d"), ann));
+        _eos.Must(h => new ChangeAttributes(h, $"{D}/a", NoOptions, "sys.acl", false));
+        _eos.Must(h => new RemoveFile(h, $"{D}/d"), ann);
+        MustBeSound();
+    }
+
     [Fact]
     public void An_upload_that_the_last_name_overtakes_is_refused_and_not_hidden()
     {
@@ -128,6 +164,9 @@ public sealed class HardLinkTests
             _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{names}"));
         Assert.Equal(Errno.TooManyLinks, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", "c")));
     }
+
+    private void Set(string path, string key, string value) =>
+        _eos.Must(h => new ChangeAttributes(h, path, NoOptions.Add(key, value), "", false));
 
     private Entry Look(string name) =>
         Assert.IsType<Status>(_eos.Do(h => new Look(h, $"{D}/{name}", MountProtocol.Rights.None))).Entry;

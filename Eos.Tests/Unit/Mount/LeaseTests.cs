@@ -116,6 +116,22 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
+    public void One_user_does_not_take_the_room_of_all()
+    {
+        for (ulong mount = 0; mount < LeaseBook.MostMountsOfUser; mount++)
+            Assert.True(IsAdmitted(mount, uid: 5));
+        Assert.False(IsAdmitted(ulong.MaxValue, uid: 5));
+        Assert.True(IsAdmitted(ulong.MaxValue, uid: 6));
+
+        Now += TimeSpan.FromSeconds(31);
+        _book.ForgetSilent(Now);
+        Assert.True(IsAdmitted(ulong.MaxValue, uid: 5));
+
+        bool IsAdmitted(ulong mount, uint uid) =>
+            _book.Renew(_leases.NextRenewal(mount, ""), uid, "", Now, Now).Epoch != 0;
+    }
+
+    [Fact]
     public void A_log_that_has_lost_changes_says_so()
     {
         var log = new ChangeLog();

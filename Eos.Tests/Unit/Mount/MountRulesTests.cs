@@ -114,6 +114,80 @@ public sealed class MountRulesTests
     }
 
     [Fact]
+    public void Locks_that_nobody_renews_leave_the_file()
+    {
+        _eos.Must(h => Hold(h, 1, new RangeLock(LockKind.Read, 0, 0)), Bob);
+        _eos.Now += LockClaim.Life;
+        _eos.TickAll();
+        Assert.True(File.Attributes.Extended);
+
+        _eos.Now += TimeSpan.FromMinutes(2);
+        _eos.TickAll();
+
+        Assert.False(File.Attributes.Extended);
+        Assert.Empty(_eos.State(_eos.FindOwner(new FileId(File.Id))!.Value).Locked);
+    }
+
+    [Fact]
+    public void A_create_describes_no_file_but_its_own()
+    {
+        var create = new TouchFile(_eos.HeadOfAnother(Bob), $"{D}/new", true, false)
+        {
+            NewMode = 0,
+            WantsStatus = true,
+        };
+        Assert.Equal(Bob, Assert.IsType<Status>(_eos.Do(create)).Entry.Attributes.Owner.Uid);
+
+        _eos.Must(h => new Rename(h, F, $"{D}/new", true));
+
+        Assert.Equal(Errno.Exists, Assert.IsType<Refused>(_eos.Do(create)).Why);
+    }
+
+    [Fact]
+    public void An_append_is_told_from_an_equal_one_at_its_place()
+    {
+        Continue(Ann, 5);
+        var broken = Append();
+        var other = Append();
+        Assert.IsType<Eos.Fst.FstProtocol.Committed>(_eos.Commit(other, 10));
+        Assert.IsType<Eos.Fst.FstProtocol.Committed>(_eos.Commit(Append(), 15));
+
+        var marks = Append().Appends;
+
+        Assert.False(AppendMarks.Tell(marks, 5, AppendMarks.Of(broken.Open)));
+        Assert.True(AppendMarks.Tell(marks, 5, AppendMarks.Of(other.Open)));
+        Assert.Null(AppendMarks.Tell(marks, 15, AppendMarks.Of(broken.Open)));
+
+        Redirect Append() => Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F) { IsAppend = true }));
+    }
+
+    [Theory]
+    [InlineData("upload")]
+    [InlineData("update")]
+    [InlineData("chown")]
+    [InlineData("chmod by another")]
+    public void Set_ID_bits_are_the_owners_and_end_with_a_change(string change)
+    {
+        Continue(Ann, 5);
+        Set("sys.acl", $"u:{Bob}:rwxm");
+        _eos.Must(Chmod, Ann);
+        Assert.Equal((0x1edu, SetIds.Both), (File.Attributes.Mode, File.SetIds));
+
+        if (change == "upload")
+            Continue(Bob, 6);
+        else if (change == "update")
+            _eos.Commit(Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F), Bob)), 5);
+        else if (change == "chown")
+            _eos.Must(h => new ChangeOwner(h, F, "0", "", false));
+        else
+            _eos.Must(Chmod, Bob);
+
+        Assert.Equal(0u, File.SetIds);
+
+        static IRequest Chmod(Head head) => new ChangeMode(head, F, 0x1ed) { SetIds = SetIds.Both };
+    }
+
+    [Fact]
     public void Who_may_neither_read_nor_write_takes_no_lock()
     {
         _eos.Must(h => new ChangeMode(h, D, 0x1c9));

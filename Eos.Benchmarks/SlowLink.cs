@@ -1,0 +1,97 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Channels;
+
+namespace Eos.Benchmarks;
+
+/// <summary>A relay of connections in which all bytes take 10 ms in each direction. Connecting takes no time.</summary>
+internal sealed class SlowLink : IAsyncDisposable
+{
+    private static readonly TimeSpan OneWay = TimeSpan.FromMilliseconds(10);
+
+    private readonly Socket _listener;
+    private readonly CancellationTokenSource _ending = new();
+    private readonly Task _accepting;
+    private readonly (byte[] Old, byte[] New)? _swap;
+
+    /// <param name="swap">Bytes that it replaces, so that redirects lead to another relay.</param>
+    public SlowLink(EndPoint near, EndPoint far, (byte[] Old, byte[] New)? swap = null)
+    {
+        _swap = swap;
+        _listener = new Socket(near.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        _listener.Bind(near);
+        _listener.Listen();
+        _accepting = AcceptAsync(far);
+    }
+
+    public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
+
+    public static SlowLink To(int port) =>
+        new(new IPEndPoint(IPAddress.Loopback, 0), new IPEndPoint(IPAddress.Loopback, port));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ending.CancelAsync();
+        await _accepting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _listener.Dispose();
+        _ending.Dispose();
+    }
+
+    private async Task RelayAsync(Socket near, EndPoint place)
+    {
+        using (near)
+        {
+            using var far = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+            await far.ConnectAsync(place);
+            if (place is IPEndPoint)
+                near.NoDelay = far.NoDelay = true;
+            await Task.WhenAny(CarryAsync(near, far), CarryAsync(far, near));
+        }
+    }
+
+    private Task CarryAsync(Socket from, Socket to)
+    {
+        var onTheWay = Channel.CreateBounded<(long Left, byte[] Bytes)>(1024);
+        return Task.WhenAll(ReceiveAsync(), DeliverAsync());
+
+        async Task ReceiveAsync()
+        {
+            var buffer = new byte[64 << 10];
+            try
+            {
+                while (await from.ReceiveAsync(buffer) is > 0 and var length)
+                    await onTheWay.Writer.WriteAsync((Stopwatch.GetTimestamp(), Swap(buffer[..length])));
+            }
+            finally
+            {
+                onTheWay.Writer.Complete();
+            }
+        }
+
+        async Task DeliverAsync()
+        {
+            await foreach (var (left, bytes) in onTheWay.Reader.ReadAllAsync())
+            {
+                if (OneWay - Stopwatch.GetElapsedTime(left) is { Ticks: > 0 } rest)
+                    await Task.Delay(rest);
+                await to.SendAsync(bytes);
+            }
+        }
+    }
+
+    private byte[] Swap(byte[] bytes)
+    {
+        if (_swap is not var (old, wanted) || bytes.AsSpan().IndexOf(old) is not (>= 0 and var at))
+            return bytes;
+        return old.Length == wanted.Length
+            ? [.. bytes[..at], .. wanted, .. Swap(bytes[(at + old.Length)..])]
+            : throw new InvalidOperationException("the message would change its length");
+    }
+
+    private async Task AcceptAsync(EndPoint far)
+    {
+        while (true)
+            _ = RelayAsync(await _listener.AcceptAsync(_ending.Token), far);
+    }
+}

@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>A <see cref="Node"/> in the journal.</summary>
+internal sealed record NodeRow(
+    Entry Stored,
+    ulong Lookups,
+    ImmutableArray<(ulong Parent, string Name)> Names,
+    string Place,
+    ulong? Successor,
+    bool IsRemoved
+)
+{
+    private static readonly Shape<(ulong Parent, string Name)> NameShape = new(
+        "mount-name",
+        (v, w) =>
+        {
+            w.UInt(1, v.Parent);
+            w.Text(2, v.Name);
+        },
+        r => (r.UInt(1), r.Text(2))
+    );
+
+    private static readonly Shape<NodeRow> Shape = new(
+        "mount-node",
+        (v, w) =>
+        {
+            w.Part(1, GatewayWire.EntryShape, v.Stored);
+            w.UInt(2, v.Lookups);
+            w.Parts(3, NameShape, v.Names);
+            w.Text(4, v.Place);
+            w.Optional(5, v.Successor);
+            w.Flag(6, v.IsRemoved);
+        },
+        r => new NodeRow(
+            r.Part(1, GatewayWire.EntryShape),
+            r.UInt(2),
+            r.Parts(3, NameShape),
+            r.Text(4),
+            r.Optional(5),
+            r.Flag(6)
+        )
+    );
+
+    /// <summary>Tells the journal of the nodes that have changed since the last call.</summary>
+    public static void NoteChanged(NodeTable nodes, Journal journal)
+    {
+        while (nodes.Changed.TryDequeue(out var node))
+        {
+            node.IsChanged = false;
+            if (nodes.Find(node.Id) is not null)
+                journal.Put(Table.Nodes, node.Id, Shape, Of(node));
+            else
+                journal.Remove(Table.Nodes, node.Id);
+        }
+    }
+
+    /// <summary>The nodes of the last worker.</summary>
+    public static NodeTable Inherit(Journal journal)
+    {
+        var rows = journal.Inherited(Table.Nodes, Shape);
+        var nodes = rows.ToDictionary(row => row.Key, row => row.Value.ToNode(row.Key));
+        foreach (var (id, row) in rows)
+        foreach (var (parent, name) in row.Names.Where(name => nodes.ContainsKey(name.Parent)))
+            nodes[id].Names.Add((nodes[parent], name));
+        return new NodeTable(nodes.Values);
+    }
+
+    private static NodeRow Of(Node node) =>
+        new(
+            node.Stored,
+            node.Lookups,
+            [.. node.Names.Select(name => (name.Parent.Id, name.Name))],
+            node.Place ?? "",
+            node.Successor?.Value,
+            node.IsRemoved
+        );
+
+    private Node ToNode(ulong id) =>
+        new(id, Stored)
+        {
+            Lookups = Lookups,
+            Place = Place.Length > 0 ? Place : null,
+            Successor = Successor is { } file ? new FileId(file) : null,
+            IsRemoved = IsRemoved,
+        };
+}

@@ -1,0 +1,162 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using Eos.Wire;
+using Microsoft.Win32.SafeHandles;
+
+namespace Eos.Mount;
+
+/// <summary>What a journal has rows of. Append only: a newer program reads what an older one has written.</summary>
+internal enum Table : ushort
+{
+    Mount = 0,
+    Answer = 1,
+    Running = 2,
+    Operations = 3,
+    Nodes = 4,
+    Handles = 5,
+    Listings = 6,
+    Changes = 7,
+    Ranges = 8,
+    Remains = 9,
+    Locks = 10,
+}
+
+/// <summary>
+/// What the next worker must know, in a file in memory that the supervisor holds. Changes of rows are saved in batches,
+/// each whole or not at all. Belongs to the one thread of a mount.
+/// </summary>
+internal sealed class Journal
+{
+    private const int LeastToCompact = 4 << 20;
+
+    private readonly Action<SafeFileHandle> _keep;
+    private readonly ArrayBufferWriter<byte> _batch = new();
+    private Dictionary<(Table Table, ulong Id), ReadOnlyMemory<byte>> _inherited;
+    private SafeFileHandle? _file;
+    private long _length;
+    private long _compacted;
+
+    /// <param name="earlier">That of the last worker; null: this is the first.</param>
+    /// <param name="keep">Has the supervisor hold this file in place of the last one.</param>
+    public Journal(SafeFileHandle? earlier, Action<SafeFileHandle> keep)
+    {
+        _keep = keep;
+        _file = earlier;
+        _inherited = earlier is null ? [] : Replay(earlier);
+        Rewrite(_inherited);
+    }
+
+    private enum Deed : ushort
+    {
+        Put,
+        Append,
+        Remove,
+    }
+
+    public bool HasUnsaved => _batch.WrittenCount > 0;
+
+    /// <summary>The rows that the last worker has left.</summary>
+    public Dictionary<ulong, T> Inherited<T>(Table table, Shape<T> shape) =>
+        _inherited.Where(row => row.Key.Table == table).ToDictionary(row => row.Key.Id, row => shape.Decode(row.Value));
+
+    /// <summary>Frees their memory.</summary>
+    public void ForgetInherited() => _inherited = [];
+
+    public void Put<T>(Table table, ulong id, Shape<T> shape, T row) => Add(table, id, Deed.Put, shape.Encode(row));
+
+    /// <summary>Adds to the repeated fields of a row.</summary>
+    public void Append<T>(Table table, ulong id, Shape<T> shape, T more) =>
+        Add(table, id, Deed.Append, shape.Encode(more));
+
+    public void Remove(Table table, ulong id) => Add(table, id, Deed.Remove, default);
+
+    /// <summary>From now on the changes outlive this process.</summary>
+    public void Save()
+    {
+        if (!HasUnsaved)
+            return;
+
+        WriteBatch();
+        if (_length > LeastToCompact + (2 * _compacted))
+            Rewrite(Replay(_file!));
+    }
+
+    /// <summary>A batch that a dying process has not written to its end does not count.</summary>
+    private static Dictionary<(Table, ulong), ReadOnlyMemory<byte>> Replay(SafeFileHandle file)
+    {
+        var bytes = new byte[RandomAccess.GetLength(file)];
+        ReadOnlyMemory<byte> rest = bytes.AsMemory(0, RandomAccess.Read(file, bytes, 0));
+        var rows = new Dictionary<(Table, ulong), ReadOnlyMemory<byte>>();
+        var growing = new Dictionary<(Table, ulong), ArrayBufferWriter<byte>>();
+        while (MemoryMarshal.TryRead(rest.Span, out int length) && length <= rest.Length - sizeof(int))
+        {
+            for (var batch = rest.Slice(sizeof(int), length); !batch.IsEmpty; )
+            {
+                var header = MemoryMarshal.Read<Header>(batch.Span);
+                Apply((header.Table, header.Id), header.Deed, batch.Slice(Header.Size, header.Length));
+                batch = batch[(Header.Size + header.Length)..];
+            }
+
+            rest = rest[(sizeof(int) + length)..];
+        }
+
+        return rows;
+
+        void Apply((Table, ulong) key, Deed deed, ReadOnlyMemory<byte> body)
+        {
+            if (deed != Deed.Append)
+            {
+                growing.Remove(key);
+                rows.Remove(key);
+                if (deed == Deed.Put)
+                    rows[key] = body;
+                return;
+            }
+
+            if (!growing.TryGetValue(key, out var row))
+            {
+                growing[key] = row = new ArrayBufferWriter<byte>();
+                row.Write(rows.GetValueOrDefault(key).Span);
+            }
+
+            row.Write(body.Span);
+            rows[key] = row.WrittenMemory;
+        }
+    }
+
+    private void Rewrite(Dictionary<(Table Table, ulong Id), ReadOnlyMemory<byte>> rows)
+    {
+        _file?.Dispose();
+        _file = Libc.FileInMemory();
+        _length = 0;
+        foreach (var ((table, id), body) in rows)
+        {
+            Add(table, id, Deed.Put, body.Span);
+            if (_batch.WrittenCount > 64 << 10)
+                WriteBatch();
+        }
+
+        WriteBatch();
+        _compacted = _length;
+        _keep(_file);
+    }
+
+    private void Add(Table table, ulong id, Deed deed, ReadOnlySpan<byte> body)
+    {
+        _batch.Write(MemoryMarshal.AsBytes([new Header(id, body.Length, table, deed)]));
+        _batch.Write(body);
+    }
+
+    private void WriteBatch()
+    {
+        RandomAccess.Write(_file!, [BitConverter.GetBytes(_batch.WrittenCount), _batch.WrittenMemory], _length);
+        _length += sizeof(int) + _batch.WrittenCount;
+        _batch.ResetWrittenCount();
+    }
+
+    [StructLayout(LayoutKind.Sequential, Size = Size)]
+    private readonly record struct Header(ulong Id, int Length, Table Table, Deed Deed)
+    {
+        public const int Size = 16;
+    }
+}

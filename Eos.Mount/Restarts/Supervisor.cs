@@ -1,0 +1,160 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Eos.Kernel;
+using Microsoft.Win32.SafeHandles;
+
+namespace Eos.Mount;
+
+/// <summary>
+/// Keeps a mount alive while its worker is replaced. It holds `/dev/fuse`, the journal and the spool files, and knows
+/// nothing of what is in them.
+/// </summary>
+/// <param name="describe">Gives the worker's program, for the number of the socket that it inherits.</param>
+/// <param name="mounted">Is called once, when programs can use the folder.</param>
+internal sealed class Supervisor(
+    string folder,
+    Func<nint, ProcessStartInfo> describe,
+    Action mounted,
+    Action<string> log
+)
+{
+    private const int MostFailedStarts = 30;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1),
+        LongestLeaving = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<Word, SafeFileHandle> _kept = [];
+    private volatile bool _isStopping;
+    private volatile bool _wantsUpgrade;
+    private bool _isAnnounced;
+    private bool _hasEnded;
+    private int _failedStarts;
+
+    /// <summary>From any thread: the mount stores its changes, and ends.</summary>
+    public void Stop() => _isStopping = true;
+
+    /// <summary>From any thread: the program is started anew, and takes over.</summary>
+    public void Upgrade() => _wantsUpgrade = true;
+
+    /// <returns>The exit code of the last worker.</returns>
+    public async Task<int> RunAsync()
+    {
+        var worker = Worker.Start(describe);
+        if (!worker.AwaitReady())
+            return worker.AwaitExit();
+
+        while (true)
+        {
+            var successor = Follow(worker);
+            if (_hasEnded || !_kept.ContainsKey(Word.Device))
+            {
+                successor?.Kill();
+                _kept.GetValueOrDefault(Word.Device)?.Dispose();
+                return worker.AwaitExit();
+            }
+
+            if (successor is null)
+                log($"its worker {worker.Pid} has died; another one takes over");
+            worker.Dispose();
+            worker = successor ?? await RestartAsync();
+        }
+    }
+
+    /// <summary>Hands the mount to a worker, and keeps what that sends until it dies.</summary>
+    /// <returns>The worker that waits to take over; null: none.</returns>
+    private Worker? Follow(Worker worker)
+    {
+        foreach (var (word, descriptor) in _kept)
+            worker.Send(word, descriptor);
+        worker.Send(Word.Begin);
+
+        Worker? successor = null;
+        var isToldToStop = false;
+        var toldToLeaveAt = 0L;
+        while (!worker.IsDead)
+        {
+            if (worker.Hear() is var (word, descriptor))
+                Note(word, descriptor);
+
+            if (_isStopping && !isToldToStop)
+            {
+                isToldToStop = true;
+                worker.Send(Word.Stop);
+            }
+            else if (successor is not null && Stopwatch.GetElapsedTime(toldToLeaveAt) > LongestLeaving)
+            {
+                worker.Kill();
+            }
+            else if (successor is null && _wantsUpgrade && _isAnnounced && !_isStopping)
+            {
+                successor = StartSuccessor(worker);
+                toldToLeaveAt = Stopwatch.GetTimestamp();
+            }
+        }
+
+        return successor;
+    }
+
+    private void Note(Word word, SafeFileHandle? descriptor)
+    {
+        if (_kept.Remove(word, out var before))
+            before.Dispose();
+        if (descriptor is not null)
+            _kept[word] = descriptor;
+        _hasEnded |= word == Word.Ended;
+        if (word != Word.Serving)
+            return;
+
+        _failedStarts = 0;
+        if (!_isAnnounced)
+            mounted();
+        _isAnnounced = true;
+    }
+
+    /// <summary>A program that does not start leaves the old one at work.</summary>
+    private Worker? StartSuccessor(Worker old)
+    {
+        _wantsUpgrade = false;
+        var successor = TryStart();
+        if (successor is not null)
+            old.Send(Word.Leave);
+        log(
+            successor is null
+                ? $"the program does not start; worker {old.Pid} goes on"
+                : $"worker {successor.Pid} takes over from {old.Pid}"
+        );
+        return successor;
+    }
+
+    private async Task<Worker> RestartAsync()
+    {
+        while (_failedStarts++ < MostFailedStarts)
+        {
+            if (_failedStarts > 1)
+                await Task.Delay(Pause);
+            if (TryStart() is { } worker)
+                return worker;
+        }
+
+        _kept[Word.Device].Dispose();
+        await Fusermount.LeaveAsync(folder, log);
+        throw new EosException(Errno.InputOutput, "no worker starts: what programs have not synced is lost");
+    }
+
+    private Worker? TryStart()
+    {
+        try
+        {
+            var worker = Worker.Start(describe);
+            if (worker.AwaitReady())
+                return worker;
+            worker.Dispose();
+        }
+        catch (Win32Exception missing)
+        {
+            log(missing.Message);
+        }
+
+        return null;
+    }
+}
