@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Views;
@@ -8,11 +7,11 @@ namespace Eos.Benchmarks;
 
 /// <summary>
 /// The part of an open that looks at filesystems, among made-up ones in groups of 25. A report comes before each open,
-/// so none finds what the one before has computed; its time counts too.
+/// so none finds what the one before has computed; the first line is its share. Times are the processor's.
 /// </summary>
 public sealed class DisksBench : IBenchmark
 {
-    private const int Opens = 100_000;
+    private const int Opens = 50_000;
     private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
     private ulong _reports;
 
@@ -29,10 +28,11 @@ public sealed class DisksBench : IBenchmark
             for (var fs = 1u; fs <= disks; fs++)
                 view = view.Apply(ReportOf(fs), Instant.Epoch);
 
-            await MeasureAsync("for reading", (fs, _) =>
+            await MeasureAsync("a report", (_, _) => 2);
+            await MeasureAsync("that and an open for reading", (fs, _) =>
                 ViewRules.Holders(view, [new FsId(fs), new FsId((fs % disks) + 1)], Instant.Epoch, Silence).Length
             );
-            await MeasureAsync("for writing", (_, turn) =>
+            await MeasureAsync("that and an open for writing", (_, turn) =>
             {
                 facts.Spaces(view, Instant.Epoch);
                 var request = new PlacementRequest("default", 2, 4096, turn);
@@ -40,17 +40,17 @@ public sealed class DisksBench : IBenchmark
             });
 
             Task MeasureAsync(string what, Func<uint, ulong, int> open) =>
-                Report.Median($"{disks:N0} filesystems: an open {what}, two replicas", "ns", () =>
+                Report.Median($"{disks:N0} filesystems: {what}", "ns", () =>
                 {
-                    var clock = Stopwatch.StartNew();
+                    var before = Environment.CpuUsage.TotalTime;
                     for (var turn = 0u; turn < Opens; turn++)
                     {
                         var fs = (turn * 7919 % disks) + 1;
                         view = view.Apply(ReportOf(fs), Instant.Epoch);
                         if (open(fs, turn) != 2)
-                            throw new InvalidOperationException($"an open {what} has not found two filesystems");
+                            throw new InvalidOperationException($"{what}: there are no two filesystems");
                     }
-                    return Task.FromResult(clock.Elapsed.TotalNanoseconds / Opens);
+                    return Task.FromResult((Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Opens);
                 });
         }
     }
