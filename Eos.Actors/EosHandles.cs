@@ -25,6 +25,9 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
 
     /// <summary>Counts the transfers of this node's filesystems; null: nobody does.</summary>
     internal TrafficMeter? Traffic { get; init; }
+
+    /// <summary>The format in which this node stores now.</summary>
+    internal Func<int> Format { get; init; } = () => Kernel.Levels.OfThisBuild.Formats.Highest;
 }
 
 /// <summary>One filesystem that runs in this process: its actor, and what a data door sees of it.</summary>

@@ -29,11 +29,12 @@ internal static class FilesystemStart
     )
     {
         var meter = new FilesystemMeter { Throttle = ThrottleOf(system, disk) };
-        (disk as FolderDisk)?.Deleting = (file, path) => handles.Traffic?.Deleting(file, identity.Id, path);
         var config = system.Settings.Config;
         var doors = new Settings(config, "eos.http");
         identity = identity with { IsEncrypted = doors.Flag("encrypt-contents") };
         var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
+        var packed = disk is FolderDisk folder ? WithPacks(folder, handles, identity.Id, settings) : null;
+        disk = packed ?? disk;
         var parts = new FilesystemParts(
             identity,
             status,
@@ -70,6 +71,8 @@ internal static class FilesystemStart
         };
         var actor = system.ActorOf(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
         LeaveInOrder(system, identity.Id, actor, settings.LeaveTimeout);
+        if (packed is not null)
+            _ = CloseAfterAsync(actor, system, packed);
         return new EosFilesystem(actor, Gate(actor));
 
         PeerPort Peers() => new(doors.Duration("peer-timeout")) { Ring = KeyRing.Find(system) };
@@ -97,6 +100,27 @@ internal static class FilesystemStart
             {
                 Traffic = handles.Traffic,
             };
+    }
+
+    private static PackedDisk WithPacks(FolderDisk folder, EosHandles handles, FsId id, FilesystemSettings settings)
+    {
+        var traffic = handles.Traffic;
+        folder.Deleting = (file, path) => traffic?.Deleting(file, id, path);
+        return new PackedDisk(
+            folder,
+            () => handles.Format() >= Levels.OfPacks ? settings.ItemBytes : 0,
+            PackLimits.Usual
+        )
+        {
+            Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
+        };
+    }
+
+    private static async Task CloseAfterAsync(IActorRef filesystem, ActorSystem system, PackedDisk disk)
+    {
+        system.RegisterOnTermination(disk.Dispose);
+        await filesystem.WatchAsync().ConfigureAwait(false);
+        disk.Dispose();
     }
 
     /// <summary>Filesystems of a node that lie on one device share its time.</summary>

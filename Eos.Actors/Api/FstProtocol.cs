@@ -148,6 +148,9 @@ public static partial class FstProtocol
         /// <summary>Replicas whose blocks have no checksums yet, because an earlier version stored them.</summary>
         public ulong Unsummed { get; init; }
 
+        /// <summary>Used bytes of packs that belong to no file.</summary>
+        internal ulong Dead { get; init; }
+
         public ulong Used => Capacity - Math.Min(Free, Capacity);
     }
 

@@ -90,6 +90,12 @@ public static partial class GatewayProtocol
         /// <summary>The file that it <see cref="Replaces"/> passes on its owner, mode, attributes and inode.</summary>
         internal bool Continues { get; init; }
 
+        /// <summary>
+        /// The attributes of a small object of S3 that is the first of its key; empty: it is a plain file. EEXIST if
+        /// the key has any version, now or at the end. ENOTSUP if it must be published by a step of its own.
+        /// </summary>
+        internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
+
         string IRequest.Command => "OpenWrite";
     }
 

@@ -74,6 +74,7 @@ public static partial class GatewayWire
                     w.Filesystems(21, m.Beside);
                     w.Flag(20, m.IsTrial);
                     w.Flag(30, m.Continues);
+                    w.Map(22, m.OfNewKey);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
@@ -85,6 +86,7 @@ public static partial class GatewayWire
                     Beside = r.Filesystems(21),
                     IsTrial = r.Flag(20),
                     Continues = r.Flag(30),
+                    OfNewKey = r.Map(22),
                 }
             ),
             Request<AdjustReplicas>(

@@ -64,11 +64,13 @@ public static class ReportShapes
             w.UInt(8, v.Faults.Broken);
             w.UInt(9, v.Faults.Restored);
             w.UInt(10, v.Unsummed);
+            w.UInt(11, v.Dead);
         },
         r => new FsUsage(r.UInt(1), r.UInt(2), r.UInt(3), r.UInt(4), r.UInt(5), r.UInt(6))
         {
             Faults = new FsFaults(r.UInt(7), r.UInt(8), r.UInt(9)),
             Unsummed = r.UInt(10),
+            Dead = r.UInt(11),
         }
     );
 

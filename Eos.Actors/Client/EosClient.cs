@@ -169,7 +169,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                 Mode = options.Mode,
                 Opening = options.Opening,
                 Beside = options.Beside,
-
+                OfNewKey = options.OfNewKey,
                 Continues = options.Continues,
             },
             cancel
@@ -364,6 +364,9 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
 
     /// <summary>Bytes that are kept to be sent again; null: as the settings say.</summary>
     internal long? Replay { get; init; }
+
+    /// <inheritdoc cref="OpenWrite.OfNewKey"/>
+    internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 
     /// <inheritdoc cref="OpenWrite.Continues"/>
     internal bool Continues { get; init; }

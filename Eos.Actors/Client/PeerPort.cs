@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -15,6 +17,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     internal const string PartQuery = "part";
 
     private readonly HttpClient _http = DirectHttp.Client(patience);
+    private readonly ConcurrentDictionary<ReplicaPlace, BatchSender> _batches = new();
 
     public TimeSpan Patience => patience;
 
@@ -48,8 +51,20 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         return new PeerReplica(stored, sums?.FirstOrDefault());
     }
 
+    Task<PeerReplica> IPeers.StoreSmallAsync(
+        ChainGrant to,
+        ReadOnlyMemory<byte> bytes,
+        Instant modified,
+        CancellationToken cancel
+    ) => BatchesTo(to).SendAsync(to, new(to.Text, to.Position, null, modified, bytes), cancel);
+
     public async Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel)
     {
+        if (to.Capability.IsSmall)
+        {
+            await BatchesTo(to).SendAsync(to, new(to.Text, to.Position, settlement, default, default), cancel);
+            return;
+        }
         using var request = RequestFor(
             HttpMethod.Post,
             to,
@@ -83,6 +98,42 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
 
     public void Dispose() => _http.Dispose();
 
+    private BatchSender BatchesTo(ChainGrant to) =>
+        _batches.GetOrAdd(to.Place, static (_, port) => new BatchSender(port.SendBatchAsync), this);
+
+    /// <summary>The capability of the first entry lets the request in.</summary>
+    private async Task<ImmutableArray<ReplicaBatch.Outcome>> SendBatchAsync(
+        ChainGrant to,
+        ImmutableArray<ReplicaBatch.Entry> entries
+    )
+    {
+        using var request = RequestFor(HttpMethod.Post, to, "");
+        request.Content = new ByteArrayContent(ReplicaBatch.Entries.Encode(entries));
+        request.Content.Headers.ContentType = new MediaTypeHeaderValue(ReplicaBatch.MediaType);
+        using var limit = new CancellationTokenSource(patience);
+        try
+        {
+            using var response = await SendAsync(to, request, limit.Token);
+            var outcomes = ReplicaBatch.Outcomes.Decode(await response.Content.ReadAsByteArrayAsync(limit.Token));
+            return outcomes.Length == entries.Length ? outcomes : throw new IOException("its answer is not complete");
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            throw Silent(to);
+        }
+        catch (Exception broken) when (broken is not PeerFault)
+        {
+            throw Broken(to, broken); // many wait for this answer, so nothing else may come of it
+        }
+    }
+
+    private PeerFault Silent(ChainGrant place) =>
+        new(
+            place.Place.Fs,
+            Errno.TimedOut,
+            $"filesystem {place.Place.Fs} did not answer for {patience.TotalSeconds:0} s"
+        );
+
     /// <summary>The answer's header; <see cref="PeerFault"/> when it does not come in time.</summary>
     private async Task<HttpResponseMessage> SendInTimeAsync(
         ChainGrant from,
@@ -98,8 +149,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            var text = $"filesystem {from.Place.Fs} did not answer for {patience.TotalSeconds:0} s";
-            throw new PeerFault(from.Place.Fs, Errno.TimedOut, text);
+            throw Silent(from);
         }
     }
 

@@ -38,6 +38,9 @@ public sealed record Capability(
     CapabilityGrant Grant
 )
 {
+    /// <summary>Files up to this size take the short ways.</summary>
+    internal const int SmallBytes = 64 << 10;
+
     /// <summary>How fast the bytes may go, and how they are written.</summary>
     public CapabilityPace Pace { get; init; } = CapabilityPace.None;
 
@@ -70,6 +73,12 @@ public sealed record Capability(
 
     /// <summary>Who has opened the file; null: a server, for its own work.</summary>
     internal TransferClient? Client { get; init; }
+
+    /// <inheritdoc cref="FstProtocol.CommitFile.Receipt"/>
+    internal string Receipt { get; init; } = "";
+
+    /// <summary>An upload of so few bytes that the head sends them to all other places at once, at the end.</summary>
+    internal bool IsSmall { get; init; }
 
     /// <summary>A write anywhere, into a draft; else the bytes go straight to their places.</summary>
     internal bool HasDraft => Handle is { IsDirect: false };
@@ -119,6 +128,8 @@ public sealed record Capability(
         && Allowed == other.Allowed
         && Handle == other.Handle
         && Client == other.Client
+        && Receipt == other.Receipt
+        && IsSmall == other.IsSmall
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);

@@ -123,6 +123,8 @@ internal static class CapabilityWire
             w.Flag(30, c.IsBackground);
             w.Flag(31, c.IsJoin);
             w.Part(24, Client, c.Client);
+            w.Text(32, c.Receipt);
+            w.Flag(33, c.IsSmall);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -147,6 +149,8 @@ internal static class CapabilityWire
             IsBackground = r.Flag(30),
             IsJoin = r.Flag(31),
             Client = r.OptionalPart(24, Client),
+            Receipt = r.Text(32),
+            IsSmall = r.Flag(33),
         }
     );
 }

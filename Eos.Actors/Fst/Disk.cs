@@ -26,6 +26,9 @@ public interface IDisk
     /// <summary>ENODEV if the mount has lost the label that it was attached with.</summary>
     internal void CheckLabel() { }
 
+    /// <summary>Does what the disk has to do by itself. It is called about each second.</summary>
+    internal void Tend() { }
+
     /// <summary>Bytes and inodes as the operating system counts them.</summary>
     DiskSpace Space();
 
@@ -84,7 +87,7 @@ public interface IDisk
     IStoredBytes? OpenNewer(FileId file, uint generation);
 
     /// <summary>Opens the file's bytes without a record, also if they were put aside; null: there are none.</summary>
-    internal (IVolumeFile Bytes, Instant Written)? OpenBare(FileId file) => null;
+    internal (IBareBytes Bytes, Instant Written)? OpenBare(FileId file) => null;
 
     /// <summary>The head of the record of the file's kept bytes; null: one of both is missing.</summary>
     internal ReplicaRecord? FindRecord(FileId file) => null;
@@ -119,6 +122,13 @@ public interface IUpload : IDisposable
     /// <summary>Bytes, record and names are on stable storage when it returns.</summary>
     /// <param name="record">Without its blocks, whose checksums are added here.</param>
     void Complete(ReplicaRecord record);
+
+    /// <summary>The same without holding a thread, so that small uploads can share a sync.</summary>
+    internal Task CompleteAsync(ReplicaRecord record)
+    {
+        Complete(record);
+        return Task.CompletedTask;
+    }
 }
 
 /// <summary>An upload whose bytes can outlast its server, for a client that does not send them again.</summary>
@@ -205,6 +215,9 @@ public interface IStoredBytes : IDisposable
 public readonly record struct DiskSpace(ulong Capacity, ulong Free, ulong Inodes, ulong InodesFree, TimeSpan Busy)
 {
     internal bool IsReadOnly { get; init; }
+
+    /// <inheritdoc cref="FstProtocol.FsUsage.Dead"/>
+    internal ulong Dead { get; init; }
 }
 
 /// <summary>What lies in one folder of a mount.</summary>

@@ -63,6 +63,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     /// <summary>Whoever was sent here just before the views knew that it leaves has begun by then.</summary>
     private static readonly TimeSpan LeaveGrace = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan TendInterval = TimeSpan.FromSeconds(1);
+
     private readonly DiskLane _lane = new();
     private readonly Dictionary<TransferId, IActorRef> _waiting = [];
     private readonly LoadGauge _load;
@@ -73,6 +75,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private ulong _sequence;
     private int _unsaved;
     private int _sweeps;
+    private Errno? _notTended;
 
     public FilesystemActor(FilesystemParts parts, FilesystemSettings settings)
     {
@@ -115,6 +118,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             else
                 Timers.StartSingleTimer("leave", tick, LeaveGrace);
         });
+        Command<TendTick>(_ => Tend());
+        Command<Tended>(OnTended);
         Command<InstanceProtocol.Published>(p =>
             Handle(new Configure(ConfiguredFilesystems.Find(p.State, parts.Identity.Id)))
         );
@@ -161,6 +166,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     {
         Timers.StartPeriodicTimer("report", new ReportTick(), _settings.ReportInterval);
         Timers.StartPeriodicTimer("retry", new RetryTick(), _settings.RetryInterval);
+        Timers.StartSingleTimer("tend", new TendTick(), TendInterval);
         _parts.Instance.Tell(new InstanceProtocol.Subscribe());
         if (_parts.Restorer is { } restorer)
             _restorer = Context.ActorOf(restorer(Self), "restorer");
@@ -241,6 +247,31 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             _unsaved = 0;
             SaveSnapshot(memory);
         });
+    }
+
+    /// <summary>Beside the lane: a compaction takes long, and uploads wait for that.</summary>
+    private void Tend()
+    {
+        var (disk, isBooted) = (_parts.Disk, _state.Booted);
+        new DiskLane()
+            .Run(
+                () =>
+                {
+                    if (isBooted)
+                        disk.Tend();
+                    return new Tended(null);
+                },
+                refusal => new Tended(refusal)
+            )
+            .PipeTo(Self);
+    }
+
+    private void OnTended(Tended x)
+    {
+        if (x.Refusal is { } refusal && refusal.Why != _notTended)
+            Log.Warning("filesystem {0}: its packs are not in order: {1}", _parts.Identity.Id, refusal.Text);
+        _notTended = x.Refusal?.Why;
+        Timers.StartSingleTimer("tend", new TendTick(), TendInterval);
     }
 
     private void NoteHealth(FstProtocol.FsHealth health)
@@ -324,4 +355,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     }
 
     private sealed record LeaveTick(IActorRef Asker);
+
+    private sealed record TendTick;
+
+    private sealed record Tended(Refusal? Refusal);
 }

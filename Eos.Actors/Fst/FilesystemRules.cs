@@ -166,6 +166,7 @@ public static class FilesystemRules
             {
                 Faults = s.Faults,
                 Unsummed = s.Unsummed,
+                Dead = s.Space.Dead,
             },
             load with
             {

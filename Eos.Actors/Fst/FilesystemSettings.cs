@@ -40,6 +40,9 @@ public sealed record FilesystemSettings
     /// <summary>How long the bytes of an upload wait for its client after their server has stopped.</summary>
     public TimeSpan InterruptedLife { get; private init; }
 
+    /// <summary>Replicas and stripes up to this size are items of packs; 0: none is.</summary>
+    internal int ItemBytes { get; private init; }
+
     public static FilesystemSettings From(Settings s) =>
         new(
             s.Int("filesystems"),
@@ -54,6 +57,9 @@ public sealed record FilesystemSettings
         {
             LeaveTimeout = s.Duration("leave-timeout"),
             InterruptedLife = s.Duration("interrupted-life"),
+            ItemBytes = s.Bytes("pack-up-to") is >= 0 and <= PackFrame.MostBytes and var bytes
+                ? (int)bytes
+                : throw new ArgumentOutOfRangeException(nameof(s), "pack-up-to must be 0 .. 256 KiB"),
         };
 
     /// <summary>Filesystems of a node, each with a folder of its own.</summary>

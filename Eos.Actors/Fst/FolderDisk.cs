@@ -80,14 +80,7 @@ public sealed partial class FolderDisk(string root) : IDisk
                 GiveUp(file, open);
             if (IsUnsettled(file, open))
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
-            CheckLabel();
-            var folder = FolderOf(file);
-            if (!_folders.ContainsKey(folder) || !Volume.Exists(folder))
-            {
-                Volume.CreateFolder(folder);
-                _folders.TryAdd(folder, true);
-            }
-
+            MakeFolder(file);
             return new FolderUpload(this, file, open, PartPath(file, open), reserve, sum);
         });
 
@@ -290,6 +283,16 @@ public sealed partial class FolderDisk(string root) : IDisk
             return 0;
         });
 
+    private void MakeFolder(FileId file)
+    {
+        CheckLabel();
+        var folder = FolderOf(file);
+        if (_folders.ContainsKey(folder) && Volume.Exists(folder))
+            return;
+        Volume.CreateFolder(folder);
+        _folders.TryAdd(folder, true);
+    }
+
     private Lock LockOfSpace() => Reserving.GetOrAdd(Volume.FindRoom(Root).Device, _ => new Lock());
 
     private StoredFile? TryOpen(string recordPath, string bytesPath, OpenId open)
@@ -367,7 +370,7 @@ public sealed partial class FolderDisk(string root) : IDisk
     private Lock LockOf(FileId file) => _records[file.Value % (ulong)_records.Length];
 
     private string FolderOf(FileId file) =>
-        Path.Combine(Root, (file.Value / FilesPerFolder).ToString("x8", CultureInfo.InvariantCulture));
+        Path.Combine(Root, FolderNumberOf(file).ToString("x8", CultureInfo.InvariantCulture));
 
     internal string PagesPath(FileId file) => PathOf(file) + PagesSuffix;
 

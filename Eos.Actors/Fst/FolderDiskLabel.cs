@@ -66,7 +66,7 @@ public sealed partial class FolderDisk
 
     void IDisk.CheckLabel() => CheckLabel();
 
-    private void CheckLabel(Errno why = Errno.NoDevice)
+    internal void CheckLabel(Errno why = Errno.NoDevice)
     {
         if (_uuid is { } uuid && Guarded(() => ReadLabel(UuidLabel)) != uuid)
             throw new DiskFault(why, $"{Root} has lost its label: its disk is not mounted, or another one is");

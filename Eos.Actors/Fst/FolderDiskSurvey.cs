@@ -9,20 +9,20 @@ public sealed partial class FolderDisk
     /// <inheritdoc />
     public IEnumerable<FoundFolder> Survey()
     {
-        var folders = Guarded(() =>
-            Volume
-                .List(Root)
-                .Where(entry => entry.IsFolder && IsHex(entry.Name))
-                .Select(entry => Path.Combine(Root, entry.Name))
-                .Order(StringComparer.Ordinal)
-                .ToArray()
-        );
-        foreach (var folder in folders)
-            yield return Guarded(() => Survey(folder));
+        foreach (var number in ListFolders())
+            yield return Survey(number);
     }
 
-    (IVolumeFile Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
-        Guarded<(IVolumeFile, Instant)?>(() =>
+    internal static ulong FolderNumberOf(FileId file) => file.Value / FilesPerFolder;
+
+    /// <summary>The numbers of the folders, in order.</summary>
+    internal List<ulong> ListFolders() => Numbers(Root, areFolders: true);
+
+    /// <summary>What lies in the folder of that number; nothing if there is none.</summary>
+    internal FoundFolder Survey(ulong number) => Guarded(() => Survey(FolderOf(new FileId(number * FilesPerFolder))));
+
+    (IBareBytes Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
+        Guarded<(IBareBytes, Instant)?>(() =>
             new[] { PathOf(file), Path.Combine(Root, Orphans, file.ToString()) }.FirstOrDefault(Volume.Exists)
                 is { } path
                 ? (OpenToRead(path), Volume.ChangedAt(path))
@@ -34,9 +34,9 @@ public sealed partial class FolderDisk
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after)
     {
         CheckLabel();
-        return from number in Numbers(Root)
-            where number >= after.Value / FilesPerFolder
-            from file in Numbers(FolderOf(new FileId(number * FilesPerFolder)))
+        return from number in ListFolders()
+            where number >= FolderNumberOf(after)
+            from file in Numbers(FolderOf(new FileId(number * FilesPerFolder)), areFolders: false)
             where file > after.Value
             let record = FindRecord(new FileId(file))
             where record is not null
@@ -50,11 +50,11 @@ public sealed partial class FolderDisk
         Guarded(() => Volume.Exists(PathOf(file)) ? ReadRecord(RecordPath(file)) : null);
 
     /// <summary>The names in a folder that are numbers, in order.</summary>
-    private List<ulong> Numbers(string folder) =>
+    private List<ulong> Numbers(string folder, bool areFolders) =>
         Guarded(() =>
             Volume
                 .List(folder)
-                .Where(entry => IsHex(entry.Name) && entry.Name.Length <= 16)
+                .Where(entry => entry.IsFolder == areFolders && IsHex(entry.Name) && entry.Name.Length <= 16)
                 .Select(entry => ulong.Parse(entry.Name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))
                 .Order()
                 .ToList()
@@ -67,7 +67,7 @@ public sealed partial class FolderDisk
         var complete = new List<ReplicaRecord>();
         var partial = new List<FstProtocol.Held>();
         var strange = new List<string>();
-        var names = FilesIn(folder)
+        var names = (Volume.Exists(folder) ? FilesIn(folder) : [])
             .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // they go with their bytes
             .ToHashSet(StringComparer.Ordinal);
         foreach (var name in names)

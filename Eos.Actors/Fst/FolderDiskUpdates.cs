@@ -43,6 +43,7 @@ public sealed partial class FolderDisk
     public IUpdate BeginScratch(FileId file, OpenId open) =>
         Guarded<IUpdate>(() =>
         {
+            MakeFolder(file);
             var record = new ReplicaRecord(file, default, open, 0, Checksum.None, default, Instant.Epoch, 0);
             var blocks = new BlockTable(BlockTable.UsualBlockSize, [], []);
             return new FolderUpdate(this, new NoBytes(record), blocks, record, PartPath(file, open))
@@ -50,6 +51,35 @@ public sealed partial class FolderDisk
                 IsScratch = true,
             };
         });
+
+    /// <summary>Whether the folder has anything of the file, or of this open of it.</summary>
+    internal bool Knows(FileId file, OpenId? open = null)
+    {
+        if (!_updates.IsEmpty && _updates.Any(update => update.Key.File == file))
+            return true;
+        if (!Volume.Exists(FolderOf(file)))
+            return false;
+        return Volume.Exists(PathOf(file))
+            || Volume.Exists(RecordPath(file))
+            || (open is { } id && (Volume.Exists(PartPath(file, id)) || Volume.Exists(RecordPath(file, id))));
+    }
+
+    /// <summary>Makes a complete upload of an item. It keeps its record, so damage of the bytes still shows.</summary>
+    internal void Complete(ReplicaRecord record, ReadOnlySpan<byte> bytes)
+    {
+        Discard(record.File, record.Open);
+        using var upload = (FolderUpload)BeginAnew(record.File, record.Open, (ulong)bytes.Length, ChecksumType.None);
+        upload.Write(bytes, 0);
+        upload.CompleteAs(record);
+    }
+
+    /// <summary>No power cut takes the new names back.</summary>
+    internal void KeepForGood(FileId file, OpenId open)
+    {
+        Keep(file, open);
+        Volume.SyncFolder(FolderOf(file));
+        CheckLabel();
+    }
 
     /// <summary>Adds to the space that is held for copying an update into the file's bytes.</summary>
     /// <param name="held">Bytes that are held already.</param>

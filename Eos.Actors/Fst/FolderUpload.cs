@@ -108,14 +108,17 @@ internal sealed class FolderUpload : IResumableUpload
     public Checksum Sum() => (_sums ??= _summer.Finish()).Whole;
 
     public void Complete(ReplicaRecord record) =>
+        CompleteAs(record with { Blocks = (_sums ??= _summer.Finish()).Blocks });
+
+    /// <summary>The same with the checksums of blocks that the record has.</summary>
+    public void CompleteAs(ReplicaRecord record) =>
         Attempt(() =>
         {
-            _sums ??= _summer.Finish();
             // the length stays the same; what was reserved beyond it is given back
             if (_reserved > _written)
                 _handle.SetLength(_written);
             _handle.Sync();
-            _disk.WriteRecord(record with { Blocks = _sums.Value.Blocks });
+            _disk.WriteRecord(record);
             ForgetProgress();
             _stays = true;
         });

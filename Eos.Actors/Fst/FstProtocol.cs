@@ -40,6 +40,9 @@ public static partial class FstProtocol
 
         /// <summary>Of an update: the client goes on with this open, which changes what this one wrote.</summary>
         public OpenId? Next { get; init; }
+
+        /// <summary>What the directory has given for an open that it had not stored yet; empty: it had.</summary>
+        internal string Receipt { get; init; } = "";
     }
 
     /// <summary>The upload ended without its bytes: the open is over, the name is as it was.</summary>

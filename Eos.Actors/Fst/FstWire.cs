@@ -36,6 +36,7 @@ public static class FstWire
                     w.Flag(9, m.IsUpdate);
                     if (m.Next is { } next)
                         w.Value(10, KernelShapes.Open, next);
+                    w.Text(11, m.Receipt);
                 },
                 r => new CommitFile(
                     To(r),
@@ -50,6 +51,7 @@ public static class FstWire
                 {
                     IsUpdate = r.Flag(9),
                     Next = r.OptionalValue(10, KernelShapes.Open),
+                    Receipt = r.Text(11),
                 }
             ),
             Manifest.Create<AbandonOpen>(

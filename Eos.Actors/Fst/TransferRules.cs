@@ -82,6 +82,7 @@ public static class TransferRules
         {
             IsUpdate = c.ChangesFile,
             Next = x.Next,
+            Receipt = c.Receipt,
         };
 
     private static IForDirectory Attachment(Capability c, Finish x, OpId op, FilesystemFacts facts) =>

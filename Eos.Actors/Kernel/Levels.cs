@@ -23,6 +23,9 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 /// <param name="Formats">Formats of everything that is stored: rows, events, records of replicas.</param>
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
+    /// <summary>The first format with packs, and with opens that are stored together with their commits.</summary>
+    public const int OfPacks = 4;
+
     /// <summary>A release that adds a level keeps the highest one of the release before it as its lowest.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..2, formats 3..4")!;
 

@@ -31,6 +31,9 @@ public sealed partial class DirectoryActor
 
         /// <summary>After it the directory keeps its newest state only.</summary>
         public bool IsRest { get; init; }
+
+        /// <summary>The state after it has opens that are not stored with it.</summary>
+        public bool IsAhead { get; init; }
     }
 
     private sealed record Rest;
@@ -88,6 +91,7 @@ public sealed partial class DirectoryActor
     {
         if (message is Stop)
         {
+            Store(_opens.TakeAll([]));
             DeferAsync(message, _ => Context.Stop(Self));
             return true;
         }
@@ -110,11 +114,17 @@ public sealed partial class DirectoryActor
         if (message is Condense)
             _snapshots.Hurry();
         _unstored.Enqueue((asker, UnknownOf(message)));
-        if (turn.Stored.Count > 0)
-            PersistAllAsync(turn.Stored, _ => { });
-        DeferAsync(turn, HandleStored);
+        var stored = _opens.Take(message, turn.Decision, turn.Stored);
+        Store(stored);
+        DeferAsync(turn with { Stored = stored, IsAhead = _opens.AreWaiting }, HandleStored);
         _pager.TurnEnded();
         return true;
+    }
+
+    private void Store(List<object> events)
+    {
+        if (events.Count > 0)
+            PersistAllAsync(events, _ => { });
     }
 
     /// <summary>What comes of a message: a function of the state, so that it can be asked for again.</summary>
@@ -152,7 +162,7 @@ public sealed partial class DirectoryActor
             Condense m => (_reports, Decision.Answer(new Done(m.Directory, m.Op))), // the turn is enough
             Rest => (_reports, Decision.Nothing),
             TotalsTick => TotalsRules.HandleTick(_reports, state, _parts.Settings.Totals, _parts.Clock.Now),
-            IForDirectory m => (_reports, DirectoryRules.Decide(state, m, Facts)),
+            IForDirectory m => (_reports, _opens.Decide(state, m, Facts)),
             RemovalDecided answer => (_reports, RemovalRules.HandleDecided(state, answer, Facts)),
             MoveDecided answer => (_reports, MoveRules.HandleDecided(state, answer, Facts)),
             IReply answer => (_reports, HandoverRules.HandleReply(state, answer, Facts)),
@@ -176,10 +186,11 @@ public sealed partial class DirectoryActor
             CarryOut(effect);
         if (turn.IsRest)
             _snapshots.Rest(turn.After);
-        _snapshots.Stored(decision.Events.Length, turn.After, LastSequenceNr);
+        if (!turn.IsAhead)
+            _snapshots.Stored(turn.Stored.Count, turn.After, LastSequenceNr);
         if (turn.IsRest)
             HandleRested();
-        else if (decision.Events.Length > 0)
+        else if (turn.Stored.Count > 0)
             StartRestTimer();
     }
 }

@@ -22,6 +22,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private readonly DirectorySnapshots _snapshots;
     private DirectoryState _state = DirectoryState.Unborn;
     private PendingReports _reports = PendingReports.None;
+    private UnstoredOpens _opens = new(0);
     private SleepStep _sleep;
 
     public DirectoryActor(DirectoryId id, DirectoryParts parts)
@@ -78,6 +79,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         });
         Recover<RecoveryCompleted>(_ =>
         {
+            _opens = new UnstoredOpens(LastSequenceNr);
             _parts.Awake.Add(_id, Self);
             FetchPagesOfReplayed();
             StartRestTimer();

@@ -16,6 +16,9 @@ public static partial class DirectoryProtocol
     public sealed record OpenFile(DirectoryId Directory, Call Call, string Name, bool Overwrite, OpenPlan Plan)
         : IFileCommand
     {
+        /// <summary>Its commit is about to follow, and is stored together with it.</summary>
+        internal bool IsSmall { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenRules.OpenFile(directory, this, facts);
@@ -61,6 +64,9 @@ public static partial class DirectoryProtocol
 
         /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.IsAppend"/>
         internal bool IsAppend { get; init; }
+
+        /// <summary>See <see cref="Gateway.GatewayProtocol.OpenWrite.OfNewKey"/>; null: it is a plain file.</summary>
+        internal ImmutableSortedDictionary<string, string>? OfNewKey { get; init; }
 
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
@@ -142,7 +148,11 @@ public static partial class DirectoryProtocol
 
     // replies
 
-    public sealed record FileOpened(DirectoryId Directory, OpId Op, OpenRecord Open) : IRememberedReply;
+    public sealed record FileOpened(DirectoryId Directory, OpId Op, OpenRecord Open) : IRememberedReply
+    {
+        /// <inheritdoc cref="FstProtocol.CommitFile.Receipt"/>
+        internal string Receipt { get; init; } = "";
+    }
 
     // events
 

@@ -95,7 +95,7 @@ public sealed partial record DirectoryState
             new Times(Changed: x.Stamp.At, x.Modified, Born: old?.Times.Born ?? x.Stamp.At),
             new Content(x.Size, x.Checksum, open.Plan.Layout, x.Locations),
             old is null
-                ? ImmutableSortedDictionary<string, string>.Empty
+                ? open.Plan.OfNewKey ?? ImmutableSortedDictionary<string, string>.Empty
                 : AttributeRules.AfterOverwrite(
                     ObjectAttributes.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
                 )

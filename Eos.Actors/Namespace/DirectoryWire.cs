@@ -74,8 +74,9 @@ public static class DirectoryWire
                     w.Text(3, m.Name);
                     w.Flag(4, m.Overwrite);
                     w.Part(5, Plan, m.Plan);
+                    w.Flag(6, m.IsSmall);
                 },
-                r => new OpenFile(To(r), CallOf(r), r.Text(3), r.Flag(4), r.Part(5, Plan))
+                r => new OpenFile(To(r), CallOf(r), r.Text(3), r.Flag(4), r.Part(5, Plan)) { IsSmall = r.Flag(6) }
             ),
             Command<RenewOpen>(
                 "dir.renew-open",
@@ -194,8 +195,12 @@ public static class DirectoryWire
             ),
             Reply<FileOpened>(
                 "dir.opened",
-                (m, w) => w.Part(3, Open, m.Open),
-                r => new FileOpened(To(r), OpOf(r), r.Part(3, Open))
+                (m, w) =>
+                {
+                    w.Part(3, Open, m.Open);
+                    w.Text(4, m.Receipt);
+                },
+                r => new FileOpened(To(r), OpOf(r), r.Part(3, Open)) { Receipt = r.Text(4) }
             ),
             Reply<RemovalDecided>(
                 "dir.removal-decided",

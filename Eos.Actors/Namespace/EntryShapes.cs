@@ -63,6 +63,8 @@ public static class EntryShapes
             w.Flag(20, v.IsHeldOpen);
             w.Flag(30, v.Continues);
             w.Flag(45, v.IsAppend);
+            if (v.OfNewKey is { } attributes)
+                w.Map(21, attributes);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
         {
@@ -76,6 +78,7 @@ public static class EntryShapes
             IsHeldOpen = r.Flag(20),
             Continues = r.Flag(30),
             IsAppend = r.Flag(45),
+            OfNewKey = r.Map(21) is { IsEmpty: false } attributes ? attributes : null,
         }
     );
 

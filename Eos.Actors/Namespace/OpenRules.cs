@@ -56,6 +56,8 @@ public static class OpenRules
             return new Refusal(Errno.Stale, $"'{c.Name}' is another file by now");
         if (replaced is not null && LockRules.Against(replaced.File, caller.Uid, caller.App, facts.Now) is { } locked)
             return locked;
+        if (KeyRules.AgainstNew(s, c.Name, c.Plan) is { } taken)
+            return taken;
         if (c.Plan.Size is { } size)
         {
             var attributes = AttributeRules.Effective(caller, s.Self!);
@@ -202,7 +204,9 @@ public static class OpenRules
             return new Refusal(Errno.Exists, $"'{open.Name}' exists");
         if (IsOther(open.Plan, entry))
             return new Refusal(Errno.Stale, $"'{open.Name}' is another file by now");
-        if (SizeRules.Against(s.Self!.Attributes, c.Size) is { } wrong)
+        if (
+            (KeyRules.AgainstNew(s, open.Name, open.Plan) ?? SizeRules.Against(s.Self!.Attributes, c.Size)) is { } wrong
+        )
             return wrong;
         return entry is not null && open.Plan.Versions is not null ? HandoverRules.AgainstVersions(s, open.Name) : null;
     }

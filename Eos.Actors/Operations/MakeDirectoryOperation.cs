@@ -6,9 +6,13 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>`mkdir` and `mkdir -p`: the parent's entry is the moment it happens, then the child is begun.</summary>
+/// <remarks>The answer does not wait for that. Whoever finds the child unborn begins it from its seed.</remarks>
 public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
+    /// <summary>Its caller has other directories send to the new one, and those do not begin it.</summary>
+    internal bool WaitsForChild { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         var (path, refused) = await ParseAsync(request.Path);
@@ -52,7 +56,10 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         if (reply is not DirectoryProtocol.ChildMade made)
             return Refuse(reply, path);
         Learn(made.Directory, new ChildEntry(path.Name, made.Seed));
-        await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed));
+        if (WaitsForChild)
+            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed));
+        else
+            Context.TellDirectory(new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed));
         return new Done(Op);
     }
 }

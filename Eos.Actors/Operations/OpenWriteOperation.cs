@@ -40,6 +40,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? Contradiction(options)) is { } contradiction)
             return Refuse(contradiction, path);
+        if (!request.OfNewKey.IsEmpty && !(IsSmall(options) && FitsReceipt(request.OfNewKey)))
+            return Refuse(Errno.NotSupported, $"{path}: such an object is published when it is stored");
         if (request.IsTrial)
             return await TryAsync(path);
         return options.IsInjection
@@ -98,7 +100,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         };
         var ((place, reply), end) = await AskAtAsync(
             path.Parent,
-            parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, request.Overwrite, plan),
+            parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, request.Overwrite, plan)
+            {
+                IsSmall = IsSmall(options),
+            },
             links
         );
         if (end is not null)
@@ -121,6 +126,16 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             ? Refuse(Errno.IsADirectory, $"{path}: is a directory")
             : await OpenAsync(target, options, place.Links + 1);
     }
+
+    /// <summary>The client says that few bytes come, and they go straight to their places.</summary>
+    private bool IsSmall(RequestOptions options) =>
+        (request.Size ?? options.TargetSize ?? options.Booking) <= Capability.SmallBytes
+        && (request.Opening == Opening.Transfer || Modified is not null)
+        && Facts.Format >= Levels.OfPacks;
+
+    /// <summary>They travel in the capability.</summary>
+    private static bool FitsReceipt(ImmutableSortedDictionary<string, string> attributes) =>
+        attributes.Sum(one => one.Key.Length + one.Value.Length) <= 512;
 
     /// <summary>Filesystems that could take the file may only be unknown here, or away for a moment.</summary>
     private bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
@@ -189,6 +204,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Replaces = request.Replaces,
             Mode = request.Mode,
             Continues = request is { Continues: true, Replaces: not null },
+            OfNewKey = request.OfNewKey.IsEmpty ? null : request.OfNewKey,
         };
     }
 
@@ -232,7 +248,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (!InPlace.IsEmpty)
             return (choice, InPlace, InPlace.Any(Lost.Contains) ? new(Errno.NoSpace, "no room for the file") : null);
         var size = Math.Max(request.Size ?? 0, choice.Booking);
-        var wanted = PlacementRequest.For(choice.Space, choice.Layout, size, Facts.Turn) with
+        var isSmall = IsSmall(options);
+        var turn = isSmall ? Facts.SmallTurns.Take(Facts.Turn, Facts.Now) : Facts.Turn;
+        var wanted = PlacementRequest.For(choice.Space, choice.Layout, size, turn) with
         {
             Excluded = [.. options.Excluded],
             Group = choice.Group,
@@ -243,7 +261,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (request.Opening == Opening.Join)
             return (choice, [], new(Errno.CrossDevice, "the file can't lie where its parts are"));
         var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
-        return (choice, chosen, full);
+        return (choice, isSmall ? ViewRules.WithOwnFirst(Facts.View(), chosen) : chosen, full);
     }
 
     /// <summary>All replicas among the filesystems that the client has named; else none.</summary>
@@ -310,6 +328,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Client = client,
             Allowed = hasDraft ? plan.Limit : null,
             IsJoin = request.Opening == Opening.Join,
+            Receipt = opened.Receipt,
+            IsSmall = IsSmall(options) && !plan.Layout.IsCoded,
         };
         return new Redirect(
             Op,

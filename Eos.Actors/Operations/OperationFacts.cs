@@ -48,6 +48,11 @@ public sealed record OperationFacts(
     /// <summary>The nodes of the instance, some moments ago; null: it keeps no roster.</summary>
     internal Func<RosterState?> Roster { get; init; } = () => null;
 
+    /// <summary>The format of the instance: every node knows what it allows.</summary>
+    internal int Format => Roster()?.Format ?? Levels.OfThisBuild.Formats.Highest;
+
+    internal SmallUploadTurns SmallTurns { get; init; } = new();
+
     /// <summary>The keys that data ports with TLS show.</summary>
     internal Func<KeyPins> ServerKeys { get; init; } = () => default;
 

@@ -79,7 +79,9 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
         var made = await WithOwnIdAsync(call =>
         {
             var request = new MakeDirectory(HeadOf(call), path.ToString(), Parents: true, mode);
-            return new MakeDirectoryOperation(request, RecycleBin.Keeper, Facts).RunAsync(Context);
+            return new MakeDirectoryOperation(request, RecycleBin.Keeper, Facts) { WaitsForChild = true }.RunAsync(
+                Context
+            );
         });
         return made is Done ? null : made;
     }

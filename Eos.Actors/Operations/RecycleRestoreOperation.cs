@@ -168,7 +168,7 @@ public sealed class RecycleRestoreOperation(
             var made = await WithOwnIdAsync(call =>
             {
                 var order = new MakeDirectory(HeadOf(call), path.Parent.ToString(), Parents: true, null);
-                return new MakeDirectoryOperation(order, Who, Facts).RunAsync(Context);
+                return new MakeDirectoryOperation(order, Who, Facts) { WaitsForChild = true }.RunAsync(Context);
             });
             if (made is Refused refused)
                 return refused with { Op = Op };

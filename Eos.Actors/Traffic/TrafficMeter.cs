@@ -41,8 +41,11 @@ internal sealed class TrafficMeter(IClock clock)
     public void Deleting(FileId file, FsId fs, string path)
     {
         if (new FileInfo(path) is { Exists: true } bytes)
-            Enqueue(_deleted, new(file, fs, (ulong)bytes.Length, Instant.From(bytes.LastWriteTimeUtc), clock.Now));
+            Deleting(file, fs, (ulong)bytes.Length, Instant.From(bytes.LastWriteTimeUtc));
     }
+
+    public void Deleting(FileId file, FsId fs, ulong size, Instant written) =>
+        Enqueue(_deleted, new(file, fs, size, written, clock.Now));
 
     public IEnumerable<(TransferAccount Account, Instant At)> TakeEnded() => Drain(_ended);
 

@@ -4,7 +4,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>Bytes on this disk that have lost their record, as a source of a repair, which compares them.</summary>
-internal sealed class BareBytes(IVolumeFile file, Instant modified) : IPeerBytes
+internal sealed class BareBytes(IBareBytes file, Instant modified) : IPeerBytes
 {
     private long _at;
 

@@ -38,21 +38,6 @@ internal sealed class ChainLink : IAsyncDisposable
         _answer = RunAsync(peers, next, size, modified);
     }
 
-    /// <summary>
-    /// Opens the way to the place behind; null at the end of the chain. Returns when that place, and all behind it,
-    /// take bytes.
-    /// </summary>
-    public static async Task<ChainLink?> OpenAsync(
-        IPeers peers,
-        ChainGrant here,
-        ulong? size,
-        Instant modified,
-        TransferSettings settings
-    )
-    {
-        return here.Next is { } next ? await OpenToAsync(peers, next, size, modified, settings) : null;
-    }
-
     /// <summary>Opens the way to that place. Returns when it, and all behind it, take bytes.</summary>
     public static async Task<ChainLink> OpenToAsync(
         IPeers peers,

@@ -35,7 +35,7 @@ internal static class Copier
         }
 
         var record = finish((ulong)at, upload.Sum());
-        upload.Complete(record);
+        await upload.CompleteAsync(record);
         return record;
     }
 }

@@ -27,7 +27,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     private readonly ulong _limit;
     private readonly Pacer _pacer;
     private TransferId _transfer;
-    private ChainLink? _next;
+    private FurtherReplicas? _next;
     private StripeSender? _stripes;
     private ChecksumStream[] _sums = [];
     private IResumableUpload? _upload;
@@ -144,7 +144,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             _gate.Disk.Keep(capability.File, earlier);
         if (IsHead && _here.Stripe is not null)
             _stripes = await StripeSender.OpenAsync(_parts.Peers, _gate, _here, _checks.Size, _began, _settings);
-        _next = await ChainLink.OpenAsync(
+        _next = await FurtherReplicas.OpenAsync(
             _parts.Peers,
             _here,
             capability.IsJoin ? null : _checks.Size,
@@ -268,7 +268,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         if (_upload is not null)
             values[SumType] = _upload.Sum();
         _checks.Compare((ulong)_size, wanted => values[wanted], capability);
-        var answer = _next?.FinishAsync(); // it syncs its disk while this one syncs its own
+        var answers = _next?.FinishAsync(cancel); // they sync their disks while this one syncs its own
         var isAlone = _next is null && _stripes is null && IsHead;
         var record = new ReplicaRecord(
             capability.File,
@@ -291,8 +291,8 @@ public sealed partial class FileWriter : IAsyncDisposable
             _commit.Lost = _stripes.Lost;
             return record;
         }
-        _upload!.Complete(record);
-        await AgreeAsync(record, answer, cancel);
+        await _upload!.CompleteAsync(record);
+        await AgreeAsync(record, answers, cancel);
         return record;
     }
 
@@ -300,12 +300,12 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// The bytes are complete here. If they are not behind, or nobody is there to say what becomes of them, they go
     /// again.
     /// </summary>
-    private async Task AgreeAsync(ReplicaRecord record, Task<PeerReplica>? answer, CancellationToken cancel)
+    private async Task AgreeAsync(ReplicaRecord record, Task<(FsId, PeerReplica)[]>? answers, CancellationToken cancel)
     {
         try
         {
-            if (answer is not null)
-                HeadCommit.Compare(await answer, record, _here.Next!.Place.Fs);
+            foreach (var (fs, stored) in answers is null ? [] : await answers)
+                HeadCommit.Compare(stored, record, fs);
             if (IsHead)
                 return;
             cancel.ThrowIfCancellationRequested();

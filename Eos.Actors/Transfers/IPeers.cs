@@ -26,6 +26,14 @@ public interface IPeers : IDisposable
         CancellationToken cancel
     );
 
+    /// <summary>The same for all bytes of a small upload, which may travel together with those of others.</summary>
+    internal Task<PeerReplica> StoreSmallAsync(
+        ChainGrant to,
+        ReadOnlyMemory<byte> bytes,
+        Instant modified,
+        CancellationToken cancel
+    ) => StoreAsync(to, (ulong)bytes.Length, (stream, end) => stream.WriteAsync(bytes, end).AsTask(), modified, cancel);
+
     /// <summary>Says what has become of the upload whose bytes that place holds.</summary>
     Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel);
 

@@ -105,7 +105,7 @@ internal sealed class StripeSender : IAsyncDisposable
             await SendGroupAsync(cancel);
         var answers = _links.Select((link, index) => link is null ? Task.CompletedTask : FinishLinkAsync(link, index));
         var all = Task.WhenAll(answers.ToArray()); // they sync their disks while this one syncs its own
-        _own!.Complete(
+        await _own!.CompleteAsync(
             file with
             {
                 Size = (ulong)_length,

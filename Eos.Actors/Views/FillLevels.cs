@@ -4,6 +4,7 @@ using Eos.Scheduling;
 namespace Eos.Views;
 
 /// <summary>How full the filesystems, groups and geotags of a space are, as balancers see them. Pure.</summary>
+/// <remarks>What has left a pack counts as gone, although its space comes back only with a compaction.</remarks>
 internal static class FillLevels
 {
     /// <summary>The filesystems that count: they serve, are at least `ro`, and their group is on.</summary>
@@ -25,7 +26,11 @@ internal static class FillLevels
                 fs => nameOf(fs.Report.Identity),
                 fs => fs.Report,
                 (name, all) =>
-                    new FillLevel(name, all.Sum(fs => (double)fs.Usage.Used), all.Sum(fs => (double)fs.Usage.Capacity))
+                    new FillLevel(
+                        name,
+                        all.Sum(fs => (double)fs.Usage.Used - fs.Usage.Dead),
+                        all.Sum(fs => (double)fs.Usage.Capacity)
+                    )
                     {
                         Takes = all.Any(fs => fs.Status >= FstProtocol.ConfigStatus.WriteOnce),
                     }

@@ -182,6 +182,12 @@ public static class ViewRules
     public static ImmutableArray<ReplicaPlace> RemotePlaces(ViewState s, IEnumerable<FsId> filesystems) =>
         Places(s, [.. filesystems.Where(fs => s.Filesystems.TryGetValue(fs, out var heard) && !heard.IsHere)]);
 
+    /// <summary>The same filesystems with those of this node first, so that no bytes take a detour.</summary>
+    internal static ImmutableArray<FsId> WithOwnFirst(ViewState s, ImmutableArray<FsId> filesystems) =>
+        filesystems.Length < 2
+            ? filesystems
+            : [.. filesystems.OrderByDescending(fs => s.Filesystems.GetValueOrDefault(fs)?.IsHere)];
+
     /// <summary>Filesystems that were lost so lately that they may come back.</summary>
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>
         s.Filesystems.Where(f => f.Value.LostAt is { } at && now - at < patience).Select(f => f.Key);

@@ -84,6 +84,11 @@ internal sealed class DataDoor(
         var admitted = server.Admit(request.Query[FstProtocol.CapabilityQuery].ToString(), operation, place);
         if (admitted.Value is not { } admission)
             return admitted.Refusal;
+        if (BatchDoor.Serves(request))
+        {
+            await BatchDoor.RunAsync(http, server);
+            return null;
+        }
         if (request.Query.ContainsKey(FstProtocol.SettleQuery) && operation == CapabilityOperation.Write)
         {
             UploadDoor.Settle(http, admission);

@@ -37,6 +37,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private WaitingFiles? _waiting;
     private HandleKeeper? _handles;
     private volatile LocalContents? _local;
+    private volatile LocalFiles.Node? _localFiles;
 
     private HttpDoors(HttpSettings settings)
     {
@@ -230,7 +231,7 @@ public sealed class HttpDoors : IAsyncDisposable
         return ports.Plain.Number;
     }
 
-    private static RootPort ForNames(
+    private RootPort ForNames(
         ILogger log,
         HttpSettings settings,
         RootSettings root,
@@ -241,13 +242,22 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var users = new OwnerNames();
+        var left = new LeftFiles();
         var pins = new PinnedReads(root.Alias, SystemClock.Instance);
         return new RootPort(
             root,
             isManager: true,
             settings.ClientTimeout,
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
-            session => new NameRequests(session, client, callers, users, pins, commands),
+            session => new NameRequests(
+                session,
+                client,
+                callers,
+                users,
+                pins,
+                commands,
+                new(session, left, () => _localFiles)
+            ),
             log
         )
         {
@@ -321,12 +331,23 @@ public sealed class HttpDoors : IAsyncDisposable
     {
         var waiting = _waiting = new WaitingFiles(root.ResumeTimeout);
         var grants = new CopyGrants();
+        if (!settings.EncryptsContents)
+            _localFiles = new(fs => data.Find(fs) is not null, session => Serve(session, LocalFiles.FirstHandle));
         return new RootPort(
             root,
             isManager: false,
             settings.ClientTimeout,
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
-            session => new DataRequests(
+            session => Serve(session, firstHandle: 0),
+            log
+        )
+        {
+            Authorities = new SourceAuthorities(settings.Tls?.Authorities ?? ""),
+            NeedsTls = settings.EncryptsContents,
+        };
+
+        DataRequests Serve(RootSession session, int firstHandle) =>
+            new(
                 session,
                 files,
                 waiting,
@@ -335,14 +356,9 @@ public sealed class HttpDoors : IAsyncDisposable
                 data.Gateway,
                 grants,
                 root.MaxFiles,
-                settings.PeerTimeout
-            ),
-            log
-        )
-        {
-            Authorities = new SourceAuthorities(settings.Tls?.Authorities ?? ""),
-            NeedsTls = settings.EncryptsContents,
-        };
+                settings.PeerTimeout,
+                firstHandle
+            );
     }
 
     private Task StartAsync(WebApplication server, CancellationToken cancel)

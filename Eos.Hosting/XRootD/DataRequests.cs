@@ -19,7 +19,8 @@ internal sealed partial class DataRequests(
     Func<EosClient> gateway,
     CopyGrants grants,
     int mostFiles,
-    TimeSpan patience
+    TimeSpan patience,
+    int firstHandle
 ) : IRootRequests
 {
     /// <summary>What is read or written at once; a block of the disk, which stays in the processor's cache.</summary>
@@ -27,7 +28,7 @@ internal sealed partial class DataRequests(
 
     /// <summary>By handle.</summary>
     private readonly ConcurrentDictionary<uint, OpenFile> _files = new();
-    private int _lastHandle = -1;
+    private int _lastHandle = unchecked(firstHandle - 1);
 
     public bool HasOpenFiles => !_files.IsEmpty;
 

@@ -53,11 +53,29 @@ internal sealed partial class NameRequests
         }
     }
 
+    /// <summary>Sends what was read of a command's answer with the checksums of its pages.</summary>
+    private async Task<Reply?> SendPagesAsync(Request request, ReadOnlyMemory<byte> bytes)
+    {
+        var at = request.Int64(8);
+        do
+        {
+            var part = bytes[..Math.Min(bytes.Length, PartLength - (int)(at % Pages.Size))];
+            bytes = bytes[part.Length..];
+            await session.Stream(0).SendPagesAsync(request.Stream, at, part, bytes.IsEmpty);
+            at += part.Length;
+        } while (!bytes.IsEmpty);
+        return null;
+    }
+
     /// <summary>What is asked of the answer to a command; null: it is about something else.</summary>
     private Reply? FindAnswer(Request request) =>
         request.Code switch
         {
-            RequestCode.Read => _commands?.Read(request.Handle, request.Int64(8), request.Int32(16)),
+            RequestCode.Read or RequestCode.PageRead => _commands?.Read(
+                request.Handle,
+                request.Int64(8),
+                request.Int32(16)
+            ),
             RequestCode.Close => _commands?.Close(request.Handle),
             RequestCode.Stat when request.Payload.IsEmpty => _commands?.Stat(
                 BinaryPrimitives.ReadUInt32BigEndian(request.Head.Span[16..])

@@ -19,28 +19,64 @@ internal sealed partial class NameRequests
         var options = (OpenOptions)request.UInt16(6) | path.FirstOptions;
         var caller = ClientFor(path);
         var refused = RefusedBefore(path);
+        var isAgain = local.IsReopening(path, options);
+        if (isAgain && local.TakeLeft(path, options) is { } earlier)
+            return earlier;
         if ((options & OpenOptions.Writing) == 0)
-        {
-            Check(RequestOptions.ParseToRead(path.Options).Refusal);
-            if (pins.Take(path) is { } pinned)
-                return To(pinned, refused).WithKey(RedirectKeys.FirstOpen, "1");
-            var found = await PinnedReads.AskAsync(path, refused, without =>
-                caller.OpenReadAsync(path.Path, without, path.Options, cancel)
-            );
-            return PinnedReads.NeedsPin(session, path) ? pins.Pin(session, path, found) : To(found, refused);
-        }
+            return isAgain
+                ? throw new EosException(Errno.Stale, $"{path.Path} may have changed since it was opened")
+                : await OpenToReadAsync(request, caller, path, refused, cancel);
+
         Check(RequestOptions.Parse(path.Options).Refusal);
+        if (isAgain)
+            options |= OpenOptions.New; // nobody knows any more whether it may replace a file
         var mode = ModeOf(request);
+        GatewayProtocol.Redirect to;
         try
         {
-            return To(await OpenToWriteAsync(caller, path, options, mode, refused, cancel), refused, options);
+            to = await OpenToWriteAsync(caller, path, options, mode, refused, cancel);
         }
         catch (EosException missing) when (missing.Why == Errno.NoEntry && MakesParents(path, options))
         {
             var parent = path.Path[..Math.Max(1, path.Path.LastIndexOf('/'))];
             await caller.MakeDirectoryAsync(parent, parents: true, cancel: cancel);
-            return To(await OpenToWriteAsync(caller, path, options, mode, refused, cancel), refused, options);
+            to = await OpenToWriteAsync(caller, path, options, mode, refused, cancel);
         }
+        return await local.TryOpenAsync(request, path, options, to, (Keys, Redirect), cancel) ?? Redirect();
+
+        string Keys() => KeysOf(to, refused, options);
+
+        Reply Redirect() => To(to, refused, options);
+    }
+
+    private async Task<Reply> OpenToReadAsync(
+        Request request,
+        EosClient caller,
+        RootPath path,
+        ImmutableArray<FsId> refused,
+        CancellationToken cancel
+    )
+    {
+        Check(RequestOptions.ParseToRead(path.Options).Refusal);
+        var pinned = pins.Take(path);
+        var found = pinned
+            ?? await PinnedReads.AskAsync(path, refused, without =>
+                caller.OpenReadAsync(path.Path, without, path.Options, cancel)
+            );
+        var needsPin = PinnedReads.NeedsPin(session, path);
+        var options = (OpenOptions)request.UInt16(6);
+        if (
+            (!needsPin || local.IsCopy(path))
+            && await local.TryOpenAsync(request, path, options, found, (Keys, Again), cancel) is { } here
+        )
+            return here;
+        if (needsPin)
+            return pins.Pin(session, path, found);
+        return pinned is null ? To(found, refused) : To(found, refused).WithKey(RedirectKeys.FirstOpen, "1");
+
+        string Keys() => KeysOf(found, refused);
+
+        Reply Again() => To(found, refused).WithKey(RedirectKeys.Version, PinnedReads.VersionOf(found));
     }
 
     /// <summary>The owner may always read and write. Null: the client gives no mode.</summary>
@@ -155,13 +191,23 @@ internal sealed partial class NameRequests
             throw new EosException(Errno.NotSupported, $"{redirect.Host} does not serve its files by root://");
         var isHere = IPAddress.TryParse(redirect.Host, out var address) && IPAddress.IsLoopback(address);
         var host = isHere ? session.Here.Host : redirect.Host;
+        return Reply.Redirect(RootHost.Write(host), port, KeysOf(redirect, refused, options));
+    }
+
+    /// <summary>What a data port is told beside the client's own keys.</summary>
+    private string KeysOf(
+        GatewayProtocol.Redirect redirect,
+        ImmutableArray<FsId> refused,
+        OpenOptions options = OpenOptions.None
+    )
+    {
         var query =
             $"{FstProtocol.CapabilityQuery}={redirect.Capability}&{RedirectKeys.Manager}={RootHost.Write(session.Here)}"
             + $"&{RedirectKeys.Filesystem}={redirect.Locations.FirstOrDefault()}"
             + $"&{RedirectKeys.Refused}={string.Join(',', refused)}";
         if ((options & OpenOptions.FirstOnly) != 0)
             query += $"&{RedirectKeys.Purpose}={(int)(options & OpenOptions.FirstOnly)}";
-        return Reply.Redirect(RootHost.Write(host), port, query);
+        return query;
     }
 
     private static void Check(Refusal? bad)

@@ -11,7 +11,7 @@ namespace Eos.Host.XRootD;
 
 /// <summary>
 /// The port for names for one session: each request becomes one of <see cref="EosClient"/>. Who wants bytes of a file
-/// is redirected to a data port.
+/// is redirected to a data port, unless they are few and on this node.
 /// </summary>
 internal sealed partial class NameRequests(
     RootSession session,
@@ -19,14 +19,21 @@ internal sealed partial class NameRequests(
     CallerResolver callers,
     OwnerNames names,
     PinnedReads pins,
-    CommandRunner? commands
+    CommandRunner? commands,
+    LocalFiles local
 ) : IRootRequests
 {
     private const int PartLength = 256 << 10;
     private const int StartingSeconds = 1;
 
+    public bool HasOpenFiles => local.HasOpenFiles;
+
+    public bool Blocks(Request request) => local.Serves(request) && local.Blocks(request);
+
     public async Task<Reply?> AnswerAsync(Request request, CancellationToken cancel)
     {
+        if (local.Serves(request))
+            return await local.AnswerAsync(request, cancel);
         try
         {
             _ = client();
@@ -37,7 +44,9 @@ internal sealed partial class NameRequests(
         }
         return request.Code switch
         {
-            _ when FindAnswer(request) is { } answer => answer,
+            _ when FindAnswer(request) is { } answer => request.Code == RequestCode.PageRead
+                ? await SendPagesAsync(request, answer.Body)
+                : answer,
             RequestCode.Open when IsCommand(request) => await RunCommandAsync(request, cancel),
             RequestCode.Open when TreeCopy.Redirect(request, session.Here) is { } meant => meant,
             RequestCode.Open => await OpenAsync(request, cancel),
@@ -62,13 +71,15 @@ internal sealed partial class NameRequests(
 
     public async Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel)
     {
+        if (local.Serves(request))
+            return await local.ReceiveAsync(request, bytes, cancel);
         if (request.Code == RequestCode.WriteVector)
             throw new InvalidDataException("bytes come to a port that has no files");
         await bytes.SkipAsync(request.PayloadLength);
         return Task.FromResult(Reply.Error(RootError.FileNotOpen, "files are open at data ports only"));
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => local.DisposeAsync();
 
     /// <summary>The caller as it has logged in, with what it says in the query of a path.</summary>
     private EosClient ClientFor(RootPath path)

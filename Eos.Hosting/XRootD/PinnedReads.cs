@@ -96,12 +96,13 @@ internal sealed class PinnedReads(string alias, IClock clock)
     public Redirect? Take(RootPath path) =>
         _waiting.TryRemove(path.Value(RedirectKeys.Hop), out var kept) && clock.Now < kept.Until ? kept.Answer : null;
 
+    /// <summary>The value of <see cref="RedirectKeys.Version"/>.</summary>
+    public static string VersionOf(Redirect answer) => $"{answer.File}.{answer.Open}";
+
     private static bool IsPinned(RootPath path) => path.Value(RedirectKeys.Version).Length > 0;
 
     private static EosException Changed(RootPath path) =>
         new(Errno.Stale, $"{path.Path} was changed, renamed or removed since it was opened");
-
-    private static string VersionOf(Redirect answer) => $"{answer.File}.{answer.Open}";
 
     /// <summary>Clients that never come back fill the table. Who loses an answer has the gateway asked again.</summary>
     private void Keep(string hop, Redirect answer)

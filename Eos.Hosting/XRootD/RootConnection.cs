@@ -23,7 +23,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private const int MostAtOnce = 16;
     private const int HandshakeLength = 20;
     private const int DataServerFlags = 0x00200001; // a data server, with pgread and pgwrite
-    private const int ManagerFlags = 0x00000102; // a manager of managers: see PinnedReads
+    private const int ManagerFlags = 0x00200102; // a manager of managers (see PinnedReads), with both too
     private const int HasTls = unchecked((int)0x80000000);
     private const int TlsFollows = 0x40000000;
 

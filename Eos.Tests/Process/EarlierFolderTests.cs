@@ -35,7 +35,7 @@ public sealed class EarlierFolderTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task An_earlier_folder_has_its_files_attributes_quota_and_keys_and_gets_format_3(int format)
+    public async Task An_earlier_folder_has_its_files_attributes_quota_and_keys_and_gets_packs_on_command(int format)
     {
         await using var node = new EosProcess();
         await UnpackAsync(format, node.Data);
@@ -66,10 +66,30 @@ public sealed class EarlierFolderTests
             Errno.AccessDenied,
             "switched off"
         );
+        await StoresSmallFilesAsync(node, line, "before", hasPacks: false);
+        Assert.Equal("3\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+        Assert.Equal(0, (await line.RunAsync(["upgrade", "finish"])).Code);
+        await Eventually.True(() => File.ReadAllText(Path.Combine(node.Data, "format")) == "4\n", "it has format 4");
+        await StoresSmallFilesAsync(node, line, "after", hasPacks: true);
         await node.KillAsync();
         using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
         Assert.Equal(3, state.Number("PRAGMA user_version"));
-        Assert.Equal("3\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+    }
+
+    private static async Task StoresSmallFilesAsync(
+        EosProcess node,
+        CommandLineInProcess line,
+        string name,
+        bool hasPacks
+    )
+    {
+        await File.WriteAllTextAsync(node.Scratch(name), name);
+        Assert.Equal(0, (await line.RunAsync(["cp", node.Scratch(name), $"/eos/dev/{name}"])).Code);
+        Assert.Equal(name, (await line.RunAsync(["cat", $"/eos/dev/{name}"])).Output);
+        Assert.Equal(
+            hasPacks,
+            Directory.GetDirectories(node.Data, ".eospacks", SearchOption.AllDirectories).Length > 0
+        );
     }
 
     private static async Task UnpackAsync(int format, string to)

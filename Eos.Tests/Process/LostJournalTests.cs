@@ -1,4 +1,5 @@
 using System.Net;
+using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -25,9 +26,9 @@ public sealed class LostJournalTests
             0,
             (await node.CliAsync("cp", typeof(LostJournalTests).Assembly.Location, "/eos/dev/d/below")).Code
         );
+        await Eventually.True(() => Files(node).Count == 6, "all are kept");
         await node.KillAsync();
         var bytes = Files(node);
-        Assert.Equal(13, bytes.Count); // six with their records, and the checksums of the large one's pages
         var aside = Directory.CreateDirectory(node.Scratch("aside")).FullName;
         foreach (var file in Directory.GetFiles(node.Data, "journal.db*"))
             File.Move(file, Path.Combine(aside, Path.GetFileName(file)));
@@ -54,11 +55,10 @@ public sealed class LostJournalTests
         Assert.Equal(0, (await node.CliAsync("cp", "/eos/dev/d/below", node.Scratch("back"))).Code);
     }
 
-    private static SortedDictionary<string, string> Files(EosProcess node) =>
-        new(
-            Directory
-                .EnumerateFiles(Path.Combine(node.Data, "fst", "1"), "*", SearchOption.AllDirectories)
-                .Where(f => !Path.GetFileName(f).StartsWith(".eosfs", StringComparison.Ordinal))
-                .ToDictionary(f => f, f => HttpFiles.Sum(File.ReadAllBytes(f)))
-        );
+    private static Dictionary<FileId, string> Files(EosProcess node)
+    {
+        var root = Path.Combine(node.Data, "fst", "1");
+        var kept = DiskInspector.Of(root).Survey().SelectMany(folder => folder.Kept);
+        return kept.ToDictionary(copy => copy.File, copy => HttpFiles.Sum(DiskInspector.BytesOf(root, copy.File)!));
+    }
 }

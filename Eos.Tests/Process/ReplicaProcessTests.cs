@@ -164,12 +164,10 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             if (await InfoAsync(path) is var info && info.File.Content.Locations.Contains(VictimFs))
                 there.Add(info);
         var disk = new FolderDisk(Mount(VictimFs));
-        var missing = there[0];
-        var flipped = there.First(t => t != there[0] && t.File.Content.Size > 10);
+        var missing = there.First(t => t.File.Content.Size > Capability.SmallBytes);
+        var flipped = there.First(t => t.File.Content.Size is > 10 and <= Capability.SmallBytes);
         File.Delete(disk.PathOf(missing.File.Id));
-        var bytes = await File.ReadAllBytesAsync(disk.PathOf(flipped.File.Id));
-        bytes[5] ^= 1;
-        await File.WriteAllBytesAsync(disk.PathOf(flipped.File.Id), bytes);
+        DiskInspector.Damage(DiskInspector.Of(disk.Root), flipped.File.Id, 5);
 
         Assert.Equal((int)Errno.Fault, (await _nodes[0].CliAsync("file", "check", missing.Path)).Code);
         await EverythingIsReadAsync();
@@ -181,9 +179,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             var number = _written[path];
             var id = path == missing.Path ? missing.File.Id : flipped.File.Id;
             await Eventually.True(
-                () =>
-                    File.Exists(disk.PathOf(id))
-                    && BytesOf(number).AsSpan().SequenceEqual(File.ReadAllBytes(disk.PathOf(id))),
+                () => DiskInspector.BytesOf(disk.Root, id)?.SequenceEqual(BytesOf(number)) == true,
                 $"{path} is made anew"
             );
         }

@@ -65,6 +65,23 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_small_object_is_the_same_whether_it_is_the_first_of_its_key_or_not()
+    {
+        foreach (var text in (string[])["first", "second"])
+        {
+            var put = await Ann.PutAsync(B, "d/f", text, request => request.Metadata.Add("colour", text));
+            var head = await Ann.GetObjectMetadataAsync(B, "d/f");
+            Assert.Equal((put.ETag, text), (head.ETag, head.Metadata["colour"]));
+            Assert.Equal(text, await Ann.ReadAsync(B, "d/f"));
+        }
+        await Ann.PutAsync(B, "d", "beside a directory");
+        await Ann.PutAsync(B, "long", "text", request => request.Metadata.Add("much", new string('x', 1500)));
+
+        Assert.Equal(1500, (await Ann.GetObjectMetadataAsync(B, "long")).Metadata["much"].Length);
+        Assert.Equal(["d", "d/f", "long"], await Ann.KeysAsync(B));
+    }
+
+    [Fact]
     public async Task Of_writers_with_one_condition_one_wins_and_without_one_all_succeed()
     {
         async Task<int> WinnersAsync(Action<PutObjectRequest>? condition)

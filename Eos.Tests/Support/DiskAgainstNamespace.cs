@@ -3,28 +3,42 @@ using Eos.Fst;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Compares what lies below a filesystem with what a listing says: for each file its bytes, its record, perhaps the
-/// checksums of its pages, and nothing else.
+/// Compares what lies below a filesystem with what a listing says: for each file an item, or its bytes, its record and
+/// perhaps the checksums of its pages, and nothing else.
 /// </summary>
 internal static class DiskAgainstNamespace
 {
     /// <summary>The differences; none is an empty text.</summary>
     public static string Differences(string filesystem, IEnumerable<ListedFile> listed)
     {
-        var disk = new FolderDisk(filesystem);
-        var wanted = listed.SelectMany(f => new[] { disk.PathOf(f.Id), disk.PathOf(f.Id) + ".rec" }).ToHashSet();
+        try
+        {
+            return string.Join('\n', Compare(DiskInspector.Of(filesystem), [.. listed]).Order(StringComparer.Ordinal));
+        }
+        catch (IOException changing)
+        {
+            return changing.Message;
+        }
+    }
+
+    private static IEnumerable<string> Compare(PackedDisk disk, List<ListedFile> listed)
+    {
+        var folder = disk.Folder;
+        var ordinary = listed.Where(f => disk.Locate(f.Id) is null);
+        var wanted = ordinary.SelectMany(f => new[] { folder.PathOf(f.Id), folder.PathOf(f.Id) + ".rec" }).ToHashSet();
         var found = Directory
-            .EnumerateFiles(filesystem, "*", SearchOption.AllDirectories)
+            .EnumerateFiles(disk.Root, "*", SearchOption.AllDirectories)
             .Where(f => !Path.GetFileName(f).StartsWith(".eosfs", StringComparison.Ordinal))
+            .Where(f => Path.GetFileName(f) != ".eosscan")
+            .Where(f => !f.Contains(PackFiles.FolderName, StringComparison.Ordinal))
             .ToHashSet();
-        return string.Join(
-            '\n',
-            found
-                .Except(wanted)
-                .Except(listed.Select(f => disk.PagesPath(f.Id)))
-                .Select(f => $"too much: {f}")
-                .Concat(wanted.Except(found).Select(f => $"missing: {f}"))
-                .Order(StringComparer.Ordinal)
-        );
+        var folders = disk.Survey().ToList();
+        var strangers = folders.SelectMany(some => some.Kept).ExceptBy(listed.Select(f => f.Id), record => record.File);
+        return found
+            .Except(wanted)
+            .Except(listed.Select(f => folder.PagesPath(f.Id)))
+            .Concat(strangers.Concat(folders.SelectMany(some => some.Complete)).Select(record => $"{record.File}"))
+            .Select(f => $"too much: {f}")
+            .Concat(wanted.Except(found).Select(f => $"missing: {f}"));
     }
 }

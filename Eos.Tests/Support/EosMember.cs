@@ -59,7 +59,7 @@ public sealed class EosMember : IAsyncDisposable
         );
         filesystem = EosNode.StartFilesystem(
             system,
-            eos,
+            eos.WithoutPacks(),
             identity,
             FstProtocol.ConfigStatus.ReadWrite,
             new FolderDisk(member._mount)

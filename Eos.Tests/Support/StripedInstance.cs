@@ -117,6 +117,6 @@ public sealed class StripedInstance : IAsyncDisposable
             "here"
         );
         var status = FstProtocol.ConfigStatus.ReadWrite;
-        filesystem = EosNode.StartFilesystem(_cluster[0], eos, identity, status, new FolderDisk(mount));
+        filesystem = EosNode.StartFilesystem(_cluster[0], eos.WithoutPacks(), identity, status, new FolderDisk(mount));
     }
 }

@@ -42,7 +42,7 @@ internal sealed class SyncFaults : IDisposable
 
     public (string, string?)[] Environment => [("LD_PRELOAD", Library), ("SYNC_FAULTS", Orders)];
 
-    /// <summary>How many fsyncs have failed.</summary>
+    /// <summary>How many fsyncs have failed, or were watched.</summary>
     public long Count => new FileInfo(Orders + ".count") is { Exists: true } count ? count.Length : 0;
 
     private string Library => _folder.Of("sync-faults.so");
@@ -55,6 +55,9 @@ internal sealed class SyncFaults : IDisposable
         File.WriteAllText(Orders + ".new", $"{(int)why} {part}\n");
         File.Move(Orders + ".new", Orders, overwrite: true);
     }
+
+    /// <summary>The fsyncs of these files are counted from now on, and succeed.</summary>
+    public void Watch(string part) => Fail(Errno.None, part);
 
     /// <summary>Returns when the disk has refused several times more: whoever tries again has done so, too.</summary>
     public Task FailsAgainAsync()

@@ -1,6 +1,6 @@
 /* Preloaded into a program under test: fsync and fdatasync fail for some of its files, as on a disk that does not store what it took.
    The file that SYNC_FAULTS names says for which: "ERRNO PART", PART being a part of their paths. Empty or missing: for none.
-   Each failure adds a byte to the file of that name with ".count" behind it. */
+   Each failure adds a byte to the file of that name with ".count" behind it. With ERRNO 0 the calls are only counted. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>

@@ -20,6 +20,16 @@ internal interface IVolume
         FileOptions options = FileOptions.None
     );
 
+    /// <param name="creates">Else ENOENT if it is not there.</param>
+    IRowFile OpenRows(string path, bool creates) => SqliteRowFile.Open(path, creates);
+
+    /// <summary>Removes a file of rows, with what it has beside it.</summary>
+    void RemoveRows(string path)
+    {
+        Remove(path + SqliteRowFile.JournalSuffix);
+        Remove(path);
+    }
+
     /// <summary>Of a file or folder. False only if it is known not to be there.</summary>
     bool Exists(string path);
 
@@ -62,13 +72,17 @@ internal interface IVolume
     (ulong Free, ulong Device) FindRoom(string root);
 }
 
-/// <summary>An open file of an <see cref="IVolume"/>.</summary>
-internal interface IVolumeFile : IDisposable
+/// <summary>Bytes of which nothing else is known.</summary>
+internal interface IBareBytes : IDisposable
 {
-    long Length { get; }
-
     /// <summary>0 at the end.</summary>
     int Read(Span<byte> into, long at);
+}
+
+/// <summary>An open file of an <see cref="IVolume"/>.</summary>
+internal interface IVolumeFile : IBareBytes
+{
+    long Length { get; }
 
     void Write(ReadOnlySpan<byte> bytes, long at);
 

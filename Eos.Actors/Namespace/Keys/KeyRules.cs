@@ -67,6 +67,17 @@ internal static class KeyRules
         return new Decision(steps.Add(added with { Seed = seed }), new ChildMade(c.Directory, c.Call.Op, seed), []);
     }
 
+    /// <summary>What is against an upload that takes its key without being published, if it is such a one.</summary>
+    public static Refusal? AgainstNew(DirectoryState s, string name, OpenPlan plan)
+    {
+        if (plan.OfNewKey is not { } attributes)
+            return null;
+        var key = new StoredKey(s, name);
+        return key.Current is not null || key.Place != name || key.Earlier.Any()
+            ? new Refusal(Errno.Exists, $"the key '{name}' exists")
+            : AgainstAttributes(attributes);
+    }
+
     private static Decision Publish(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
         if (FindUpload(s, c) is not { } upload)

@@ -12,7 +12,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
     {
         var space = await NewSpaceAsync("plain", 0);
         var fs = (await space.PutAsync("f")).Content.Locations[0];
-        var disk = Instance.DiskOf(fs);
+        var disk = Instance.DiskOf(fs).Folder;
         Directory.Move(disk.Root, disk.Root + ".away");
         Directory.CreateDirectory(disk.Root);
 

@@ -28,9 +28,16 @@ public abstract class ServiceTest(ServiceInstance instance) : IAsyncLifetime
             await space.ClearAsync();
     }
 
-    private protected async Task<TestSpace> NewSpaceAsync(string layout, params int[] nodes)
+    /// <summary>Each copy is a file of its own, which a test can damage or move.</summary>
+    private protected Task<TestSpace> NewSpaceAsync(string layout, params int[] nodes) =>
+        AddAsync(layout, false, nodes);
+
+    private protected Task<TestSpace> NewPackedSpaceAsync(string layout, params int[] nodes) =>
+        AddAsync(layout, true, nodes);
+
+    private async Task<TestSpace> AddAsync(string layout, bool hasPacks, int[] nodes)
     {
-        _spaces.Add(await instance.NewSpaceAsync(layout, nodes));
+        _spaces.Add(await instance.NewSpaceAsync(layout, hasPacks, nodes));
         return _spaces[^1];
     }
 

@@ -63,6 +63,37 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
             return () => !File.ReadAllBytes(path).AsSpan(at).StartsWith(damaged);
         });
 
+    /// <summary>Changes a byte of each item of one disk's packs.</summary>
+    public async Task FlipItemsAsync()
+    {
+        var (fs, mount) = _disks[chance.Next(_disks.Count)];
+        var harmed = new Dictionary<FileId, byte[]?>();
+        try
+        {
+            var disk = DiskInspector.Of(mount.Path);
+            var kept = disk.Survey().SelectMany(folder => folder.Kept).ToList();
+            foreach (var item in kept.Where(copy => copy.Size > 0 && disk.Locate(copy.File) is not null))
+            {
+                DiskInspector.Damage(disk, item.File, chance.Next((int)item.Size));
+                harmed[item.File] = DiskInspector.BytesOf(mount.Path, item.File);
+            }
+        }
+        catch (IOException)
+        {
+            // a pack was compacted meanwhile
+        }
+
+        Console.WriteLine($"  {harmed.Count} items on filesystem {fs}");
+        foreach (var (file, damaged) in harmed.Where(item => item.Value is not null))
+            await Eventually.Is(
+                async () =>
+                    !await IsPlaceAsync(fs, $"{file}")
+                    || DiskInspector.BytesOf(mount.Path, file)?.SequenceEqual(damaged) == false,
+                done => done,
+                $"the item of {file} is made again"
+            );
+    }
+
     public void Dispose() => _disks.ForEach(disk => disk.Mount.Dispose());
 
     /// <param name="harm">Harms one copy, and says how to see that it is mended.</param>

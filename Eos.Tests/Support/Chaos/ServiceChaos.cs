@@ -141,6 +141,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             ("disk emptied", disks.EmptyAsync),
             ("copies cut", disks.CutAsync),
             ("bits flipped", disks.FlipAsync),
+            ("bits flipped in packs", disks.FlipItemsAsync),
             ("disk filled", () => disks.FillAsync(() => LetPassAsync(10))),
         ];
         var (name, run) = harms[chance.Next(harms.Length)];

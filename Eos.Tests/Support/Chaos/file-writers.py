@@ -95,7 +95,9 @@ def is_stored(path, states):
     info = read(f"/proc/user/?mgm.cmd=fileinfo&mgm.file.info.option=-m&mgm.path={path}").decode()
     name = re.search(r"fxid=(\w+)", info)[1]
     replicas = [found for node in NODES for found in glob.glob(f"{node}/fst/*/*/{name}")]
-    return len(replicas) >= 2 and all(open(replica, "rb").read() == data for replica in replicas)
+    packs = [found for node in NODES for found in glob.glob(f"{node}/fst/*/.eospacks/*.*")]
+    items = {pack.rsplit("/", 1)[0] for pack in packs if not replicas and data in open(pack, "rb").read()}
+    return len(replicas) + len(items) >= 2 and all(open(replica, "rb").read() == data for replica in replicas)
 
 
 writers = [threading.Thread(target=write, args=(i, "/eos/dev/ec" if i == 0 else "/eos/dev")) for i in range(4)]

@@ -135,14 +135,18 @@ internal sealed class FileNemesis
     private IEnumerable<string> LeftoversOf(SimNode node)
     {
         var open = _model.Files.Where(file => _services is not null && _model.IsOpen(file.Key));
-        var copies = _world
-            .Eos.FilesOn(node.Id)
-            .Concat(open.Select(file => file.Value.Id))
-            .Select(node.Inspector.PathOf);
+        var files = _world.Eos.FilesOn(node.Id).Concat(open.Select(file => file.Value.Id)).ToList();
+        var items = node
+            .Inspector.Survey()
+            .SelectMany(folder => folder.Kept.Concat(folder.Complete))
+            .Where(record => !files.Contains(record.File))
+            .Select(record => $"the bytes of {record.File}");
+        var copies = files.Select(node.Inspector.Folder.PathOf);
         var wanted = copies.SelectMany(path => (string[])[path, $"{path}.rec", $"{path}.pages"]);
         return node
             .Disk.Names.Keys.Where(path => SimDisk.IsIn(path, SimDisk.Replicas))
             .Except(wanted)
+            .Concat(items)
             .Concat(node.Disk.MountPoint.Names.Keys.Skip(1));
     }
 
@@ -172,7 +176,8 @@ internal sealed class FileNemesis
     }
 
     private void FailSyncs() =>
-        SomeNodes("disks fail a sync").ForEach(node => node.Disk.FailsSyncOf = Chances.Pick(["", ".part", ".rec"]));
+        SomeNodes("disks fail a sync")
+            .ForEach(node => node.Disk.FailsSyncOf = Chances.Pick(["", ".part", ".rec", ".eospacks"]));
 
     private void Fill() =>
         SomeNodes("disks are full")
@@ -216,10 +221,11 @@ internal sealed class FileNemesis
         var file = _model.Files[name];
         var content = _world.Find(name)!.Content;
         var node = _world[Chances.Pick(content.Locations)];
-        var path = node.Inspector.PathOf(file.Id);
-        var isWritten = node.Disk.Names.Keys.Any(other =>
-            other.StartsWith($"{path}.", StringComparison.Ordinal) && other.Contains('-')
-        );
+        var path = node.Inspector.Folder.PathOf(file.Id);
+        var isWritten =
+            node.Disk.Names.Keys.Any(other =>
+                other.StartsWith($"{path}.", StringComparison.Ordinal) && other.Contains('-')
+            ) || node.Inspector.Survey().Any(folder => folder.Complete.Any(record => record.File == file.Id));
         file.IsVouchedFor &= _model.HasSurplus(name);
         if (
             file.Damaged is not null
@@ -228,15 +234,16 @@ internal sealed class FileNemesis
             || isWritten
         )
             return;
-        var victim = path + Chances.Pick(["", "", "", ".rec", ".pages"]);
-        if (Chances.Of(0.2) && node.Disk.Names.ContainsKey(victim))
+        var item = node.Inspector.Locate(file.Id);
+        var victim = item?.Path ?? path + Chances.Pick(["", "", "", ".rec", ".pages"]);
+        if (item is null && Chances.Of(0.2) && node.Disk.Names.ContainsKey(victim))
             node.Disk.Remove(victim);
-        else if (!node.Disk.Flip(victim))
+        else if (!node.Disk.Flip(victim, item?.Place))
             return;
         node.Disk.SyncFolder(SimDisk.Replicas);
         file.Damaged = node.Id;
         if (content.Layout.IsCoded && content.Locations.Length < content.Layout.Stripes)
             NoteTrouble(); // which stripe it was may be known only when the missing one is made
-        _world.Note($"{victim} is damaged on {node.Id}");
+        _world.Note($"{(item is null ? victim : $"the item of {file.Id}")} is damaged on {node.Id}");
     }
 }

@@ -34,6 +34,7 @@ internal sealed class OpenFilesFilm
         World = new SimServers(Chances, SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1), hasServices: seed % 2 == 0)
         {
             Tamper = tamper,
+            ItemBytes = seed % 3 == 0 ? 0 : Capability.SmallBytes,
         };
         Model = new FileModel(World, Folders.ToDictionary(MakeFolder));
         _nemesis = new FileNemesis(World, Model);
@@ -193,11 +194,12 @@ internal sealed class OpenFilesFilm
             Opening.Handle,
             Opening.HandleAllOrNothing,
         ]);
+        var options = Chances.Of(0.5) ? NoOptions.SetItem("eos.bookingsize", "100") : NoOptions; // it seems small
         IRequest Open(Head h) =>
             (isRead, isWhole) switch
             {
                 (true, _) => new OpenRead(h, path),
-                (_, true) => new OpenWrite(h, path, null, true, null) { Opening = opening },
+                (_, true) => new OpenWrite(h, path, null, true, null) { Opening = opening, Options = options },
                 _ => new OpenUpdate(h, path) { Opening = opening },
             };
         if (_clients.Count >= 5 || World.Ask(Open) is not Redirect redirect)

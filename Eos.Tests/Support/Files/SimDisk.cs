@@ -79,11 +79,12 @@ internal sealed class SimDisk(Chances chances, IClock clock)
     }
 
     /// <summary>Changes any byte of a file. False: it has none.</summary>
-    public bool Flip(string path)
+    /// <param name="item">The part of it; null: all.</param>
+    public bool Flip(string path, Eos.Fst.ItemPlace? item = null)
     {
         if (_names.GetValueOrDefault(path) is not { Length: > 0 } inode)
             return false;
-        inode.Flip(chances.Below((int)inode.Length));
+        inode.Flip((item?.Offset ?? 0) + chances.Below(item?.Length ?? (int)inode.Length));
         Changes++;
         return true;
     }

@@ -13,6 +13,8 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(10);
 
+    private static readonly PackLimits SmallPacks = new(64 << 10);
+
     private readonly SimServers _world;
     private readonly SimNode _node;
     private readonly SimVolume _volume;
@@ -33,7 +35,7 @@ internal sealed class SimFilesystem : IFilesystemGate
         _incarnation = (ulong)world.Eos.Now.Nanoseconds;
         _state = FilesystemState.Empty with { Memory = node.Memory };
         _lane = new SimLane(world.Loop);
-        Disk = new FolderDisk(SimDisk.Root) { Volume = volume };
+        Disk = new PackedDisk(new FolderDisk(SimDisk.Root) { Volume = volume }, () => world.ItemBytes, SmallPacks);
         _restorer = new SimRestorer(world, this);
     }
 
@@ -96,6 +98,19 @@ internal sealed class SimFilesystem : IFilesystemGate
                 _restorer.Take(order, answer);
             else if (DiskJob.For(effect, Disk, Facts, () => FstProtocol.FsSystem.None) is var job)
                 _lane.Run(job.Run, job.Failed, answer);
+        }
+    }
+
+    public void Tend()
+    {
+        try
+        {
+            if (_state.Booted)
+                Disk.Tend();
+        }
+        catch (DiskFault fault)
+        {
+            _world.Note($"fs {Id}: its packs are not in order: {fault.Why}");
         }
     }
 

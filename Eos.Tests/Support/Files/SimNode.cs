@@ -11,12 +11,12 @@ internal sealed class SimNode
     public const int GroupSize = 5;
 
     private readonly SimServers _world;
+    private (long Changes, PackedDisk Disk)? _inspected;
 
     public SimNode(SimServers world, uint number)
     {
         _world = world;
         Disk = new SimDisk(world.Chances, world.Eos);
-        Inspector = new FolderDisk(SimDisk.Root) { Volume = new SimVolume(Disk, dies: null) };
         var group = $"default.{(number - 1) / GroupSize}";
         var geotag = number % 2 == 0 ? "east" : "west";
         Identity = new(new FsId(number), "uuid", $"node{number}", 8001, SimDisk.Root, "default", group, geotag);
@@ -30,7 +30,15 @@ internal sealed class SimNode
     public SimDisk Disk { get; }
 
     /// <summary>Reads the disk without faults, also while no process runs.</summary>
-    public FolderDisk Inspector { get; }
+    public PackedDisk Inspector
+    {
+        get
+        {
+            if (_inspected?.Changes != Disk.Changes)
+                _inspected = (Disk.Changes, DiskInspector.Of(SimDisk.Root, new SimVolume(Disk, dies: null)));
+            return _inspected.Value.Disk;
+        }
+    }
 
     /// <summary>The node's own journal.</summary>
     public FilesystemMemory Memory { get; set; } = FilesystemMemory.Empty;
@@ -111,6 +119,7 @@ internal sealed class SimProcess
         Every(SimFilesystem.Settings.ReportInterval, Report);
         Every(SimFilesystem.Settings.RetryInterval, () => Gate.Handle(new FilesystemProtocol.RetryTick()));
         _world.Loop.After(TimeSpan.Zero, SweepDrafts);
+        Every(TimeSpan.FromSeconds(1), Gate.Tend);
         if (!_world.HasServices)
             return;
 

@@ -48,6 +48,9 @@ internal sealed class SimServers
 
     public bool HasServices { get; }
 
+    /// <summary>Replicas and stripes up to this size are items of packs.</summary>
+    public int ItemBytes { get; init; }
+
     /// <summary>Changes what jobs order and directories are told, to take a guard away.</summary>
     public Func<object, object> Tamper { get; init; } = message => message;
 

@@ -34,6 +34,8 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         return new OpenFile(this, Disk, inode, path);
     }
 
+    public IRowFile OpenRows(string path, bool creates) => new SimRowFile(this, path, creates);
+
     public bool Exists(string path)
     {
         MayFail();

@@ -97,9 +97,9 @@ public sealed class ServiceInstance : IAsyncLifetime
     /// <summary>A space, and a directory whose files go there.</summary>
     /// <param name="layout">As `attr set default=` has it, or `plain`.</param>
     /// <param name="nodes">The node of each filesystem of its first group, from 0.</param>
-    internal async Task<TestSpace> NewSpaceAsync(string layout, params int[] nodes)
+    internal async Task<TestSpace> NewSpaceAsync(string layout, bool hasPacks, int[] nodes)
     {
-        var space = new TestSpace(this, $"s{++_spaces}");
+        var space = new TestSpace(this, $"s{++_spaces}", hasPacks);
         await space.AddAsync(0, nodes);
         await MustAsync($"mkdir {space.Directory}");
         await MustAsync(
@@ -162,13 +162,14 @@ public sealed class ServiceInstance : IAsyncLifetime
         }
     }
 
-    internal FolderDisk DiskOf(FsId fs) => (FolderDisk)_filesystems[fs].Filesystem.Gate.Disk;
+    internal PackedDisk DiskOf(FsId fs) => (PackedDisk)_filesystems[fs].Filesystem.Gate.Disk;
 
     internal SmallVolume VolumeOf(FsId fs) => _filesystems[fs].Volume;
 
     internal int NodeOf(FsId fs) => _filesystems[fs].Node;
 
-    internal async Task<FsId> AddFilesystemAsync(string space, int group, int node, string geotag)
+    /// <param name="hasPacks">Else small files are ordinary ones, as before the upgrade.</param>
+    internal async Task<FsId> AddFilesystemAsync(string space, int group, int node, string geotag, bool hasPacks)
     {
         while (_servers.Count <= node)
         {
@@ -208,7 +209,7 @@ public sealed class ServiceInstance : IAsyncLifetime
         );
         var filesystem = EosNode.StartFilesystem(
             System,
-            _eos,
+            hasPacks ? _eos : _eos.WithoutPacks(),
             identity,
             FstProtocol.ConfigStatus.ReadWrite,
             new FolderDisk(mount) { Volume = volume }

@@ -1,14 +1,11 @@
 using Eos.Fst;
-using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
 /// <summary>A folder that says it is a small disk of its own, and whose new files a test can hold up.</summary>
-internal sealed class SmallVolume : IVolume
+internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 {
     public const ulong Capacity = 10_000_000;
-
-    private static readonly IVolume Real = LocalVolume.Instance;
 
     private int _waiting;
 
@@ -21,9 +18,7 @@ internal sealed class SmallVolume : IVolume
     /// <summary>The disk can't be measured, so its filesystem has an error.</summary>
     public bool IsBroken { get; set; }
 
-    public Guid Boot => Real.Boot;
-
-    public DiskSpace Measure(string root)
+    public override DiskSpace Measure(string root)
     {
         if (IsBroken)
             throw new IOException("the disk is broken");
@@ -33,7 +28,13 @@ internal sealed class SmallVolume : IVolume
         return new DiskSpace(Capacity, Capacity - (ulong)used, 1000, 1000, TimeSpan.Zero);
     }
 
-    public IVolumeFile Open(string path, FileMode mode, FileAccess access, bool isExclusive, FileOptions options)
+    public override IVolumeFile Open(
+        string path,
+        FileMode mode,
+        FileAccess access,
+        bool isExclusive,
+        FileOptions options
+    )
     {
         if (access != FileAccess.Read)
         {
@@ -42,32 +43,8 @@ internal sealed class SmallVolume : IVolume
             Interlocked.Decrement(ref _waiting);
         }
 
-        return Real.Open(path, mode, access, isExclusive, options);
+        return base.Open(path, mode, access, isExclusive, options);
     }
-
-    public bool Exists(string path) => Real.Exists(path);
-
-    public IEnumerable<(string Name, bool IsFolder)> List(string folder) => Real.List(folder);
-
-    public byte[]? ReadFile(string path) => Real.ReadFile(path);
-
-    public void WriteFile(string path, ReadOnlySpan<byte> bytes) => Real.WriteFile(path, bytes);
-
-    public void Move(string from, string to) => Real.Move(from, to);
-
-    public void Remove(string path) => Real.Remove(path);
-
-    public void CreateFolder(string path) => Real.CreateFolder(path);
-
-    public void SyncFolder(string path) => Real.SyncFolder(path);
-
-    public void Forget(string path) => Real.Forget(path);
-
-    public Instant ChangedAt(string path) => Real.ChangedAt(path);
-
-    public void Touch(string path) => Real.Touch(path);
-
-    public (ulong Free, ulong Device) FindRoom(string root) => Real.FindRoom(root);
 
     private static long LengthOf(FileInfo file)
     {

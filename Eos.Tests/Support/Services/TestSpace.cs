@@ -1,11 +1,12 @@
 using Eos.Api;
+using Eos.Fst;
 using Eos.Gateway;
 using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
 /// <summary>The filesystems and files of one test in a <see cref="ServiceInstance"/>.</summary>
-internal sealed class TestSpace(ServiceInstance eos, string name)
+internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
 {
     private readonly Dictionary<string, byte[]> _files = [];
 
@@ -20,7 +21,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name)
     {
         var added = new List<FsId>();
         foreach (var node in nodes)
-            added.Add(await eos.AddFilesystemAsync(name, group, node, geotag));
+            added.Add(await eos.AddFilesystemAsync(name, group, node, geotag, hasPacks));
         Filesystems.AddRange(added);
         await Eventually.Is(
             () => eos.Client.FilesystemsAsync(),
@@ -36,10 +37,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name)
         _files[file] = HttpFiles.Bytes(_files.Count + 1, size);
         await eos.Client.PutAsync(PathOf(file), new MemoryStream(_files[file]));
         var record = await RecordAsync(file);
-        await Eventually.True(
-            () => record.Content.Locations.All(fs => File.Exists(OnDisk(fs, record) + ".rec")),
-            "all copies are kept"
-        );
+        await Eventually.True(() => record.Content.Locations.All(fs => IsKept(fs, record)), "all copies are kept");
         return record;
     }
 
@@ -53,7 +51,9 @@ internal sealed class TestSpace(ServiceInstance eos, string name)
 
     public string PathOf(string file) => $"{Directory}/{file}";
 
-    public string OnDisk(FsId fs, FileRecord file) => eos.DiskOf(fs).PathOf(file.Id);
+    public string OnDisk(FsId fs, FileRecord file) => eos.DiskOf(fs).Folder.PathOf(file.Id);
+
+    public bool IsKept(FsId fs, FileRecord file) => ((IDisk)eos.DiskOf(fs)).FindRecord(file.Id) is not null;
 
     public async Task<FileRecord> RecordAsync(string file) =>
         Assert.IsType<GatewayProtocol.FileInformation>(await eos.Client.InfoAsync(PathOf(file))).File;
@@ -94,14 +94,16 @@ internal sealed class TestSpace(ServiceInstance eos, string name)
             else
                 await Eventually.True(
                     () =>
-                        record.Content.Locations.All(fs => bytes.SequenceEqual(File.ReadAllBytes(OnDisk(fs, record)))),
+                        record.Content.Locations.All(fs =>
+                            bytes.SequenceEqual(DiskInspector.BytesOf(eos.DiskOf(fs).Root, record.Id) ?? [])
+                        ),
                     $"all replicas of {file} are right"
                 );
         }
 
         bool IsWhole(FileRecord file) =>
             file.Content.Locations.Length == file.Content.Layout.Stripes
-            && file.Content.Locations.All(fs => !without.Contains(fs) && File.Exists(OnDisk(fs, file)));
+            && file.Content.Locations.All(fs => !without.Contains(fs) && IsKept(fs, file));
     }
 
     public async Task ReadsRightAsync()

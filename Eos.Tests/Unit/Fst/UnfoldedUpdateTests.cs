@@ -26,7 +26,7 @@ public sealed class UnfoldedUpdateTests
         Assert.Null(await file.SyncAsync(default));
 
         var victim = _servers[open.Locations[1]];
-        _servers.Committed += (_, _) => victim.Disk.Remove(victim.Inspector.PathOf(open.File));
+        _servers.Committed += (_, _) => victim.Disk.Remove(victim.Inspector.Folder.PathOf(open.File));
         Assert.Null(await file.WriteAsync(0, new byte[] { 7 }, default));
         Assert.Null(await file.CloseAsync(default));
         var stored = _servers.Find(Path)!;

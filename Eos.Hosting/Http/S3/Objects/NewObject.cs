@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
+using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -8,7 +9,7 @@ namespace Eos.Host.Http;
 
 /// <summary>
 /// Stores bytes under a hidden name, then gives them their key and attributes in one step. So writers of one key do not
-/// disturb each other, and the last to end wins.
+/// disturb each other, and the last to end wins. A small object first tries to take its key at once.
 /// </summary>
 internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
 {
@@ -33,22 +34,22 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
         };
 
     /// <returns>The file as far as an answer needs it.</returns>
-    public Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes) =>
-        StoreAsync(async path =>
+    public async Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes)
+    {
+        var name = At.Key[(At.Key.LastIndexOf('/') + 1)..];
+        var isPlain = PartsFolder is null && Versioning == BucketVersioning.Off && Conditions.IsEmpty;
+        var mayHearNo = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0; // before he sends a byte
+        if (isPlain && !mayHearNo && bytes.Announced <= Capability.SmallBytes && ObjectNames.IsPlain(name))
+            return await StoreSmallAsync(name, bytes, attributes);
+        return await StoreAsync(async path =>
         {
             if (bytes.HasBegun)
                 throw new EosException(Errno.TryAgain, "the key's directory was removed while the bytes came");
-            var options = new PutOptions((ulong?)bytes.Announced)
-            {
-                Beside = Beside,
-                Replay = Replay,
-                StoreHere = (to, source) => Call.Parts.Local()?.Store(Call.Http, to, source),
-            };
-            var stored = await Client.PutAsync(path, bytes, options, cancel: Call.Cancel);
+            var stored = await Client.PutAsync(path, bytes, OptionsFor(bytes.Announced), cancel: Call.Cancel);
             await bytes.FinishAsync(Call.Cancel);
-            var all = attributes.SetItem(ObjectAttributes.ETag, bytes.Md5!);
-            return (stored, bytes.Checksum is { } sum ? all.SetItem(ObjectAttributes.Checksum, sum.Text) : all);
+            return (stored, WithSums(attributes, bytes));
         });
+    }
 
     /// <param name="upload">Stores the bytes under a path, and says which attributes they get.</param>
     public async Task<FileRecord> StoreAsync(
@@ -68,15 +69,7 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
             await PublishAsync(change with { Attributes = attributes, Expects = expected });
             if (Versioning == BucketVersioning.Enabled)
                 attributes = attributes.SetItem(ObjectAttributes.Versioned, "1");
-            return new FileRecord(
-                stored.File,
-                default,
-                default,
-                0,
-                Times.At(Call.Parts.Clock.Now),
-                new Content(stored.Size, stored.Checksum, default, []),
-                attributes
-            );
+            return RecordOf(stored, attributes);
         }
         catch
         {
@@ -91,6 +84,61 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
         Call.SetHeader(ObjectHeaders.VersionHeader, file.IsNullVersion() ? null : file.VersionId());
         ObjectHeaders.WriteExpiry(Call, At.Key, file);
     }
+
+    private static ImmutableSortedDictionary<string, string> WithSums(
+        ImmutableSortedDictionary<string, string> attributes,
+        Payload bytes
+    )
+    {
+        var all = attributes.SetItem(ObjectAttributes.ETag, bytes.Md5!);
+        return bytes.Checksum is { } sum ? all.SetItem(ObjectAttributes.Checksum, sum.Text) : all;
+    }
+
+    /// <summary>All bytes give the attributes, so the first object of a key takes one commit.</summary>
+    private async Task<FileRecord> StoreSmallAsync(
+        string name,
+        Payload payload,
+        ImmutableSortedDictionary<string, string> attributes
+    )
+    {
+        var bytes = new byte[payload.Announced!.Value];
+        await payload.ReadExactlyAsync(bytes, Call.Cancel);
+        await payload.FinishAsync(Call.Cancel);
+        attributes = ObjectLock.WithDefault(Call, WithSums(attributes, payload));
+        var options = OptionsFor(bytes.Length);
+        try
+        {
+            var first = options with { Overwrite = false, OfNewKey = attributes };
+            return RecordOf(await UploadAsync(name, path => PutAsync(path, first)), attributes);
+        }
+        catch (EosException taken)
+            when (taken.Why is Errno.Exists or Errno.IsADirectory or Errno.Busy or Errno.NotSupported)
+        {
+            return await StoreAsync(async path => (await PutAsync(path, options), attributes));
+        }
+
+        Task<Stored> PutAsync(string path, PutOptions how) =>
+            Client.PutAsync(path, new MemoryStream(bytes), how, cancel: Call.Cancel);
+    }
+
+    private PutOptions OptionsFor(long? size) =>
+        new((ulong?)size)
+        {
+            Beside = Beside,
+            Replay = Replay,
+            StoreHere = (to, source) => Call.Parts.Local()?.Store(Call.Http, to, source),
+        };
+
+    private FileRecord RecordOf(Stored stored, ImmutableSortedDictionary<string, string> attributes) =>
+        new(
+            stored.File,
+            default,
+            default,
+            0,
+            Times.At(Call.Parts.Clock.Now),
+            new Content(stored.Size, stored.Checksum, default, []),
+            attributes
+        );
 
     /// <returns>What the key must still have when it is changed; null: anything.</returns>
     private async Task<OpenId?> JudgeAsync()

@@ -1,0 +1,118 @@
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Transfers;
+
+namespace Eos.Client;
+
+/// <summary>
+/// Sends entries to one filesystem of another node. One batch is under way, and takes all that have come meanwhile.
+/// </summary>
+/// <param name="send">Sends a batch to the place of its first entry. Fails by <see cref="PeerFault"/>.</param>
+internal sealed class BatchSender(
+    Func<ChainGrant, ImmutableArray<ReplicaBatch.Entry>, Task<ImmutableArray<ReplicaBatch.Outcome>>> send
+)
+{
+    /// <summary>So long a "keep" waits for bytes that it can travel with. Nobody waits for it.</summary>
+    private static readonly TimeSpan Company = TimeSpan.FromMilliseconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly Queue<Waiting> _waiting = [];
+    private bool _isSending;
+    private bool _isPlanned;
+
+    public async Task<PeerReplica> SendAsync(ChainGrant to, ReplicaBatch.Entry entry, CancellationToken cancel)
+    {
+        var waiting = new Waiting(to, entry, cancel);
+        bool sends,
+            plans;
+        lock (_lock)
+        {
+            _waiting.Enqueue(waiting);
+            sends = !_isSending && waiting.IsUrgent;
+            plans = !_isPlanned && !waiting.IsUrgent;
+            _isSending |= sends;
+            _isPlanned |= plans;
+        }
+        if (sends)
+            _ = DrainAsync();
+        if (plans)
+            _ = DrainLaterAsync();
+
+        var outcome = await waiting.Done.Task.WaitAsync(cancel);
+        return outcome.Why == Errno.None ? outcome.Stored : throw new PeerFault(to.Place.Fs, outcome.Why, outcome.Text);
+    }
+
+    private async Task DrainLaterAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(Company);
+            lock (_lock)
+            {
+                if (_isSending && _waiting.Count > 0)
+                    continue;
+                _isPlanned = false;
+                if (_waiting.Count == 0)
+                    return;
+                _isSending = true;
+            }
+            await DrainAsync();
+            return;
+        }
+    }
+
+    private async Task DrainAsync()
+    {
+        for (var batch = Take(isFirst: true); batch.Count > 0; batch = Take(isFirst: false))
+        {
+            try
+            {
+                var outcomes = await send(batch[0].To, [.. batch.Select(waiting => waiting.Entry)]);
+                foreach (var (waiting, outcome) in batch.Zip(outcomes))
+                    waiting.Done.SetResult(outcome with { Text = $"filesystem {waiting.To.Place.Fs}: {outcome.Text}" });
+            }
+            catch (PeerFault fault)
+            {
+                // who has waited behind a silent server would wait as long again
+                lock (_lock)
+                    while (fault.Why == Errno.TimedOut && _waiting.TryDequeue(out var next))
+                        batch.Add(next);
+                var failed = ReplicaBatch.Outcome.Of(new TransferRefusal(fault.Why, fault.Message));
+                batch.ForEach(waiting => waiting.Done.SetResult(failed));
+            }
+        }
+    }
+
+    /// <summary>None: the sending has ended.</summary>
+    private List<Waiting> Take(bool isFirst)
+    {
+        lock (_lock)
+        {
+            var batch = new List<Waiting>();
+            var isDue = isFirst || _waiting.Any(waiting => waiting.IsUrgent);
+            for (var bytes = 0; isDue && bytes < ReplicaBatch.FullBytes && _waiting.TryDequeue(out var next); )
+            {
+                if (next.Cancel.IsCancellationRequested)
+                    continue;
+                batch.Add(next);
+                bytes += next.Entry.Capability.Length + next.Entry.Bytes.Length;
+            }
+            _isSending = batch.Count > 0;
+            if (!_isSending && _waiting.Count > 0 && !_isPlanned)
+            {
+                _isPlanned = true;
+                _ = DrainLaterAsync();
+            }
+            return batch;
+        }
+    }
+
+    private sealed record Waiting(ChainGrant To, ReplicaBatch.Entry Entry, CancellationToken Cancel)
+    {
+        public TaskCompletionSource<ReplicaBatch.Outcome> Done { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool IsUrgent => Entry.Settlement != Settlement.Keep;
+    }
+}

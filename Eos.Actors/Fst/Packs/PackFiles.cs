@@ -1,0 +1,225 @@
+using System.Buffers.Binary;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>The folder of a disk's packs: which there are, and their bytes. Safe for concurrent use.</summary>
+internal sealed class PackFiles(FolderDisk disk)
+{
+    public const string FolderName = ".eospacks";
+
+    public const int Page = 4096;
+
+    private const int MostOpen = 8;
+    private const int MostBadPages = 16;
+    private const int Tries = 8;
+    private const int Window = 1 << 20;
+
+    private readonly Lock _lock = new();
+    private readonly SortedList<uint, ulong> _tags = [];
+    private readonly OrderedDictionary<uint, IVolumeFile> _open = [];
+
+    public string Folder { get; } = Path.Combine(disk.Root, FolderName);
+
+    /// <summary>In the order in which they were written.</summary>
+    public List<PackName> All
+    {
+        get
+        {
+            lock (_lock)
+                return [.. _tags.Select(pack => new PackName(pack.Key, pack.Value))];
+        }
+    }
+
+    public PackName? Last
+    {
+        get
+        {
+            lock (_lock)
+                return _tags.Count == 0 ? null : Find(_tags.GetKeyAtIndex(_tags.Count - 1));
+        }
+    }
+
+    private IVolume Volume => disk.Volume;
+
+    public string PathOf(PackName pack) => Path.Combine(Folder, pack.ToString());
+
+    public PackName? Find(uint number)
+    {
+        lock (_lock)
+            return _tags.TryGetValue(number, out var tag) ? new PackName(number, tag) : null;
+    }
+
+    /// <summary>Reads the names anew.</summary>
+    public void Load()
+    {
+        var names = Volume.Exists(Folder) ? Volume.List(Folder).Select(entry => PackName.Parse(entry.Name)) : [];
+        var packs = names.OfType<PackName>().OrderBy(pack => pack.Number).ToList();
+        lock (_lock)
+        {
+            Close();
+            _tags.Clear();
+            foreach (var pack in packs)
+                _tags[pack.Number] = pack.Tag;
+        }
+    }
+
+    /// <summary>An empty pack, whose name is on stable storage.</summary>
+    public (PackName Name, IVolumeFile File) Create(uint number)
+    {
+        disk.CheckLabel();
+        Volume.CreateFolder(Folder);
+        var random = OpSource.Fresh().Next().Client.ToByteArray();
+        var pack = new PackName(number, BitConverter.ToUInt64(random) ^ BitConverter.ToUInt64(random, 8));
+        var file = Volume.Open(PathOf(pack), FileMode.CreateNew, FileAccess.Write);
+        lock (_lock)
+            _tags[number] = pack.Tag;
+        try
+        {
+            Volume.SyncFolder(Folder);
+            return (pack, file);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>It is gone for good when this returns.</summary>
+    public void Remove(PackName pack)
+    {
+        Volume.Remove(PathOf(pack));
+        Volume.SyncFolder(Folder);
+        disk.CheckLabel();
+        lock (_lock)
+        {
+            _tags.Remove(pack.Number);
+            if (_open.Remove(pack.Number, out var file))
+                file.Dispose();
+        }
+    }
+
+    /// <summary>How many bytes there are from the offset on; none if the pack is gone.</summary>
+    public int Read(uint pack, Span<byte> into, long offset)
+    {
+        while (true)
+        {
+            try
+            {
+                return Open(pack) is { } file ? Fill(file, into, offset) : 0;
+            }
+            catch (ObjectDisposedException)
+            {
+                // another reader has closed it to open his own
+            }
+        }
+    }
+
+    /// <summary>All frames with an intact head from the offset on. The bytes of each last until the next.</summary>
+    public IEnumerable<(PackFrame Frame, ItemPlace Place)> Scan(PackName pack, long offset)
+    {
+        if (!Volume.Exists(PathOf(pack)))
+        {
+            disk.CheckLabel(Errno.TryAgain);
+            yield break; // its removal has failed halfway
+        }
+        using var file = Volume.Open(PathOf(pack), FileMode.Open, FileAccess.Read);
+        var tag = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(tag, pack.Tag);
+        var length = file.Length;
+        var window = new byte[Math.Clamp(length - offset, 0, Window + PackFrame.MostLength)];
+        while (offset < length)
+        {
+            var bytes = window.AsMemory(0, FillAround(file, window, offset));
+            var at = 0;
+            while (bytes.Span[at..].IndexOf(tag) is >= 0 and var skipped && at + skipped < Window)
+            {
+                at += skipped;
+                var frame = PackFrame.Read(bytes[at..], offset + at);
+                if (frame is not null)
+                    yield return (frame, frame.PlaceAt(pack.Number, offset + at));
+                at += frame?.Length ?? 1;
+            }
+            offset += Math.Max(at, Window);
+        }
+    }
+
+    public long LengthOf(PackName pack)
+    {
+        using var file = Volume.Open(PathOf(pack), FileMode.Open, FileAccess.Read);
+        return file.Length;
+    }
+
+    /// <summary>Closes what readers have left open.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            foreach (var file in _open.Values)
+                file.Dispose();
+            _open.Clear();
+        }
+    }
+
+    private static int Fill(IVolumeFile file, Span<byte> into, long offset)
+    {
+        var done = 0;
+        while (done < into.Length && file.Read(into[done..], offset + done) is > 0 and var read)
+            done += read;
+        return done;
+    }
+
+    /// <summary>A few unreadable pages count as zeros, and so as damage. More are a failure of the disk.</summary>
+    private static int FillAround(IVolumeFile file, Span<byte> into, long offset)
+    {
+        if (TryFill(file, into, offset, tries: 1) is { } read)
+            return read;
+        var length = (int)Math.Min(into.Length, file.Length - offset);
+        for (int at = 0, bad = 0; at < length; )
+        {
+            var page = into.Slice(at, Math.Min(length - at, Page - (int)((offset + at) % Page)));
+            if (TryFill(file, page, offset + at, Tries) is null)
+            {
+                page.Clear();
+                if (++bad > MostBadPages)
+                    return Fill(file, into, offset);
+            }
+            at += page.Length;
+        }
+        return length;
+    }
+
+    private static int? TryFill(IVolumeFile file, Span<byte> into, long offset, int tries)
+    {
+        for (; tries > 0; tries--)
+        {
+            try
+            {
+                return Fill(file, into, offset);
+            }
+            catch (IOException failure) when (DiskFault.From(failure).Why == Errno.InputOutput)
+            {
+                // it may pass
+            }
+        }
+        return null;
+    }
+
+    private IVolumeFile? Open(uint number)
+    {
+        lock (_lock)
+        {
+            if (_open.TryGetValue(number, out var file))
+                return file;
+            if (Find(number) is not { } pack || !Volume.Exists(PathOf(pack)))
+                return null;
+            if (_open.Count == MostOpen)
+            {
+                _open.GetAt(0).Value.Dispose();
+                _open.RemoveAt(0);
+            }
+            return _open[number] = Volume.Open(PathOf(pack), FileMode.Open, FileAccess.Read);
+        }
+    }
+}

@@ -1,0 +1,372 @@
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// The frames of a disk with their index. All frames that wait share one write and one sync. Safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// An item counts when it is stored. A mark counts at once, and is written with the next batch. Nothing is open before
+/// the first use and after <see cref="Rest"/>, so that an idle disk can be unmounted.
+/// </remarks>
+internal sealed class PackLog
+{
+    private readonly FolderDisk _disk;
+    private readonly PackLimits _limits;
+    private readonly PackWriter _writer;
+    private readonly PackRecovery _recovery;
+    private readonly PackBallast _ballast;
+
+    /// <summary>Held while a batch is written. It is taken before <see cref="_state"/>.</summary>
+    private readonly Lock _writing = new();
+
+    private readonly Lock _state = new();
+    private readonly List<PackFrame> _marks = [];
+    private readonly Queue<Waiting> _items = [];
+
+    /// <summary>Files with a mark to drop that is not stored.</summary>
+    private readonly HashSet<FileId> _dropping = [];
+    private PackIndex? _index;
+    private volatile string? _indexDamage;
+    private bool _isDraining;
+    private bool _isOver;
+
+    public PackLog(FolderDisk disk, PackLimits limits)
+    {
+        _disk = disk;
+        _limits = limits;
+        Files = new PackFiles(disk);
+        _ballast = new PackBallast(disk, Path.Combine(Files.Folder, "ballast"), limits.BatchBytes);
+        _recovery = new PackRecovery(disk, Files);
+        _writer = new PackWriter(disk, Files, limits, () => Use(index => index.Position.Pack));
+    }
+
+    public PackFiles Files { get; }
+
+    /// <inheritdoc cref="PackWriter.HasRoom"/>
+    public bool HasRoom => _writer.HasRoom;
+
+    /// <summary>Nothing is open, and nothing is due.</summary>
+    public bool IsAtRest => Volatile.Read(ref _index) is null;
+
+    /// <summary>Bytes of packs that no file has, as of the last batch.</summary>
+    public long DeadBytes { get; private set; }
+
+    /// <summary>Grows whenever the index is used.</summary>
+    public long Uses { get; private set; }
+
+    /// <summary>Gives the index to one caller at a time. Only he may call <see cref="Keep"/> and the like.</summary>
+    public T Use<T>(Func<PackIndex, T> use)
+    {
+        lock (_state)
+        {
+            if (_isOver)
+                throw new DiskFault(Errno.NoDevice, $"the filesystem on {_disk.Root} has stopped");
+            CheckIndex();
+            Uses++;
+            try
+            {
+                return use(_index ?? Load(isAnew: false));
+            }
+            catch (DiskFault fault) when (fault.IsDamage || (_index is not null && fault.Why == Errno.NoEntry))
+            {
+                _disk.CheckLabel(Errno.TryAgain);
+                _index?.Dispose();
+                _index = null;
+                _indexDamage = fault.Message;
+                throw new DiskFault(Errno.TryAgain, $"the index of packs will be made anew: {fault.Message}", fault);
+            }
+        }
+    }
+
+    /// <summary>EAGAIN until <see cref="Open"/> if the index is damaged.</summary>
+    /// <param name="why">Instead of EAGAIN.</param>
+    public void CheckIndex(Errno why = Errno.TryAgain)
+    {
+        if (_indexDamage is { } damage)
+            throw new DiskFault(why, $"the index of packs will be made anew: {damage}");
+    }
+
+    /// <summary>Reads the index, or makes it anew from all packs. That takes long: it is for a boot.</summary>
+    public void Open()
+    {
+        lock (_writing)
+            lock (_state)
+            {
+                try
+                {
+                    Use(_ => { });
+                }
+                catch (DiskFault) when (_indexDamage is not null && !_isOver)
+                {
+                    Load(isAnew: true);
+                    _indexDamage = null;
+                }
+            }
+    }
+
+    public void Use(Action<PackIndex> use) =>
+        Use(index =>
+        {
+            use(index);
+            return 0;
+        });
+
+    /// <summary>The item at the place is the file's from now on, instead of any other.</summary>
+    public void Keep(PackIndex index, FileId file, ItemPlace place)
+    {
+        var earlier = index.Find(file);
+        index.Keep(file, place);
+        Note(PackFrame.ToKeep(file, place, earlier));
+    }
+
+    public void Drop(PackIndex index, FileId file, ItemPlace place)
+    {
+        index.Drop(file, place);
+        Note(PackFrame.ToDrop(file, place));
+    }
+
+    /// <summary>A mark of a pack that is compacted is written again.</summary>
+    public void Carry(PackFrame mark) => _marks.Add(mark with { IsCarried = true });
+
+    /// <summary>Ends when the item is on stable storage, and unsettled.</summary>
+    public Task AppendAsync(PackFrame item, OpenId open)
+    {
+        var waiting = new Waiting(item, open);
+        var (leads, isCrowded) = Use(index =>
+        {
+            _items.Enqueue(waiting);
+            var isFirst = !_isDraining;
+            _isDraining = true;
+            return (isFirst, index.HasUnsettled);
+        });
+        if (leads)
+            _ = DrainAsync(isCrowded);
+        return waiting.Done.Task;
+    }
+
+    /// <summary>The same on the caller's thread.</summary>
+    /// <param name="open">Null: they are copies.</param>
+    public ItemPlace[] Append(IEnumerable<PackFrame> items, OpenId? open)
+    {
+        var all = items.Select(item => new Waiting(item, open)).ToList();
+        Use(_ => all.ForEach(_items.Enqueue));
+        while (all.Exists(item => !item.Done.Task.IsCompleted))
+            WriteBatch();
+        return
+        [
+            .. all.Select(item => item.Done.Task.Exception is { } failed ? throw failed.InnerException! : item.Place),
+        ];
+    }
+
+    /// <summary>All marks so far are on stable storage when it returns.</summary>
+    public void Sync()
+    {
+        lock (_writing)
+            if (Use(_ => _marks.Count > 0) && WriteBatch() is { } failure)
+                throw failure;
+    }
+
+    /// <summary>The same, if an item of one of these files was dropped since.</summary>
+    public void SyncDrops(IEnumerable<FileId> files)
+    {
+        if (Use(_ => _dropping.Count > 0 && files.Any(_dropping.Contains)))
+            Sync();
+    }
+
+    /// <summary>A start reads no frame that is written by now.</summary>
+    public void StoreIndex()
+    {
+        lock (_writing)
+            Use(index =>
+            {
+                Sync();
+                if (index.Changes == 0)
+                    return;
+                _disk.CheckLabel();
+                _ballast.Spend(index.Store);
+                DeadBytes = index.DeadBytes;
+            });
+    }
+
+    /// <inheritdoc cref="PackBallast.Hold"/>
+    public void HoldBallast()
+    {
+        lock (_writing)
+            if (Files.Last is not null)
+                _ballast.Hold();
+    }
+
+    /// <summary>Whether a pack takes nothing more. The newest one is ended if that is asked for.</summary>
+    public bool IsClosed(uint pack, bool ends)
+    {
+        lock (_writing)
+        {
+            if (_writer.Current == pack && ends)
+                _writer.End();
+            return _writer.Current != pack;
+        }
+    }
+
+    /// <summary>Stores the index, and closes all files unless an item waits.</summary>
+    public void Rest()
+    {
+        lock (_writing)
+            lock (_state)
+            {
+                if (_index is null || _items.Count > 0)
+                    return;
+                StoreIndex();
+                Close();
+            }
+    }
+
+    /// <summary>Forgets all that is not stored: the disk is away, or is another one.</summary>
+    /// <param name="isForGood">Every later use fails.</param>
+    public void Reset(bool isForGood)
+    {
+        lock (_writing)
+            lock (_state)
+            {
+                _isOver |= isForGood;
+                _writer.End();
+                Close();
+                _marks.Clear();
+                _dropping.Clear();
+                while (_items.TryDequeue(out var item))
+                    item.Done.SetException(
+                        new DiskFault(Errno.NoDevice, $"the filesystem on {_disk.Root} has stopped")
+                    );
+            }
+    }
+
+    private void Close()
+    {
+        _writer.Close();
+        Files.Close();
+        _index?.Dispose();
+        _index = null;
+    }
+
+    /// <summary>Marks that wait outlast an index that is made anew.</summary>
+    private PackIndex Load(bool isAnew)
+    {
+        var index = _recovery.Load(isAnew, _marks);
+        DeadBytes = index.DeadBytes;
+        return _index = index;
+    }
+
+    private void Note(PackFrame mark)
+    {
+        _marks.Add(mark);
+        if (mark.Dropped is not null)
+            _dropping.Add(mark.File);
+    }
+
+    /// <summary>
+    /// A lone upload is written by its own thread. Among others the batch queues up behind the work that is ready,
+    /// and so takes the items that come of it. It never waits for more.
+    /// </summary>
+    private async Task DrainAsync(bool isCrowded)
+    {
+        for (; ; isCrowded = true)
+        {
+            if (isCrowded)
+                await Task.Yield();
+            WriteBatch();
+            lock (_state)
+                if (!(_isDraining = _items.Count > 0))
+                    return;
+        }
+    }
+
+    /// <summary>Writes all marks and the first items. Returns why the marks still wait; items are told.</summary>
+    private DiskFault? WriteBatch()
+    {
+        lock (_writing)
+        {
+            var (marks, items) = TakeBatch();
+            if (items.Count == 0)
+                return marks.Count == 0 ? null : TryWrite(marks, items);
+            if (TryWrite(marks, items) is not { } failure)
+            {
+                items.ForEach(item => item.Done.SetResult());
+                return null;
+            }
+            items.ForEach(item => item.Done.SetException(new DiskFault(failure.Why, failure.Message, failure)));
+            return failure.Why == Errno.NoSpace && marks.Count > 0 ? TryWrite(marks, []) : failure;
+        }
+    }
+
+    private (List<PackFrame> Marks, List<Waiting> Items) TakeBatch()
+    {
+        lock (_state)
+        {
+            var items = new List<Waiting>();
+            for (var length = 0L; length < _limits.BatchBytes && _items.TryPeek(out var next); length += next.Length)
+            {
+                // copies may use the headroom, uploads may not
+                if (items.Count > 0 && next.Frame.Kind != items[0].Frame.Kind)
+                    break;
+                items.Add(_items.Dequeue());
+            }
+            return ([.. _marks], items);
+        }
+    }
+
+    /// <param name="marks">The first of those that wait.</param>
+    private DiskFault? TryWrite(List<PackFrame> marks, List<Waiting> items)
+    {
+        List<PackFrame> frames = [.. marks, .. items.Select(item => item.Frame)];
+        ItemPlace[] places = [];
+        try
+        {
+            if (items is [{ Frame.Kind: FrameKind.Item }, ..])
+                _writer.MakeRoom(frames);
+            else
+                _ballast.Spend(() => _writer.MakeRoom(frames));
+            places = _writer.Plan(frames)[marks.Count..];
+            var end = _writer.Append(frames);
+            Use(index => Apply(index, marks, items.Zip(places), end));
+            return null;
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            lock (_state)
+                foreach (var (item, place) in items.Zip(places))
+                    Note(PackFrame.ToDrop(item.Frame.File, place)); // it may be on the disk all the same
+            return DiskFault.From(failure);
+        }
+    }
+
+    private void Apply(
+        PackIndex index,
+        List<PackFrame> marks,
+        IEnumerable<(Waiting, ItemPlace)> items,
+        PackPosition end
+    )
+    {
+        foreach (var (item, place) in items)
+        {
+            item.Place = place;
+            if (item.Open is { } open)
+                index.Add(new UnsettledItem(item.Frame.File, open, place));
+        }
+        index.Advance(end, marks.Sum(mark => mark.IsCarried ? mark.Length : 0));
+        DeadBytes = index.DeadBytes;
+        _marks.RemoveRange(0, marks.Count);
+        if (_dropping.Count == 0)
+            return;
+        _dropping.Clear();
+        _dropping.UnionWith(_marks.Where(mark => mark.Dropped is not null).Select(mark => mark.File));
+    }
+
+    private sealed record Waiting(PackFrame Frame, OpenId? Open)
+    {
+        public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ItemPlace Place { get; set; }
+
+        public int Length => Frame.Length;
+    }
+}

@@ -1,0 +1,144 @@
+namespace Eos.Fst;
+
+/// <summary>What a disk does for its packs by itself: stores marks and the index, compacts, and rests.</summary>
+internal sealed class PackUpkeep(PackLog log, PackLimits limits)
+{
+    /// <summary>Turns after which the index is stored, and rows with which it is at once.</summary>
+    private const int IndexTurns = 30,
+        IndexRows = 10_000;
+
+    private const int IdleTurns = 5;
+    private const int RetryTurns = 20;
+
+    /// <summary>Packs whose compaction has failed, and in which turn. Others go first meanwhile.</summary>
+    private readonly Dictionary<uint, long> _tried = [];
+
+    /// <summary>Packs with so many damaged items. They stay until those are repaired or deleted.</summary>
+    private readonly Dictionary<uint, int> _stuck = [];
+    private readonly Lock _running = new();
+    private long _turn;
+    private long _uses;
+    private int _idle;
+    private int _unstored;
+
+    /// <summary>One turn, about each second.</summary>
+    public void Run()
+    {
+        using var alone = _running.EnterScope();
+        if (log.IsAtRest)
+            return;
+        foreach (var (pack, _) in _tried.Where(tried => _turn - tried.Value >= RetryTurns))
+            _tried.Remove(pack);
+        _turn++;
+        _idle = log.Uses == _uses ? _idle + 1 : 0;
+        try
+        {
+            log.Sync();
+            if (++_unstored >= IndexTurns || log.Use(IsFarAhead))
+                StoreIndex();
+            log.HoldBallast();
+            if (FindSparse() is { } pack)
+            {
+                _tried[pack.Number] = _turn;
+                Compact(pack);
+                _tried.Remove(pack.Number);
+            }
+            else if (_idle >= IdleTurns)
+                log.Rest();
+        }
+        finally
+        {
+            _uses = log.Uses;
+        }
+    }
+
+    private static bool IsFarAhead(PackIndex index) =>
+        index.Changes >= IndexRows || index.Position.Pack > index.Stored.Pack + 1;
+
+    private void StoreIndex()
+    {
+        log.StoreIndex();
+        _unstored = 0;
+    }
+
+    /// <summary>The one that frees most for the bytes that are copied, so that a nearly full disk gets on.</summary>
+    private PackName? FindSparse()
+    {
+        var sparse = log.Use(index =>
+            index
+                .Sparse.Except(index.Unsettled.Select(item => item.Place.Pack).Concat(_tried.Keys))
+                .Select(pack => (Pack: pack, Use: index.UseOf(pack)))
+                .Where(found => _stuck.GetValueOrDefault(found.Pack, -1) != found.Use.Items)
+                .OrderBy(found => found.Use.Living)
+                .Take(2)
+                .ToList()
+        );
+        foreach (var (pack, use) in sparse)
+        {
+            // a pack without any file is worth its few pages only once nothing more comes
+            var isWorthIt = use.Dead >= limits.LeastDead || (_idle >= IdleTurns && IsEmptied(use));
+            if (
+                log.IsClosed(pack, ends: isWorthIt)
+                && log.Use(index => index.Unsettled.All(item => item.Place.Pack != pack))
+            )
+                return log.Files.Find(pack);
+        }
+        return null;
+    }
+
+    private static bool IsEmptied(PackUse use) => use is { Living: 0, Length: > 0 };
+
+    /// <summary>A crash leaves the old item, or both and the mark that replaces it.</summary>
+    private void Compact(PackName pack)
+    {
+        var living = new List<(PackFrame Copy, ItemPlace Place)>();
+        var bytes = 0L;
+        foreach (var (frame, place) in log.Files.Scan(pack, 0))
+        {
+            if (frame.IsMark)
+                log.Use(index => CarryIfNeeded(index, frame, pack.Number));
+            else if (log.Use(index => index.Find(frame.File)) == place && PackedItem.From(frame)?.IsIntact == true)
+            {
+                living.Add((frame with { Kind = FrameKind.Copy, Bytes = frame.Bytes.ToArray() }, place));
+                bytes += frame.Length;
+            }
+            if (bytes < limits.BatchBytes)
+                continue;
+            Move(living);
+            bytes = 0;
+        }
+        Move(living);
+        StoreIndex();
+        if (log.Use(index => index.UseOf(pack.Number).Items) is > 0 and var left)
+        {
+            _stuck[pack.Number] = left;
+            return;
+        }
+        log.Files.Remove(pack);
+        log.Use(index => index.Forget(number => number == pack.Number));
+        _stuck.Remove(pack.Number);
+    }
+
+    /// <summary>An index that is made anew needs each mark for as long as its item is in a pack.</summary>
+    private void CarryIfNeeded(PackIndex index, PackFrame mark, uint compacted)
+    {
+        if (mark.Dropped is { } dropped && Stays(dropped))
+            log.Carry(PackFrame.ToDrop(mark.File, dropped));
+        if (mark.Kind == FrameKind.Keep && Stays(mark.Target) && index.Find(mark.File) == mark.Target)
+            log.Carry(PackFrame.ToKeep(mark.File, mark.Target, replaced: null));
+
+        bool Stays(ItemPlace item) => item.Pack != compacted && log.Files.Find(item.Pack) is not null;
+    }
+
+    private void Move(List<(PackFrame Copy, ItemPlace Place)> items)
+    {
+        var places = log.Append(items.Select(item => item.Copy), open: null);
+        foreach (var ((copy, before), place) in items.Zip(places))
+            log.Use(index =>
+            {
+                if (index.Find(copy.File) == before)
+                    log.Keep(index, copy.File, place);
+            });
+        items.Clear();
+    }
+}

@@ -1,0 +1,320 @@
+using System.Collections.Concurrent;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>A folder whose small replicas and stripes are items of packs. All others are its ordinary files.</summary>
+/// <remarks>
+/// A file that has ordinary bytes here gets no item, and an item is made an ordinary file before it is changed. So the
+/// folder's own rules hold for all but whole small files.
+/// </remarks>
+internal sealed class PackedDisk : IDisk, IDisposable
+{
+    private readonly FolderDisk _folder;
+    private readonly Func<int> _itemBytes;
+    private readonly PackLog _log;
+    private readonly PackReader _items;
+    private readonly PackUpkeep _upkeep;
+    private readonly ConcurrentDictionary<(FileId, OpenId), bool> _uploading = new();
+
+    /// <summary>Held while a file's bytes change between item and ordinary file, or go.</summary>
+    private readonly Lock[] _files = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
+    private volatile bool _isAttached;
+
+    /// <param name="itemBytes">The most that a new item may have now; 0: none is written.</param>
+    public PackedDisk(FolderDisk folder, Func<int> itemBytes, PackLimits limits)
+    {
+        _folder = folder;
+        _itemBytes = itemBytes;
+        _log = new PackLog(folder, limits);
+        _items = new PackReader(_log);
+        _upkeep = new PackUpkeep(_log, limits);
+    }
+
+    public FolderDisk Folder => _folder;
+
+    public string Root => _folder.Root;
+
+    public ulong Headroom
+    {
+        get => _folder.Headroom;
+        set => _folder.Headroom = value;
+    }
+
+    IVolume IDisk.Volume => _folder.Volume;
+
+    /// <summary>Is told of the record of each item that is deleted.</summary>
+    public Action<ReplicaRecord>? Deleting { get; init; }
+
+    public void Attach(FsId id, string uuid, bool labelled)
+    {
+        Watched(() => _folder.Attach(id, uuid, labelled));
+        if (!_isAttached || !labelled)
+            _log.Reset(isForGood: false);
+        _isAttached = true;
+        Guarded(_log.Open);
+    }
+
+    /// <remarks>A damaged index is a failure too, so that the filesystem boots again.</remarks>
+    void IDisk.CheckLabel()
+    {
+        Watched(() => _folder.CheckLabel());
+        _log.CheckIndex(Errno.InputOutput);
+    }
+
+    void IDisk.Tend() => Guarded(_upkeep.Run);
+
+    public DiskSpace Space() => _folder.Space() with { Dead = (ulong)Math.Max(0, _log.DeadBytes) };
+
+    public IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
+        FolderDisk.Guarded(() => _items.FindRecord(file))?.Open == open
+            ? throw new DiskFault(Errno.Stale, $"file {file} is stored already")
+            : Begin(file, open, reserve, sum, () => _folder.Begin(file, open, reserve, sum));
+
+    public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
+        Begin(file, open, reserve, sum, () => _folder.BeginAnew(file, open, reserve, sum));
+
+    public IInterruptedUpload? TakeInterrupted(FileId file, OpenId open) => _folder.TakeInterrupted(file, open);
+
+    public void DropInterrupted(Instant since) => _folder.DropInterrupted(since);
+
+    public IUpdate BeginUpdate(ReplicaRecord next, OpenId basis)
+    {
+        Guarded(() => Unpack(next.File));
+        return _folder.BeginUpdate(next, basis);
+    }
+
+    public IUpdate BeginScratch(FileId file, OpenId open) => _folder.BeginScratch(file, open);
+
+    public bool IsUnsettled(FileId file, OpenId open) =>
+        FolderDisk.Guarded(() => _items.FindUnsettled(file, open)) is not null || _folder.IsUnsettled(file, open);
+
+    public void Keep(FileId file, OpenId open)
+    {
+        if (!FolderDisk.Guarded(() => TryKeepItem(file, open)))
+            _folder.Keep(file, open);
+    }
+
+    public void Discard(FileId file, OpenId open) =>
+        Guarded(() =>
+        {
+            lock (LockOf(file))
+            {
+                if (_items.FindUnsettled(file, open) is { } item)
+                    _log.Use(index => _log.Drop(index, file, item.Place));
+                _folder.Discard(file, open);
+                SyncDrops([file]);
+            }
+        });
+
+    public int Delete(IReadOnlyCollection<FileId> files) =>
+        FolderDisk.Guarded(() =>
+        {
+            _folder.CheckLabel();
+            var items = files.Where(DropItems).ToHashSet();
+            // a folder is listed for files that it has not kept, and synced
+            var kept = _folder.Delete([.. files.Where(file => !items.Contains(file) || _folder.Knows(file))]);
+            SyncDrops(files);
+            return Math.Min(files.Count, kept + items.Count);
+        });
+
+    public IStoredBytes Open(FileId file, OpenId open) =>
+        FolderDisk.Guarded(() => _items.Open(file, open)) ?? _folder.Open(file, open);
+
+    public IStoredBytes? OpenNewer(FileId file, uint generation)
+    {
+        var item = FolderDisk.Guarded(() => _items.Open(file));
+        if (item?.Record.Generation > generation)
+            return item;
+        item?.Dispose();
+        return _folder.OpenNewer(file, generation);
+    }
+
+    (IBareBytes Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
+        FolderDisk.Guarded(() =>
+            _items.FindBare(file) is { } bytes && Locate(file) is var (pack, _)
+                ? (new BareItem(bytes), _folder.Volume.ChangedAt(pack))
+                : ((IDisk)_folder).OpenBare(file)
+        );
+
+    ReplicaRecord? IDisk.FindRecord(FileId file) =>
+        FolderDisk.Guarded(() => _items.FindRecord(file)) ?? ((IDisk)_folder).FindRecord(file);
+
+    IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after) =>
+        PackedSurvey.Merge(
+            ((IDisk)_folder).ListRecords(after),
+            _items.ListKept(after).Select(record => record with { Blocks = null })
+        );
+
+    public void Rewrite(ReplicaRecord record)
+    {
+        Guarded(() => Unpack(record.File));
+        _folder.Rewrite(record);
+    }
+
+    public IEnumerable<FoundFolder> Survey() => PackedSurvey.Of(_folder, _items);
+
+    public void SetAside(string path) => _folder.SetAside(path);
+
+    /// <summary>The pack with the file's kept item, and where it lies there; null: it has none.</summary>
+    public (string Path, ItemPlace Place)? Locate(FileId file) =>
+        _log.Use(index => index.Find(file)) is { } place && _log.Files.Find(place.Pack) is { } pack
+            ? (_log.Files.PathOf(pack), place)
+            : null;
+
+    /// <summary>Its filesystem has stopped.</summary>
+    public void Dispose()
+    {
+        try
+        {
+            _log.Rest();
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            // the next start reads the packs, and asks about what is unsettled
+        }
+        _log.Reset(isForGood: true);
+    }
+
+    private static void Guarded(Action work) =>
+        FolderDisk.Guarded(() =>
+        {
+            work();
+            return 0;
+        });
+
+    /// <summary>A disk without its label may come back as another one.</summary>
+    private void Watched(Action look)
+    {
+        try
+        {
+            look();
+        }
+        catch (DiskFault away) when (away.Why is Errno.NoDevice or Errno.NoEntry)
+        {
+            _isAttached = false;
+            _log.Reset(isForGood: false);
+            throw;
+        }
+    }
+
+    private IResumableUpload Begin(
+        FileId file,
+        OpenId open,
+        ulong reserve,
+        ChecksumType sum,
+        Func<IResumableUpload> beginFile
+    ) =>
+        FolderDisk.Guarded(() =>
+        {
+            if (_items.FindUnsettled(file, open) is not null)
+                throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
+            if (_uploading.ContainsKey((file, open)))
+                throw IsBeingWritten(open);
+            var most = _itemBytes();
+            if (most == 0 || reserve > (ulong)most || _folder.Knows(file, open))
+                return beginFile();
+            if (!_log.HasRoom)
+                _folder.Reserve(() => reserve, () => { });
+            return _uploading.TryAdd((file, open), true)
+                ? new PackedUpload(_log, most, sum, beginFile, () => _uploading.TryRemove((file, open), out _))
+                : throw IsBeingWritten(open);
+        });
+
+    private static DiskFault IsBeingWritten(OpenId open) => new(Errno.Busy, $"open {open} is being written already");
+
+    /// <summary>False: the folder has the bytes, if anything has, and no item is in their way.</summary>
+    private bool TryKeepItem(FileId file, OpenId open)
+    {
+        lock (LockOf(file))
+        {
+            var unsettled = _items.FindUnsettled(file, open);
+            if (unsettled is not null && !_folder.Knows(file, open))
+            {
+                _log.Use(index => _log.Keep(index, file, unsettled.Place));
+                SyncDrops([file]); // else a power cut brings back what was broken
+                return true;
+            }
+            if (unsettled is not null && !_folder.IsUnsettled(file, open))
+                using (var item = _items.Open(unsettled))
+                    _folder.Complete(item?.Record ?? throw Damaged(file), item.Bytes);
+            if (!_folder.IsUnsettled(file, open))
+            {
+                SyncDrops([file]);
+                return _items.FindRecord(file)?.Open == open;
+            }
+
+            _log.Use(index =>
+            {
+                foreach (var place in new[] { index.Find(file), unsettled?.Place }.OfType<ItemPlace>())
+                    _log.Drop(index, file, place);
+            });
+            SyncDrops([file]);
+            return false;
+        }
+    }
+
+    /// <summary>Makes an ordinary file of the kept item, if there is one. A crash leaves both.</summary>
+    private void Unpack(FileId file)
+    {
+        lock (LockOf(file))
+        {
+            using var item = _items.Open(file);
+            if (item is not null)
+            {
+                _folder.Complete(item.Record, item.Bytes);
+                _folder.KeepForGood(file, item.Record.Open);
+                _log.Use(index => _log.Drop(index, file, index.Find(file) ?? default));
+            }
+            SyncDrops([file]);
+        }
+    }
+
+    /// <summary>Whether one of them was kept.</summary>
+    private bool DropItems(FileId file)
+    {
+        lock (LockOf(file))
+        {
+            if (Deleting is not null && _items.FindRecord(file) is { } record)
+                Deleting(record);
+            return _log.Use(index =>
+            {
+                var kept = index.Find(file);
+                foreach (var place in index.UnsettledOf(file).Select(item => item.Place))
+                    _log.Drop(index, file, place);
+                if (kept is not null)
+                    _log.Drop(index, file, kept.Value);
+                return kept is not null;
+            });
+        }
+    }
+
+    /// <summary>A disk that is too full even for marks has not failed: they are written later.</summary>
+    private void SyncDrops(IEnumerable<FileId> files)
+    {
+        try
+        {
+            _log.SyncDrops(files);
+        }
+        catch (DiskFault full) when (full.Why == Errno.NoSpace)
+        {
+            throw new DiskFault(Errno.TryAgain, full.Message, full);
+        }
+    }
+
+    private static DiskFault Damaged(FileId file) => new(Errno.NoEntry, $"the record of file {file} is damaged");
+
+    private Lock LockOf(FileId file) => _files[file.Value % (ulong)_files.Length];
+
+    private sealed class BareItem(byte[] bytes) : IBareBytes
+    {
+        public int Read(Span<byte> into, long at)
+        {
+            var count = (int)Math.Clamp(bytes.Length - at, 0, into.Length);
+            bytes.AsSpan((int)Math.Min(at, bytes.Length), count).CopyTo(into);
+            return count;
+        }
+
+        public void Dispose() { }
+    }
+}

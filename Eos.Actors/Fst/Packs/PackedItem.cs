@@ -1,0 +1,52 @@
+using System.Buffers;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>An item in memory. So its reader keeps it, whatever becomes of its pack.</summary>
+/// <param name="rented">Goes back to its pool at the end.</param>
+internal sealed class PackedItem(ReplicaRecord record, ReadOnlyMemory<byte> bytes, byte[]? rented) : IStoredBytes
+{
+    private byte[]? _rented = rented;
+    private bool _isClosed;
+    private bool? _isIntact;
+
+    public ReplicaRecord Record => record;
+
+    public long Length => bytes.Length;
+
+    /// <summary>Whatever they are.</summary>
+    public ReadOnlySpan<byte> Bytes => _isClosed ? throw new ObjectDisposedException(nameof(PackedItem)) : bytes.Span;
+
+    public bool IsIntact =>
+        _isIntact ??= (ulong)Length == record.Size && (Length == 0 || record.Blocks?.Matches(0, Bytes) == true);
+
+    /// <summary>Null: the frame has no record.</summary>
+    public static PackedItem? From(PackFrame frame, byte[]? rented = null) =>
+        !frame.IsMark && ReplicaRecordWire.Read(frame.Head) is { } record
+            ? new PackedItem(record, frame.Bytes, rented)
+            : null;
+
+    public int Read(Span<byte> into, long offset) =>
+        offset >= Length || into.IsEmpty || IsIntact
+            ? ReadUnchecked(into, offset)
+            : throw new DiskFault(
+                Errno.InputOutput,
+                $"bytes 0 to {Length - 1} of file {record.File} are not those that were stored"
+            );
+
+    public int ReadUnchecked(Span<byte> into, long offset)
+    {
+        var rest = Bytes[(int)Math.Min(offset, Length)..];
+        var count = Math.Min(rest.Length, into.Length);
+        rest[..count].CopyTo(into);
+        return count;
+    }
+
+    public void Dispose()
+    {
+        _isClosed = true;
+        if (Interlocked.Exchange(ref _rented, null) is { } buffer)
+            ArrayPool<byte>.Shared.Return(buffer);
+    }
+}

@@ -1,0 +1,56 @@
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>Shows the items of a disk as if they lay in the folders of their files.</summary>
+internal static class PackedSurvey
+{
+    /// <summary>All bytes of one file come in the same folder, so that rivals are seen. Lazy.</summary>
+    public static IEnumerable<FoundFolder> Of(FolderDisk folders, PackReader packs)
+    {
+        var unsettled = FolderDisk.Guarded(packs.ListUnsettled).ToLookup(NumberOf);
+        var numbers = new SortedSet<ulong>([.. folders.ListFolders(), .. unsettled.Select(group => group.Key)]);
+        using var items = packs.ListKept(default).GetEnumerator();
+        for (var hasItem = items.MoveNext(); hasItem || numbers.Count > 0; )
+        {
+            if (hasItem)
+                numbers.Add(NumberOf(items.Current));
+            var number = numbers.Min;
+            numbers.Remove(number);
+            var kept = new List<ReplicaRecord>();
+            for (; hasItem && NumberOf(items.Current) == number; hasItem = items.MoveNext())
+                kept.Add(items.Current);
+
+            var found = folders.Survey(number);
+            var waiting = unsettled[number].Where(record => IsUnsettled(packs, record.File, record.Open));
+            yield return found with
+            {
+                Kept = [.. found.Kept.Concat(kept).DistinctBy(record => record.File)],
+                Complete = [.. found.Complete, .. waiting],
+                // the item would be discarded with the part of an ordinary file that was being made of it
+                Partial = [.. found.Partial.Where(part => !IsUnsettled(packs, part.File, part.Open))],
+            };
+        }
+    }
+
+    /// <summary>Two lists of records that are in the order of their files, as one. Lazy.</summary>
+    public static IEnumerable<ReplicaRecord> Merge(IEnumerable<ReplicaRecord> some, IEnumerable<ReplicaRecord> others)
+    {
+        using var other = others.GetEnumerator();
+        var hasOther = other.MoveNext();
+        foreach (var record in some)
+        {
+            for (; hasOther && other.Current.File.Value <= record.File.Value; hasOther = other.MoveNext())
+                if (other.Current.File != record.File)
+                    yield return other.Current;
+            yield return record;
+        }
+        for (; hasOther; hasOther = other.MoveNext())
+            yield return other.Current;
+    }
+
+    private static ulong NumberOf(ReplicaRecord record) => FolderDisk.FolderNumberOf(record.File);
+
+    private static bool IsUnsettled(PackReader packs, FileId file, OpenId open) =>
+        FolderDisk.Guarded(() => packs.FindUnsettled(file, open)) is not null;
+}

@@ -1,0 +1,126 @@
+using System.Buffers;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// An upload that stays in memory until it is complete, and then becomes an item. If it outgrows an item, or its bytes
+/// must be on the disk earlier, it goes on as an ordinary file.
+/// </summary>
+/// <param name="most">Bytes of an item.</param>
+/// <param name="beginFile">Begins the ordinary file.</param>
+/// <param name="ended">Is called when it is disposed.</param>
+internal sealed class PackedUpload(
+    PackLog log,
+    int most,
+    ChecksumType sum,
+    Func<IResumableUpload> beginFile,
+    Action ended
+) : IResumableUpload
+{
+    private byte[] _bytes = [];
+    private int _length;
+    private IResumableUpload? _file;
+    private DiskFault? _failure;
+    private (Checksum Whole, BlockTable Blocks)? _sums;
+    private bool _isDisposed;
+
+    public UploadProgress Progress => AsFile().Progress;
+
+    public void Write(ReadOnlySpan<byte> bytes, long offset)
+    {
+        if (_file is not null || _failure is not null || offset + bytes.Length > most)
+        {
+            AsFile().Write(bytes, offset);
+            return;
+        }
+        if (offset != _length)
+            throw new InvalidOperationException($"byte {_length} comes next, not {offset}");
+        if (_length + bytes.Length > _bytes.Length)
+        {
+            var larger = ArrayPool<byte>.Shared.Rent(_length + bytes.Length);
+            _bytes.AsSpan(0, _length).CopyTo(larger);
+            Release();
+            _bytes = larger;
+        }
+        bytes.CopyTo(_bytes.AsSpan(_length));
+        _length += bytes.Length;
+    }
+
+    void IResumableUpload.Share(IStoredBytes next) => AsFile().Share(next);
+
+    public void Sync() => AsFile().Sync();
+
+    public void NoteProgress() => AsFile().NoteProgress();
+
+    public void ForgetProgress() => _file?.ForgetProgress();
+
+    public bool Suspend() => _file?.Suspend() ?? false;
+
+    public Checksum Sum() => _file?.Sum() ?? Sums().Whole;
+
+    public void Complete(ReplicaRecord record)
+    {
+        if (_file is not null || _failure is not null)
+            AsFile().Complete(record);
+        else
+            FolderDisk.Guarded(() => log.Append([ItemOf(record)], record.Open));
+    }
+
+    Task IUpload.CompleteAsync(ReplicaRecord record) =>
+        _file is not null || _failure is not null
+            ? AsFile().CompleteAsync(record)
+            : FolderDisk.Guarded(() => log.AppendAsync(ItemOf(record), record.Open));
+
+    public void Dispose()
+    {
+        if (_isDisposed)
+            return;
+        _isDisposed = true;
+        _file?.Dispose();
+        Release();
+        ended();
+    }
+
+    private PackFrame ItemOf(ReplicaRecord record)
+    {
+        var head = ReplicaRecordWire.Write(record with { Blocks = Sums().Blocks });
+        return new PackFrame(FrameKind.Item, record.File, head, _bytes.AsMemory(0, _length));
+    }
+
+    private (Checksum Whole, BlockTable Blocks) Sums()
+    {
+        if (_sums is { } known)
+            return known;
+        using var summer = new BlockSummer(sum);
+        summer.Append(_bytes.AsSpan(0, _length));
+        return (_sums = summer.Finish()).Value;
+    }
+
+    private IResumableUpload AsFile()
+    {
+        if (_failure is not null)
+            throw new DiskFault(_failure.Why, _failure.Message, _failure);
+        if (_file is not null)
+            return _file;
+        try
+        {
+            _file = beginFile();
+            _file.Write(_bytes.AsSpan(0, _length), 0);
+        }
+        catch (DiskFault failure)
+        {
+            _failure = failure;
+            throw;
+        }
+        Release();
+        return _file;
+    }
+
+    private void Release()
+    {
+        if (_bytes.Length > 0)
+            ArrayPool<byte>.Shared.Return(_bytes);
+        _bytes = [];
+    }
+}

@@ -1,0 +1,100 @@
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>A file of values that are sorted by their numbers. Failures are disk faults. Not thread-safe.</summary>
+internal interface IRowFile : IDisposable
+{
+    /// <summary>The failure of a file that is not what was written.</summary>
+    static DiskFault Damage(string text) => new(Errno.InputOutput, text) { IsDamage = true };
+
+    byte[]? Find(long key);
+
+    /// <summary>The first rows between two keys, in order.</summary>
+    List<(long Key, byte[] Value)> Read(long after, long before, int most);
+
+    /// <summary>Changes all or none, on stable storage when it returns. A value of null removes its row.</summary>
+    void Write(IReadOnlyList<(long Key, byte[]? Value)> rows);
+}
+
+/// <summary>A SQLite file with one table. It has a rollback journal, so that a read-only disk can be read.</summary>
+internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
+{
+    public const string JournalSuffix = "-journal";
+
+    private const int CannotOpen = 14,
+        ReadOnly = 8;
+
+    /// <summary>For the filesystem that had the disk before to close it.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>ENOENT if it is not there, unless it is created.</summary>
+    public static SqliteRowFile Open(string path, bool creates) => Guarded(path, () =>
+        {
+            var file = SqliteFile.Open(path, creates, Patience);
+            try
+            {
+                file.Run("PRAGMA locking_mode = EXCLUSIVE");
+                file.Run("PRAGMA journal_mode = TRUNCATE");
+                file.Run("PRAGMA synchronous = FULL");
+                file.Run("CREATE TABLE IF NOT EXISTS rows (key INTEGER PRIMARY KEY, value BLOB NOT NULL)");
+                return new SqliteRowFile(file);
+            }
+            catch
+            {
+                file.Dispose();
+                throw;
+            }
+        });
+
+    public byte[]? Find(long key) => Guarded(file.Path, () =>
+        {
+            using var rows = file.Query("SELECT value FROM rows WHERE key = ?1").Bind(1, key).Rows();
+            return rows.Next() ? rows.Blob(0) : null;
+        });
+
+    public List<(long Key, byte[] Value)> Read(long after, long before, int most) => Guarded(file.Path, () =>
+        {
+            var query = file.Query("SELECT key, value FROM rows WHERE key > ?1 AND key < ?2 ORDER BY key LIMIT ?3");
+            using var rows = query.Bind(1, after).Bind(2, before).Bind(3, most).Rows();
+            var found = new List<(long, byte[])>();
+            while (rows.Next())
+                found.Add((rows.Long(0), rows.Blob(1)));
+            return found;
+        });
+
+    /// <remarks>After a failure the file is closed, which takes the changes back.</remarks>
+    public void Write(IReadOnlyList<(long Key, byte[]? Value)> rows) => Guarded(file.Path, () =>
+        {
+            file.Run("BEGIN IMMEDIATE");
+            foreach (var (key, value) in rows)
+                if (value is null)
+                    file.Query("DELETE FROM rows WHERE key = ?1").Bind(1, key).Run();
+                else
+                    file.Query("INSERT OR REPLACE INTO rows VALUES (?1, ?2)").Bind(1, key).Bind(2, value).Run();
+            file.Run("COMMIT");
+            return 0;
+        });
+
+    public void Dispose() => file.Dispose();
+
+    private static T Guarded<T>(string path, Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (SqliteFailure failure)
+        {
+            var why = (failure.Code & 0xff) switch
+            {
+                _ when failure.IsFull => Errno.NoSpace,
+                _ when failure.IsBusy => Errno.TryAgain,
+                ReadOnly => Errno.ReadOnly,
+                CannotOpen => File.Exists(path) ? Errno.TryAgain : Errno.NoEntry, // the process has no more handles
+                _ => Errno.InputOutput,
+            };
+            throw new DiskFault(why, failure.Message, failure) { IsDamage = failure.IsDamage };
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using System.Buffers.Text;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// The opens of small files of one activation of a directory. They are answered at once, and their events go to the
+/// journal together with the next ones. So an upload takes one commit.
+/// </summary>
+/// <remarks>
+/// Such an open is lost if the activation dies first. Its answer has a receipt, which the commit brings back: the next
+/// activation then takes the open up again. It may do so only if nobody has been told to drop the bytes. So the journal
+/// must have ended where the receipt says, and whoever tells that of an unknown open makes the journal longer first.
+/// </remarks>
+internal sealed class UnstoredOpens(long recoveredAt)
+{
+    private const int MostWaiting = 256;
+    private const int MostDisowned = 4096;
+
+    private static readonly Shape<Receipt> ReceiptShape = new(
+        "open-receipt",
+        (v, w) =>
+        {
+            w.Part(1, EntryShapes.Open, v.Open);
+            w.UInt(2, (ulong)v.After);
+        },
+        r => new Receipt(r.Part(1, EntryShapes.Open), (long)r.UInt(2))
+    );
+
+    /// <summary>Opens with receipts that fit this activation, and of which it has the truth.</summary>
+    private readonly HashSet<OpenId> _known = [];
+
+    /// <summary>Unknown opens that filesystems have asked about. They may have dropped the bytes.</summary>
+    private readonly HashSet<OpenId> _disowned = [];
+    private List<object> _waiting = [];
+    private long _given;
+
+    /// <summary>The directory's state is ahead of all that the journal was given.</summary>
+    public bool AreWaiting => _waiting.Count > 0;
+
+    /// <summary>What <see cref="DirectoryRules"/> decide, with receipts. Changes nothing.</summary>
+    public Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
+        message switch
+        {
+            OpenFile c when _disowned.Contains(new OpenId(c.Call.Op)) => c.Refuse(Errno.Stale, "the open has ended"),
+            OpenFile { IsSmall: true } c when _waiting.Count < MostWaiting => WithReceipt(s, c, facts),
+            FstProtocol.CommitFile c when FindLost(s, c) is { } open => TakeUp(s, c, open, facts),
+            FstProtocol.WhoOwns q => WithEnd(s, q, facts),
+            _ => DirectoryRules.Decide(s, message, facts),
+        };
+
+    /// <summary>The turn counts. Returns what the journal gets now.</summary>
+    /// <param name="events">Of the decision, as they are stored.</param>
+    public List<object> Take(object message, Decision decision, List<object> events)
+    {
+        switch (message, decision.Reply)
+        {
+            case (OpenFile, FileOpened { Receipt.Length: > 0 } opened):
+                if (_given == 0)
+                    _known.Add(opened.Open.Id);
+                _waiting.AddRange(events);
+                return [];
+            case (IQuery, _) when events.Count == 0:
+                return events;
+            case (FstProtocol.CommitFile commit, _) when decision.Events is [OpenStored, ..]:
+                _known.Add(commit.Open);
+                break;
+            case (FstProtocol.WhoOwns question, FstProtocol.Owned answer):
+                _disowned.UnionWith(UnknownAmong(question, answer).Take(MostDisowned - _disowned.Count));
+                break;
+        }
+        return TakeAll(events);
+    }
+
+    /// <summary>What waits, and these events behind it.</summary>
+    public List<object> TakeAll(List<object> events)
+    {
+        if (AreWaiting)
+        {
+            _waiting.AddRange(events);
+            events = _waiting;
+            _waiting = [];
+        }
+        _given += events.Count;
+        return events;
+    }
+
+    private static IEnumerable<OpenId> UnknownAmong(FstProtocol.WhoOwns question, FstProtocol.Owned answer) =>
+        question
+            .Replicas.Zip(answer.Verdicts)
+            .Where(judged => judged.Second == FstProtocol.Ownership.Unknown)
+            .Select(judged => judged.First.Open);
+
+    /// <summary>Decides as if the open had come just now.</summary>
+    private static Decision TakeUp(DirectoryState s, FstProtocol.CommitFile c, OpenRecord open, Facts facts)
+    {
+        var opened = new OpenStored(new Stamp(open.Id.Op, 0, facts.Now), open);
+        var decision = DirectoryRules.Decide(s.Apply(opened), c, facts);
+        return decision.Events.IsEmpty ? decision : decision with { Events = decision.Events.Insert(0, opened) };
+    }
+
+    /// <summary>The rights were judged by what has the name now, so a lost open may replace nothing else.</summary>
+    private Decision WithReceipt(DirectoryState s, OpenFile c, Facts facts)
+    {
+        var decision = DirectoryRules.Decide(s, c, facts);
+        if (decision is not { Events: [OpenStored { Open: var open }], Reply: FileOpened opened })
+            return decision;
+        var strict = s.Entries.Find(c.Name) is FileEntry there
+            ? open with
+            {
+                Plan = open.Plan with { Replaces = there.File.Id },
+            }
+            : open with
+            {
+                Fresh = true,
+            };
+        var receipt = Base64Url.EncodeToString(ReceiptShape.Encode(new Receipt(strict, recoveredAt + _given)));
+        return decision with { Reply = opened with { Receipt = receipt } };
+    }
+
+    /// <summary>The open that an earlier activation has granted and not stored; null: the commit has no such.</summary>
+    private OpenRecord? FindLost(DirectoryState s, FstProtocol.CommitFile c)
+    {
+        if (c.Receipt.Length == 0 || s.Life != Life.Live || s.Opens.ContainsKey(c.Open))
+            return null;
+        if (_known.Contains(c.Open) || _disowned.Contains(c.Open) || _disowned.Count == MostDisowned)
+            return null;
+        var (open, after) = ReceiptShape.Decode(Base64Url.DecodeFromChars(c.Receipt));
+        return after == recoveredAt && open.Id == c.Open && !s.Current.ContainsKey(open.Name) ? open : null;
+    }
+
+    private Decision WithEnd(DirectoryState s, FstProtocol.WhoOwns question, Facts facts)
+    {
+        var decision = DirectoryRules.Decide(s, question, facts);
+        return
+            _given == 0
+            && s.Life == Life.Live
+            && decision.Reply is FstProtocol.Owned answer
+            && UnknownAmong(question, answer).Any()
+            ? decision.And(new OpensEnded(new Stamp(question.Asked, 0, facts.Now), []))
+            : decision;
+    }
+
+    /// <param name="After">The number of the last event that was stored when the open was answered.</param>
+    private sealed record Receipt(OpenRecord Open, long After);
+}

@@ -1,0 +1,98 @@
+using System.Buffers;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// The way from a place of an upload to the places that get their bytes from it. Failures are <see cref="PeerFault"/>.
+/// </summary>
+/// <remarks>
+/// Of a small upload the head keeps the bytes, and sends them to all other places at the end. If more come than were
+/// announced, it opens a link to each. Of any other upload each place has a link to the next.
+/// </remarks>
+internal sealed class FurtherReplicas : IAsyncDisposable
+{
+    private readonly IPeers _peers;
+    private readonly ChainGrant _here;
+    private readonly Instant _modified;
+    private readonly TransferSettings _settings;
+    private readonly List<(ChainGrant Place, ChainLink Link)> _links = [];
+
+    /// <summary>Null: the bytes go by the links.</summary>
+    private ArrayBufferWriter<byte>? _kept;
+
+    private FurtherReplicas(IPeers peers, ChainGrant here, Instant modified, TransferSettings settings)
+    {
+        _peers = peers;
+        _here = here;
+        _modified = modified;
+        _settings = settings;
+    }
+
+    /// <summary>Returns when all that have a link take bytes. Null: this place sends none.</summary>
+    public static async Task<FurtherReplicas?> OpenAsync(
+        IPeers peers,
+        ChainGrant here,
+        ulong? size,
+        Instant modified,
+        TransferSettings settings
+    )
+    {
+        if (here.Next is not { } next || (here.Capability.IsSmall && here.Position > 0))
+            return null;
+        var further = new FurtherReplicas(peers, here, modified, settings);
+        if (here.Capability.IsSmall)
+            further._kept = new ArrayBufferWriter<byte>();
+        else
+            further._links.Add((next, await ChainLink.OpenToAsync(peers, next, size, modified, settings)));
+        return further;
+    }
+
+    public void Write(ReadOnlySpan<byte> piece)
+    {
+        _kept?.Write(piece);
+        foreach (var (_, link) in _links)
+            link.Write(piece);
+    }
+
+    /// <summary>Waits while another place is behind.</summary>
+    public async ValueTask FlushAsync(CancellationToken cancel)
+    {
+        if (_kept is { WrittenCount: > Capability.SmallBytes } kept)
+        {
+            _kept = null;
+            foreach (var place in _here.Others)
+                _links.Add((place, await ChainLink.OpenToAsync(_peers, place, null, _modified, _settings)));
+            Write(kept.WrittenSpan);
+        }
+        foreach (var (_, link) in _links)
+            await link.FlushAsync(cancel);
+    }
+
+    /// <inheritdoc cref="ChainLink.SendAllAsync"/>
+    public async Task SendAllAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    {
+        foreach (var (_, link) in _links)
+            await link.SendAllAsync(bytes, cancel);
+    }
+
+    /// <summary>There are no more bytes. What each place has stored comes when all have answered.</summary>
+    public Task<(FsId Fs, PeerReplica Stored)[]> FinishAsync(CancellationToken cancel) =>
+        Task.WhenAll(
+            _kept is { WrittenMemory: var bytes }
+                ? _here.Others.Select(place =>
+                    NameAsync(place, _peers.StoreSmallAsync(place, bytes, _modified, cancel))
+                )
+                : _links.Select(to => NameAsync(to.Place, to.Link.FinishAsync()))
+        );
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var (_, link) in _links)
+            await link.DisposeAsync();
+    }
+
+    private static async Task<(FsId, PeerReplica)> NameAsync(ChainGrant place, Task<PeerReplica> answer) =>
+        (place.Place.Fs, await answer);
+}

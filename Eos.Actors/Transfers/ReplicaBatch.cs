@@ -1,0 +1,126 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Wire;
+
+namespace Eos.Transfers;
+
+/// <summary>What the heads of small uploads on one node send to a filesystem of another, many at a time.</summary>
+internal static class ReplicaBatch
+{
+    public const string MediaType = "application/x-eos-replicas";
+
+    /// <summary>A batch takes no further entry beyond so many bytes.</summary>
+    public const int FullBytes = 512 << 10;
+
+    /// <summary>A longer one is refused.</summary>
+    public const int MostBytes = 2 * FullBytes;
+
+    /// <summary>More than fit into a full batch, since each has a capability.</summary>
+    private const int MostEntries = 8192;
+
+    private static readonly Shape<Entry> EntryShape = new(
+        "batch-entry",
+        (v, w) =>
+        {
+            w.Text(1, v.Capability);
+            w.UInt(2, (ulong)v.Position);
+            w.Optional(3, (ulong?)v.Settlement);
+            w.At(4, v.Modified);
+            w.Bytes(5, v.Bytes.Span);
+        },
+        r => new Entry(r.Text(1), (int)r.UInt(2), (Settlement?)r.Optional(3), r.At(4), r.Bytes(5))
+    );
+
+    private static readonly Shape<Outcome> OutcomeShape = new(
+        "batch-outcome",
+        (v, w) =>
+        {
+            w.UInt(1, (ulong)v.Why);
+            w.Text(2, v.Text);
+            w.UInt(3, v.Stored.Size);
+            w.Part(4, KernelShapes.Sum, v.Stored.Checksum);
+        },
+        r => new Outcome((Errno)r.UInt(1), r.Text(2), new PeerReplica(r.UInt(3), r.OptionalPart(4, KernelShapes.Sum)))
+    );
+
+    public static readonly Shape<ImmutableArray<Entry>> Entries = new(
+        "batch",
+        (v, w) => w.Parts(1, EntryShape, v),
+        r => r.Parts(1, EntryShape)
+    );
+
+    /// <summary>In the order of the entries.</summary>
+    public static readonly Shape<ImmutableArray<Outcome>> Outcomes = new(
+        "batch-outcomes",
+        (v, w) => w.Parts(1, OutcomeShape, v),
+        r => r.Parts(1, OutcomeShape)
+    );
+
+    /// <exception cref="EosException">EINVAL: the bytes are no batch.</exception>
+    public static ImmutableArray<Entry> Read(byte[] bytes)
+    {
+        try
+        {
+            return Entries.Decode(bytes) is { Length: <= MostEntries } entries
+                ? entries
+                : throw new InvalidDataException($"it has more than {MostEntries} entries");
+        }
+        catch (Exception malformed) when (malformed is not OutOfMemoryException)
+        {
+            throw new EosException(Errno.Invalid, $"this is no batch of replicas: {malformed.Message}");
+        }
+    }
+
+    /// <summary>Does all entries at once, so that they share a sync. Each needs its own capability.</summary>
+    public static async Task<ImmutableArray<Outcome>> RunAsync(
+        DataServer server,
+        ImmutableArray<Entry> entries,
+        CancellationToken cancel
+    ) => [.. await Task.WhenAll(entries.Select(entry => RunAsync(server, entry, cancel)))];
+
+    private static async Task<Outcome> RunAsync(DataServer server, Entry entry, CancellationToken cancel)
+    {
+        var (to, refusal) = server.Admit(entry.Capability, CapabilityOperation.Write, entry.Position);
+        if (to is null)
+            return Outcome.Of(refusal!);
+        if (!to.Grant.Capability.IsSmall || entry.Position == 0)
+            return Outcome.Of(new TransferRefusal(Errno.Invalid, "a batch has further replicas of small uploads"));
+        if (entry.Settlement is { } settlement)
+        {
+            DataServer.Settle(to, settlement);
+            return new Outcome(Errno.None, "", new PeerReplica(0, null));
+        }
+
+        var checks = new UploadChecks((ulong)entry.Bytes.Length, []);
+        (var writer, refusal) = await server.OpenWriteAsync(to, checks, entry.Modified, cancel);
+        if (writer is null)
+            return Outcome.Of(refusal!);
+        await using (writer)
+        {
+            if (await writer.WriteAsync(0, new ReadOnlySequence<byte>(entry.Bytes), cancel) is { } notWritten)
+                return Outcome.Of(notWritten);
+            (var record, refusal) = await writer.CloseAsync(cancel);
+            return record is null
+                ? Outcome.Of(refusal!)
+                : new Outcome(Errno.None, "", new PeerReplica(record.Size, record.Checksum));
+        }
+    }
+
+    /// <summary>The bytes of an upload for one of its places, or the word about bytes that are held there.</summary>
+    /// <param name="Settlement">Null: the bytes are to be stored.</param>
+    public sealed record Entry(
+        string Capability,
+        int Position,
+        Settlement? Settlement,
+        Instant Modified,
+        ReadOnlyMemory<byte> Bytes
+    );
+
+    /// <param name="Why">None: it is done.</param>
+    public sealed record Outcome(Errno Why, string Text, PeerReplica Stored)
+    {
+        public static Outcome Of(TransferRefusal refusal) => new(refusal.Why, refusal.Text, new PeerReplica(0, null));
+    }
+}

@@ -1,0 +1,146 @@
+using System.Buffers.Binary;
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text;
+using Eos.Fst;
+using Eos.Kernel;
+using Redirect = Eos.Gateway.GatewayProtocol.Redirect;
+
+namespace Eos.Host.XRootD;
+
+/// <summary>
+/// Small files that one session has open at the port for names, because their bytes are on this node. They are served
+/// as at the data port, by the same capability.
+/// </summary>
+/// <remarks>
+/// After a broken connection XRootD's library opens such a file here again, and says nothing of the first open:
+/// <see cref="LeftFiles"/> remembers that. A restart forgets it, which only `xrdcp` can bear, since it moves a small
+/// file in one request. Others get handles for reading only, once they are <see cref="PinnedReads">pinned</see>.
+/// </remarks>
+/// <param name="node">Null: this node has no data port that could serve the session.</param>
+internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<LocalFiles.Node?> node) : IAsyncDisposable
+{
+    /// <summary>Handles from here on are of files. Lower ones are of the answers to commands.</summary>
+    public const int FirstHandle = int.MinValue;
+
+    private readonly Lock _lock = new();
+
+    /// <summary>The files of `xrdcp`, by handle.</summary>
+    private readonly ConcurrentDictionary<uint, (RootPath Path, bool Writes, Func<Reply> Redirect)> _copies = new();
+    private IRootRequests? _data;
+
+    public bool HasOpenFiles => _data?.HasOpenFiles == true;
+
+    /// <summary>The client may have had a handle of this port for the file, and has lost its connection.</summary>
+    public bool IsReopening(RootPath path, OpenOptions options) =>
+        (options & OpenOptions.FirstOnly) == 0
+        && IsCopy(path)
+        && ((options & OpenOptions.Writing) == 0 || IsSmall(path));
+
+    /// <inheritdoc cref="LeftFiles.Take"/>
+    public Reply? TakeLeft(RootPath path, OpenOptions options) =>
+        left.Take(session, path, (options & OpenOptions.Writing) != 0);
+
+    /// <summary>Whether a reader may be served here without a pin.</summary>
+    public bool IsCopy(RootPath path) =>
+        session is { App: "xrdcp", ReopensFiles: true }
+        && !path.Query.ContainsKey(RedirectKeys.Version)
+        && IsPlain(path);
+
+    /// <summary>Null: the client must be redirected.</summary>
+    /// <param name="spared">Give the keys of the redirect, and the redirect for a client that comes back.</param>
+    public async Task<Reply?> TryOpenAsync(
+        Request open,
+        RootPath path,
+        OpenOptions options,
+        Redirect to,
+        (Func<string> Keys, Func<Reply> Redirect) spared,
+        CancellationToken cancel
+    )
+    {
+        var writes = (options & OpenOptions.Writing) != 0;
+        if (!IsPlain(path) || (writes && !(IsCopy(path) && IsSmall(path) && (options & OpenOptions.Fresh) != 0)))
+            return null;
+        if (node() is not { } here || !to.Locations.Take(writes ? 1 : to.Locations.Length).Any(here.Has))
+            return null;
+        if (!writes && SignedCapability.Peek(to.Capability)?.Content.Size is not <= Capability.SmallBytes)
+            return null;
+
+        lock (_lock)
+            _data ??= here.Serve(session);
+        var reply = await AskAsync(Redirected(open, options, spared.Keys()), cancel);
+        if (reply?.Status != ResponseStatus.Ok)
+            return null; // the data port says the same, and the library knows what to do with that
+        if (IsCopy(path))
+            _copies[BinaryPrimitives.ReadUInt32BigEndian(reply.Body.Span)] = (path, writes, spared.Redirect);
+        return reply;
+    }
+
+    /// <summary>Whether the request is about a file that was opened here.</summary>
+    public bool Serves(Request request) =>
+        _data is not null
+        && request.Code switch
+        {
+            RequestCode.ReadVector or RequestCode.WriteVector => true,
+            RequestCode.Stat => request.Payload.IsEmpty && request.Int32(16) < 0,
+            RequestCode.Truncate => request.Payload.IsEmpty && request.Int32(4) < 0,
+            RequestCode.Attributes => request.Payload.Span is [] or [0, ..] && request.Int32(4) < 0,
+            RequestCode.Read or RequestCode.PageRead or RequestCode.Close or RequestCode.Sync => request.Int32(4) < 0,
+            RequestCode.Checkpoint => request.Int32(4) < 0,
+            var code => FrameReader.BringsBytes(code) && request.Int32(4) < 0,
+        };
+
+    public bool Blocks(Request request) => _data!.Blocks(request);
+
+    public Task<Reply?> AnswerAsync(Request request, CancellationToken cancel)
+    {
+        if (request.Code == RequestCode.Close)
+            _copies.TryRemove(request.Handle, out _);
+        return _data!.AnswerAsync(request, cancel);
+    }
+
+    public Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel) =>
+        _data!.ReceiveAsync(request, bytes, cancel);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_data is not null)
+            await _data.DisposeAsync();
+        foreach (var (path, writes, redirect) in _copies.Values)
+            left.Add(session, path, writes, redirect);
+    }
+
+    /// <summary>Neither a third-party copy, nor a client that some server has sent back.</summary>
+    private static bool IsPlain(RootPath path) =>
+        !path.Query.Keys.Any(key => key == RedirectKeys.Refused || key.StartsWith("tpc.", StringComparison.Ordinal));
+
+    private static bool IsSmall(RootPath path) =>
+        int.TryParse(path.AnnouncedLength, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+        && length is > 0 and <= Capability.SmallBytes;
+
+    /// <summary>The request that the client would send after a redirect.</summary>
+    private static Request Redirected(Request open, OpenOptions options, string query)
+    {
+        var head = open.Head.ToArray();
+        BinaryPrimitives.WriteUInt16BigEndian(head.AsSpan(6), (ushort)options);
+        var text = open.Text;
+        return new Request(head, Encoding.UTF8.GetBytes($"{text}{(text.Contains('?') ? '&' : '?')}{query}"));
+    }
+
+    private async Task<Reply?> AskAsync(Request open, CancellationToken cancel)
+    {
+        try
+        {
+            return await _data!.AnswerAsync(open, cancel);
+        }
+        catch (Exception refusal) when (refusal is EosException or RootException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>This node's data server.</summary>
+    /// <param name="Has">Whether a filesystem is one of its own.</param>
+    /// <param name="Serve">What its data port does for a session, from <see cref="FirstHandle"/> on.</param>
+    public sealed record Node(Func<FsId, bool> Has, Func<RootSession, IRootRequests> Serve);
+}

@@ -1,0 +1,74 @@
+using Eos.Client;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>Services treat the items of packs as they do files.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Theory]
+    [InlineData("replica", "scaninterval", new[] { 0, 1 })]
+    [InlineData("rs:2+1", "scan_rain_interval", new[] { 0, 1, 2 })]
+    public async Task Damaged_items_are_repaired_by_readers_and_by_the_scanner(string layout, string key, int[] nodes)
+    {
+        var space = await NewPackedSpaceAsync(layout, nodes);
+        var files = await space.PutManyAsync(4);
+        var disk = Instance.DiskOf(space.Filesystems[0]);
+        var right = files.Select(file => BytesOf(file)).ToList();
+        DiskInspector.Damage(disk, files[1].Id, 100);
+        await space.ReadsRightAsync();
+        DiskInspector.Damage(disk, files[2].Id, -1);
+        DiskInspector.Damage(disk, files[3].Id, 100);
+
+        await SetAsync($"fs config {space.Filesystems[0]} {key}=", "1", "604800");
+        await Eventually.True(
+            () =>
+                files
+                    .Zip(right)
+                    .All(file => DiskInspector.BytesOf(disk.Root, file.First.Id)?.SequenceEqual(file.Second) == true),
+            "all are repaired"
+        );
+        Assert.All(files, file => Assert.NotNull(disk.Locate(file.Id)));
+
+        byte[] BytesOf(Api.FileRecord file)
+        {
+            using var stored = disk.Open(file.Id, file.Open);
+            var bytes = new byte[stored.Length];
+            stored.Read(bytes, 0);
+            return bytes;
+        }
+    }
+
+    [Fact]
+    public async Task A_drain_moves_items_into_packs_and_leaves_none()
+    {
+        var space = await NewPackedSpaceAsync("replica", 0, 1, 2);
+        var fs = (await space.PutManyAsync(20))[0].Content.Locations[0];
+        await MustAsync($"fs config {fs} configstatus=drain");
+
+        await space.WholeAsync(fs);
+        Assert.All(await space.RecordsAsync(), file =>
+            Assert.All(file.Content.Locations, place => Assert.NotNull(Instance.DiskOf(place).Locate(file.Id)))
+        );
+        await Eventually.True(() => !Instance.DiskOf(fs).Survey().Any(), "the drained disk has nothing");
+    }
+
+    [Theory]
+    [InlineData("replica", "rs:2+2")]
+    [InlineData("rs:2+2", "replica:2")]
+    public async Task Items_are_converted_and_changed_in_place(string layout, string other)
+    {
+        var space = await NewPackedSpaceAsync(layout, 0, 1, 2, 3);
+        await space.PutAsync("f");
+        await SetAsync("convert config set status=", "on", "off");
+        await MustAsync($"file convert --sync {space.PathOf("f")} {other}");
+        await space.WholeAsync();
+
+        await using (var file = await Instance.Client.OpenAsync(space.PathOf("f"), OpenIntent.Update))
+            await file.WriteAsync(new byte[] { 1, 2 }, 4999);
+        var read = new MemoryStream();
+        await Instance.Client.GetAsync(space.PathOf("f"), read);
+        Assert.Equal([.. HttpFiles.Bytes(1, 5000)[..4999], 1, 2], read.ToArray());
+    }
+}

@@ -1,0 +1,294 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Eos.Tests.Support.Files;
+using Eos.Tests.Support.Raft;
+
+namespace Eos.Tests.Simulation;
+
+/// <summary>One disk with small packs, whose process dies at any call, and whose calls fail.</summary>
+public class PackSimulation
+{
+    [Fact]
+    public void What_was_answered_stays_what_was_deleted_goes_and_the_packs_alone_tell_the_same()
+    {
+        var compacted = 0;
+        for (var seed = 1ul; seed <= 150; seed++)
+        {
+            var run = new Run(seed);
+            try
+            {
+                compacted += run.Go();
+            }
+            catch (Exception fault)
+            {
+                Assert.Fail($"seed {seed}: {fault}\n{string.Join('\n', run.Story)}");
+            }
+        }
+        Assert.InRange(compacted, 500, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_disk_without_a_free_byte_deletes_and_gets_its_space_back() => new Run(1).EmptyWhenFull();
+
+    private sealed class Run
+    {
+        private const int ItemBytes = 6000;
+        private static readonly PackLimits Limits = new(64 << 10);
+        private static readonly byte[] Noise = HttpFiles.Bytes(1, 4 * ItemBytes);
+
+        private readonly Chances _chances;
+        private readonly SimDisk _medium;
+
+        /// <summary>What a directory would know: the bytes of each file that was committed.</summary>
+        private readonly Dictionary<FileId, (OpenId Open, byte[] Bytes)> _files = [];
+        private readonly HashSet<FileId> _deleting = [];
+        private readonly HashSet<string> _packs = [];
+        private SimVolume _volume = null!;
+        private PackedDisk _disk = null!;
+        private ulong _opens;
+
+        public Run(ulong seed)
+        {
+            _chances = new Chances(seed);
+            _medium = new SimDisk(_chances, SystemClock.Instance);
+        }
+
+        public List<string> Story { get; } = [];
+
+        private IDisk Disk => _disk;
+
+        /// <returns>How many packs were compacted.</returns>
+        public int Go()
+        {
+            Start();
+            for (var step = 0; step < 200; step++)
+            {
+                Strike();
+                try
+                {
+                    _chances.Pick<Action>([Upload, Upload, Upload, Replace, Change, Delete, Disk.Tend, Disk.Tend])();
+                }
+                catch (DiskFault fault)
+                {
+                    Story.Add($"fails: {fault.Message}");
+                }
+                Calm();
+                if (_volume.IsDead)
+                    Start();
+                _packs.UnionWith(Packs);
+                CheckFiles(Disk);
+            }
+
+            Start();
+            for (var turn = 0; turn < 60; turn++)
+                Disk.Tend();
+            CheckIsAll(DiskInspector.Of(SimDisk.Root, _volume));
+            var living = _files.Values.Sum(file => file.Bytes.Length + 400);
+            var used = Packs.Sum(pack => _medium.Names[pack]!.Length);
+            Assert.InRange(used, 0, (2 * living) + Limits.PackBytes / 2);
+            return _packs.Count - Packs.Count();
+        }
+
+        public void EmptyWhenFull()
+        {
+            Start(new PackLimits(1 << 20));
+            while (Packs.Count() < 3)
+                Upload();
+            Disk.Tend();
+            Disk.Delete([.. _files.Keys.Where(file => _disk.Locate(file) is null)]);
+            _medium.Leave(0);
+            Assert.Throws<DiskFault>(() => Enumerable.Range(0, 100).ToList().ForEach(_ => Upload()));
+
+            foreach (var some in _files.Keys.Chunk(_files.Count / 4))
+                Disk.Delete(some);
+            for (var turn = 0; turn < 10; turn++)
+                Disk.Tend();
+            Assert.Empty(Packs);
+        }
+
+        private IEnumerable<string> Packs =>
+            _medium.Names.Keys.Where(path => PackName.Parse(Path.GetFileName(path)) is not null);
+
+        private void Strike()
+        {
+            if (!_chances.Of(0.2))
+                return;
+            _chances.Pick<Action>([
+                () => _volume.Fuse = 1 + _chances.Below(40),
+                () => _volume.Fuse = 1 + _chances.Below(40),
+                () => _medium.Failing = 0.1,
+                () => _medium.FailsSyncOf = PackFiles.FolderName,
+                () => _medium.Leave(_chances.Pick([0, 4096, 20_000])),
+            ])();
+        }
+
+        private void Calm()
+        {
+            _volume.Fuse = 0;
+            _medium.Failing = 0;
+            _medium.FailsSyncOf = null;
+            _medium.Leave(null);
+        }
+
+        private void Die()
+        {
+            _volume.IsDead = true;
+            var losesPower = _chances.Of(0.6);
+            Story.Add(losesPower ? "power cut" : "kill");
+            if (losesPower)
+                _medium.CutPower();
+        }
+
+        /// <summary>A new process, which does what its sweep and its list of deletions would.</summary>
+        private void Start(PackLimits? limits = null)
+        {
+            _volume?.IsDead = true;
+            var index = $"{SimDisk.Root}/{PackFiles.FolderName}/index";
+            if (_medium.Names.ContainsKey(index) && _chances.Of(0.2))
+                _medium.Remove(index);
+            _volume = new SimVolume(_medium, Die);
+            _disk = new PackedDisk(
+                new FolderDisk(SimDisk.Root) { Volume = _volume },
+                () => ItemBytes,
+                limits ?? Limits
+            );
+            Disk.Attach(new FsId(1), "uuid", labelled: false);
+            CheckFiles(Disk);
+            Disk.Delete(_deleting);
+            _deleting.Clear();
+            foreach (var folder in Disk.Survey())
+            {
+                foreach (var part in folder.Partial)
+                    Disk.Discard(part.File, part.Open);
+                foreach (var record in folder.Complete)
+                    if (_files.GetValueOrDefault(record.File).Open == record.Open)
+                        Disk.Keep(record.File, record.Open);
+                    else
+                        Disk.Discard(record.File, record.Open);
+            }
+            CheckIsAll(Disk);
+        }
+
+        private void Upload() => Store(new FileId(1 + (++_opens * 1234 % 30_011)));
+
+        /// <summary>As a conversion does, or, under the same open, a repair.</summary>
+        private void Replace()
+        {
+            if (PickSettled() is not { } file)
+                return;
+            if (_chances.Of(0.5))
+            {
+                Store(file);
+                return;
+            }
+            var (open, bytes) = _files[file];
+            Story.Add($"repair {file}");
+            using (var upload = Disk.BeginAnew(file, open, (ulong)bytes.Length, ChecksumType.Adler32))
+                Complete(upload, file, open, bytes);
+            Disk.Keep(file, open);
+        }
+
+        private void Store(FileId file)
+        {
+            var open = NextOpen();
+            var bytes = Noise.AsSpan(_chances.Below(ItemBytes), _chances.Pick([0, 1, 300, 4096, 5000, 7000])).ToArray();
+            Story.Add($"store {file} as {open}: {bytes.Length} bytes");
+            using (
+                var upload = Disk.Begin(file, open, _chances.Of(0.5) ? 0 : (ulong)bytes.Length, ChecksumType.Adler32)
+            )
+                Complete(upload, file, open, bytes);
+            if (_chances.Of(0.1))
+            {
+                Disk.Discard(file, open);
+                return;
+            }
+            _files[file] = (open, bytes);
+            Disk.Keep(file, open);
+        }
+
+        private void Change()
+        {
+            if (PickSettled() is not { } file)
+                return;
+            var (basis, before) = _files[file];
+            var generation = Disk.FindRecord(file)!.Generation + 1;
+            byte[] bytes = [.. before, 7];
+            var record = RecordOf(file, NextOpen(), bytes) with { Generation = generation };
+            Story.Add($"change {file} as {record.Open}");
+            using (var update = Disk.BeginUpdate(record, basis))
+            {
+                update.Write([7], before.Length);
+                update.Complete(record with { Checksum = update.Sum() });
+            }
+            _files[file] = (record.Open, bytes);
+            Disk.Keep(file, record.Open);
+        }
+
+        private void Delete()
+        {
+            var some = _files.Keys.Where(_ => _chances.Of(0.3)).ToList();
+            Story.Add($"delete {string.Join(' ', some)}");
+            some.ForEach(file => _files.Remove(file));
+            _deleting.UnionWith(some);
+            Disk.Delete(_deleting);
+            _deleting.Clear();
+        }
+
+        /// <summary>Nothing of an earlier step waits for the sweep.</summary>
+        private FileId? PickSettled()
+        {
+            if (_files.Count == 0)
+                return null;
+            var file = _chances.Pick(_files.Keys.ToList());
+            var waits = Disk.Survey()
+                .Any(folder =>
+                    folder.Complete.Any(record => record.File == file) || folder.Partial.Any(part => part.File == file)
+                );
+            return waits ? null : file;
+        }
+
+        private OpenId NextOpen() => new(new OpId(default, ++_opens));
+
+        private static void Complete(IUpload upload, FileId file, OpenId open, byte[] bytes)
+        {
+            upload.Write(bytes.AsSpan(0, bytes.Length / 2), 0);
+            upload.Write(bytes.AsSpan(bytes.Length / 2), bytes.Length / 2);
+            upload.Complete(RecordOf(file, open, bytes));
+        }
+
+        private static ReplicaRecord RecordOf(FileId file, OpenId open, byte[] bytes) =>
+            new(
+                file,
+                default,
+                open,
+                (ulong)bytes.Length,
+                ChecksumStream.Compute(ChecksumType.Adler32, bytes),
+                default,
+                default,
+                0
+            );
+
+        private void CheckFiles(IDisk disk)
+        {
+            foreach (var (file, (open, bytes)) in _files)
+            {
+                using var stored = disk.Open(file, open);
+                var read = new byte[stored.Length];
+                stored.Read(read, 0);
+                Assert.True(bytes.AsSpan().SequenceEqual(read), $"file {file} has other bytes");
+            }
+        }
+
+        private void CheckIsAll(IDisk disk)
+        {
+            CheckFiles(disk);
+            var wanted = _files.Select(file => (file.Key.Value, file.Value.Open)).OrderBy(file => file.Value);
+            var folders = disk.Survey().ToList();
+            var kept = folders.SelectMany(folder => folder.Kept).Select(record => (record.File.Value, record.Open));
+            Assert.Equal(wanted, kept.OrderBy(file => file.Value));
+            Assert.Equal(wanted, disk.ListRecords(default).Select(record => (record.File.Value, record.Open)));
+            Assert.Empty(folders.SelectMany(folder => folder.Complete));
+        }
+    }
+}

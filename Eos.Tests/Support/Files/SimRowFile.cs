@@ -1,0 +1,57 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support.Files;
+
+/// <summary>Rows in a file of a simulated disk. Each change writes the file anew, so it fails as that does.</summary>
+internal sealed class SimRowFile : IRowFile
+{
+    private readonly IVolume _volume;
+    private readonly string _path;
+    private SortedDictionary<long, byte[]> _rows = [];
+
+    public SimRowFile(IVolume volume, string path, bool creates)
+    {
+        _volume = volume;
+        _path = path;
+        if (volume.ReadFile(path) is not { } bytes)
+        {
+            if (!creates)
+                throw new DiskFault(Errno.NoEntry, $"{path} is not there");
+            Write([]);
+            return;
+        }
+
+        using var reader = new BinaryReader(new MemoryStream(bytes));
+        while (reader.BaseStream.Position < bytes.Length)
+            _rows[reader.ReadInt64()] = reader.ReadBytes(reader.ReadInt32());
+    }
+
+    public byte[]? Find(long key) => _rows.GetValueOrDefault(key);
+
+    public List<(long Key, byte[] Value)> Read(long after, long before, int most) =>
+        [.. _rows.Where(row => row.Key > after && row.Key < before).Take(most).Select(row => (row.Key, row.Value))];
+
+    public void Write(IReadOnlyList<(long Key, byte[]? Value)> rows)
+    {
+        var next = new SortedDictionary<long, byte[]>(_rows);
+        foreach (var (key, value) in rows)
+            if (value is null)
+                next.Remove(key);
+            else
+                next[key] = value;
+
+        using var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes);
+        foreach (var (key, value) in next)
+        {
+            writer.Write(key);
+            writer.Write(value.Length);
+            writer.Write(value);
+        }
+        _volume.WriteFile(_path, bytes.ToArray());
+        _rows = next;
+    }
+
+    public void Dispose() { }
+}

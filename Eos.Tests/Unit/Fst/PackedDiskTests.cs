@@ -1,0 +1,348 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Unit.Fst;
+
+/// <summary>Packs in a real folder, with the real index.</summary>
+public sealed class PackedDiskTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly PackLimits _limits = new(1 << 20);
+    private PackedDisk _disk;
+
+    public PackedDiskTests() => _disk = Start(_limits);
+
+    private IDisk Disk => _disk;
+
+    private string Index => _folder.Of($"{PackFiles.FolderName}/index");
+
+    public void Dispose()
+    {
+        _disk.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_hundred_thousand_files_take_a_few_inodes()
+    {
+        Restart(PackLimits.Usual);
+        foreach (var some in Enumerable.Range(1, 100_000).Chunk(1000))
+        {
+            await Task.WhenAll(some.Select(number => Task.Run(() => StoreAsync(number, 100))));
+            Disk.Tend();
+        }
+        Restart(PackLimits.Usual);
+
+        Assert.InRange(
+            Directory.EnumerateFileSystemEntries(_folder.Path, "*", SearchOption.AllDirectories).Count(),
+            4,
+            20
+        );
+        Assert.Equal(100_000, Disk.ListRecords(default).Count());
+        Assert.Equal(HttpFiles.Bytes(77_777, 100), Read(77_777));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(64 << 10, true)]
+    [InlineData((64 << 10) + 1, false)]
+    public async Task Only_what_is_small_becomes_an_item_also_if_nobody_has_said_its_size(int size, bool isItem)
+    {
+        await StoreAsync(1, size);
+
+        Assert.Equal(HttpFiles.Bytes(1, size), Read(1));
+        Assert.Equal(isItem, _disk.Locate(new FileId(1)) is not null);
+        Assert.Equal(!isItem, File.Exists(_disk.Folder.PathOf(new FileId(1))));
+    }
+
+    [Fact]
+    public async Task An_open_is_written_once()
+    {
+        using (Disk.Begin(new FileId(1), OpenOf(1), 5, ChecksumType.Adler32))
+            Assert.Equal(Errno.Busy, await RefusalAsync());
+        await StoreAsync(1, 5, keeps: false);
+        Assert.Equal(Errno.Busy, await RefusalAsync());
+        Disk.Keep(new FileId(1), OpenOf(1));
+        Assert.Equal(Errno.Stale, await RefusalAsync());
+
+        async Task<Errno> RefusalAsync() => (await Assert.ThrowsAsync<DiskFault>(() => StoreAsync(1, 5))).Why;
+    }
+
+    [Fact]
+    public async Task The_headroom_stays_free_and_files_are_still_deleted()
+    {
+        await StoreAsync(1, 5);
+        Restart(_limits);
+        Disk.Headroom = ulong.MaxValue / 2;
+
+        Assert.Equal(Errno.NoSpace, (await Assert.ThrowsAsync<DiskFault>(() => StoreAsync(2, 5))).Why);
+        Assert.Equal(1, Disk.Delete([new FileId(1)]));
+        Assert.Empty(DiskInspector.Of(_folder.Path).Survey());
+    }
+
+    [Theory]
+    [InlineData("deleted")]
+    [InlineData("overwritten")]
+    [InlineData("cut")]
+    public async Task An_index_that_is_lost_comes_back_equal(string how)
+    {
+        await StoreManyAsync(600);
+        Disk.Delete([.. Enumerable.Range(1, 600).Where(number => number % 3 > 0 && number < 450).Select(IdOf)]);
+        await StoreAsync(601, 10, keeps: false);
+        Settle();
+        var before = Describe();
+        _disk.Dispose();
+        if (how == "deleted")
+            File.Delete(Index);
+        else
+            await File.WriteAllBytesAsync(Index, how == "cut" ? File.ReadAllBytes(Index)[..5000] : new byte[9000]);
+        _disk = Start(_limits);
+
+        Assert.Equal(301, before.Count);
+        Assert.Equal(before, Describe());
+    }
+
+    [Fact]
+    public async Task Packs_of_which_half_is_dead_give_their_space_back_and_readers_go_on()
+    {
+        await StoreManyAsync(1000);
+        using var reader = Disk.Open(IdOf(2), OpenOf(2));
+        Assert.Equal(900, Disk.Delete([.. Enumerable.Range(1, 1000).Where(number => number % 10 > 0).Select(IdOf)]));
+        Settle();
+
+        Assert.InRange(PackBytes(), 100 * 4000, 2 * 100 * 4300);
+        Assert.All(Enumerable.Range(1, 100), tenth =>
+            Assert.Equal(HttpFiles.Bytes(10 * tenth, 4000), Read(10 * tenth))
+        );
+        Assert.Equal(4000, reader.Read(new byte[4000], 0));
+        Disk.Delete([.. Enumerable.Range(1, 1000).Select(IdOf)]);
+        Settle();
+        Assert.InRange(PackBytes(), 0, 8192);
+    }
+
+    [Fact]
+    public async Task Damage_of_an_item_shows_also_after_a_compaction_and_spares_its_neighbours()
+    {
+        await StoreManyAsync(300);
+        DiskInspector.Damage(_disk, IdOf(10), 3999);
+        DiskInspector.Damage(_disk, IdOf(20), -1);
+        Disk.Delete([.. Enumerable.Range(1, 300).Where(number => number % 10 > 0).Select(IdOf)]);
+        Settle();
+        _disk.Dispose();
+        File.Delete(Index);
+        _disk = Start(_limits);
+
+        Assert.Equal(Errno.InputOutput, Assert.Throws<DiskFault>(() => Read(10)).Why);
+        Assert.Equal(Errno.NoEntry, Assert.Throws<DiskFault>(() => Read(20)).Why);
+        Assert.All(Enumerable.Range(3, 28), tenth => Assert.Equal(HttpFiles.Bytes(10 * tenth, 4000), Read(10 * tenth)));
+        using var bare = Disk.OpenBare(IdOf(20))!.Value.Bytes;
+        var bytes = new byte[4000];
+        bare.Read(bytes, 0);
+        Assert.Equal(HttpFiles.Bytes(20, 4000), bytes);
+    }
+
+    [Fact]
+    public async Task A_power_cut_that_loses_any_page_of_a_compactions_marks_loses_no_item()
+    {
+        Restart(PackLimits.Usual);
+        await StoreManyAsync(1200);
+        Disk.Delete([.. Enumerable.Range(1, 1200).Where(number => number % 4 > 0).Select(IdOf)]);
+        Restart(PackLimits.Usual);
+        var old = Packs().Single().FullName;
+        var before = await File.ReadAllBytesAsync(old);
+        Disk.Tend();
+        _disk.Dispose();
+        await File.WriteAllBytesAsync(old, before);
+        var copies = Packs().Single(pack => pack.FullName != old).FullName;
+        var whole = await File.ReadAllBytesAsync(copies);
+
+        for (var page = 1; page <= 300 * 56 / 4096 + 1; page++)
+        {
+            var torn = whole.ToArray();
+            torn.AsSpan(torn.Length - (page * 4096), 4096).Clear();
+            await File.WriteAllBytesAsync(copies, torn);
+            Assert.Equal(300, DiskInspector.Of(_folder.Path).Survey().Single().Kept.Count);
+        }
+    }
+
+    [Fact]
+    public async Task An_unreadable_page_costs_only_the_items_in_it()
+    {
+        await StoreManyAsync(100);
+        var place = _disk.Locate(IdOf(50))!.Value.Place;
+        _disk.Dispose();
+        File.Delete(Index);
+        _disk = Start(_limits, new BadSector(place.Offset + 2000));
+
+        Assert.Throws<DiskFault>(() => Read(50));
+        Assert.InRange(Enumerable.Range(1, 100).Count(IsReadable), 98, 99);
+
+        bool IsReadable(int number) => Record.Exception(() => Read(number)) is null;
+    }
+
+    [Fact]
+    public async Task What_was_deleted_counts_as_dead_until_its_pack_is_compacted()
+    {
+        await StoreManyAsync(100);
+        var before = Disk.Space().Dead;
+        Disk.Delete([.. Enumerable.Range(1, 10).Select(IdOf)]);
+
+        Assert.InRange(Disk.Space().Dead - before, 10 * 4000ul, 13 * 4400ul);
+    }
+
+    [Fact]
+    public async Task A_file_with_the_bytes_of_a_pack_is_no_row_of_frames()
+    {
+        await StoreAsync(1, 10);
+        Disk.Delete([IdOf(1)]);
+        await StoreAsync(2, File.ReadAllBytes(Packs().Single().FullName), keeps: true);
+        DiskInspector.Damage(_disk, IdOf(2), -1);
+        Disk.Tend();
+
+        Assert.Empty(DiskInspector.Of(_folder.Path).Survey());
+    }
+
+    [Fact]
+    public async Task An_idle_disk_has_no_file_open()
+    {
+        await StoreAsync(1, 10);
+        Read(1);
+        Assert.NotEmpty(OpenFiles());
+        Settle();
+        Assert.Empty(OpenFiles());
+
+        await StoreAsync(2, 10);
+        Assert.Equal(HttpFiles.Bytes(1, 10), Read(1));
+        Assert.Single(Packs());
+
+        IEnumerable<string?> OpenFiles() =>
+            new DirectoryInfo("/proc/self/fd")
+                .EnumerateFileSystemInfos()
+                .Select(TargetOf)
+                .Where(path => path?.StartsWith(_folder.Path, StringComparison.Ordinal) == true);
+    }
+
+    private static string? TargetOf(FileSystemInfo link)
+    {
+        try
+        {
+            return link.LinkTarget;
+        }
+        catch (IOException)
+        {
+            return null; // another test has closed it
+        }
+    }
+
+    private static FileId IdOf(int number) => new((ulong)number);
+
+    private static OpenId OpenOf(int number) => new(new OpId(default, (ulong)number));
+
+    private PackedDisk Start(PackLimits limits, IVolume? volume = null)
+    {
+        var disk = new PackedDisk(
+            new FolderDisk(_folder.Path) { Volume = volume ?? LocalVolume.Instance },
+            () => 64 << 10,
+            limits
+        );
+        disk.Attach(new FsId(1), "uuid", labelled: false);
+        return disk;
+    }
+
+    private void Restart(PackLimits limits)
+    {
+        _disk.Dispose();
+        _disk = Start(limits);
+    }
+
+    private void Settle()
+    {
+        for (var turn = 0; turn < 30; turn++)
+            Disk.Tend();
+    }
+
+    private IEnumerable<FileInfo> Packs() =>
+        new DirectoryInfo(_folder.Of(PackFiles.FolderName))
+            .GetFiles()
+            .Where(file => PackName.Parse(file.Name) is not null);
+
+    private long PackBytes() => Packs().Sum(pack => pack.Length);
+
+    private List<string> Describe() =>
+        [
+            .. Disk.Survey()
+                .SelectMany(folder => folder.Kept.Concat(folder.Complete))
+                .Select(record => $"{record.File} {record.Checksum} {_disk.Locate(record.File)}"),
+        ];
+
+    private async Task StoreManyAsync(int count)
+    {
+        foreach (var some in Enumerable.Range(1, count).Chunk(50))
+            await Task.WhenAll(some.Select(number => Task.Run(() => StoreAsync(number, 4000))));
+    }
+
+    private Task StoreAsync(int number, int size, bool keeps = true) =>
+        StoreAsync(number, HttpFiles.Bytes(number, size), keeps);
+
+    private async Task StoreAsync(int number, byte[] bytes, bool keeps)
+    {
+        var (file, open) = (IdOf(number), OpenOf(number));
+        using (var upload = Disk.Begin(file, open, 0, ChecksumType.Adler32))
+        {
+            upload.Write(bytes.AsSpan(0, bytes.Length / 2), 0);
+            upload.Write(bytes.AsSpan(bytes.Length / 2), bytes.Length / 2);
+            await upload.CompleteAsync(
+                new(file, default, open, (ulong)bytes.Length, upload.Sum(), default, default, 0)
+            );
+        }
+        if (keeps)
+            Disk.Keep(file, open);
+    }
+
+    private byte[] Read(int number)
+    {
+        using var stored = Disk.Open(IdOf(number), OpenOf(number));
+        var bytes = new byte[stored.Length];
+        stored.Read(bytes, 0);
+        return bytes;
+    }
+
+    /// <summary>The page with that byte of each pack can't be read.</summary>
+    private sealed class BadSector(long bad) : ForwardingVolume(LocalVolume.Instance)
+    {
+        public override IVolumeFile Open(
+            string path,
+            FileMode mode,
+            FileAccess access,
+            bool isExclusive,
+            FileOptions options
+        ) => new Pack(base.Open(path, mode, access, isExclusive, options), bad / 4096 * 4096);
+
+        private sealed class Pack(IVolumeFile real, long page) : IVolumeFile
+        {
+            public long Length => real.Length;
+
+            public int Read(Span<byte> into, long at) =>
+                at < page + 4096 && at + into.Length > page
+                    ? throw new IOException("a bad sector", (int)Errno.InputOutput)
+                    : real.Read(into, at);
+
+            public void Write(ReadOnlySpan<byte> bytes, long at) => real.Write(bytes, at);
+
+            public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at) => real.Write(pieces, at);
+
+            public void SetLength(long length) => real.SetLength(length);
+
+            public void Sync() => real.Sync();
+
+            public bool Reserve(long at, long length) => real.Reserve(at, length);
+
+            public void Free(long at, long length) => real.Free(at, length);
+
+            public void StartWriteBack(long at, long length) => real.StartWriteBack(at, length);
+
+            public void Dispose() => real.Dispose();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using System.Net;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Eos.Transfers;
+
+namespace Eos.Tests.Unit.Http;
+
+/// <summary>The head of a small upload sends it to all other places at its end, together with others.</summary>
+public sealed class ReplicaBatchTests : IAsyncLifetime
+{
+    private DataPorts _all = null!;
+
+    private DataPort Head => _all.Ports[0];
+
+    public async Task InitializeAsync() => _all = await DataPorts.StartAsync(3);
+
+    public async Task DisposeAsync() => await _all.DisposeAsync();
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4096)]
+    [InlineData(64 << 10)]
+    [InlineData(1 << 20)] // its client had said that it is small
+    public async Task All_places_get_all_files_and_the_word_to_keep_them(int size)
+    {
+        var files = Enumerable.Range(1, 24).Select(number => Small((ulong)number)).ToList();
+        var answers = await Task.WhenAll(files.Select(file => PutAsync(file, size)));
+
+        Assert.All(answers, answer => Assert.Equal(HttpStatusCode.Created, answer.StatusCode));
+        await Eventually.True(() => _all.Ports.Skip(1).All(port => port.Gate.Settled.Count == 24), "all are told");
+        foreach (var (file, port) in files.SelectMany(_ => Enumerable.Range(0, 3), (file, port) => (file.File, port)))
+            Assert.Equal(HttpFiles.Bytes((int)file.Value, size), await File.ReadAllBytesAsync(_all.PathOf(port, file)));
+    }
+
+    [Fact]
+    public async Task A_place_that_refuses_one_file_is_named_and_nothing_stays_of_that_one()
+    {
+        _all.Ports[2].Gate.Admission = c => c.File.Value == 2 ? new EosException(Errno.NoSpace, "it is full") : null;
+        var answers = await Task.WhenAll(PutAsync(Small(1), 10), PutAsync(Small(2), 10), PutAsync(Small(3), 10));
+
+        Assert.Equal([201, 507, 201], answers.Select(answer => (int)answer.StatusCode));
+        Assert.Equal(["3"], answers[1].Headers.GetValues(FstProtocol.FailedHeader));
+        await Eventually.True(() => !_all.OnDisks.Any(path => path.Contains("/00000002")), "it has left nothing");
+    }
+
+    [Fact]
+    public async Task Each_entry_needs_a_capability_of_a_small_upload_for_a_further_place()
+    {
+        var good = DataPort.Signed(Small(1));
+        ReplicaBatch.Entry[] entries =
+        [
+            new(good[..^2], 1, null, default, new byte[1]),
+            new(DataPort.Signed(_all.Chain(2)), 1, null, default, new byte[1]),
+            new(DataPort.Signed(Head.ToRead(Small(3))), 1, null, default, new byte[1]),
+            new(good, 2, null, default, new byte[1]),
+            new(good, 1, null, default, new byte[1]),
+        ];
+        using var answer = await PostAsync(ReplicaBatch.Entries.Encode([.. entries]));
+
+        var outcomes = ReplicaBatch.Outcomes.Decode(await answer.Content.ReadAsByteArrayAsync());
+        Assert.Equal(
+            [Errno.NotPermitted, Errno.Invalid, Errno.AccessDenied, Errno.AccessDenied, Errno.None],
+            outcomes.Select(outcome => outcome.Why)
+        );
+        Assert.Single(_all.Ports[1].Gate.Held);
+    }
+
+    [Fact]
+    public async Task Bytes_that_are_no_batch_store_nothing()
+    {
+        for (var seed = 1; seed <= 200; seed++)
+        {
+            using var answer = await PostAsync(HttpFiles.Bytes(seed, seed));
+            Assert.Contains(answer.StatusCode, new[] { HttpStatusCode.BadRequest, HttpStatusCode.OK });
+        }
+        using var tooLong = await PostAsync(new byte[ReplicaBatch.MostBytes + 1]);
+
+        Assert.Equal(HttpStatusCode.BadRequest, tooLong.StatusCode);
+        Assert.Empty(_all.OnDisks);
+    }
+
+    private Capability Small(ulong file) => _all.Chain(file) with { IsSmall = true };
+
+    private Task<HttpResponseMessage> PutAsync(Capability file, int size) =>
+        Head.Client.PutAsync(DataPort.Url(file), new ByteArrayContent(HttpFiles.Bytes((int)file.File.Value, size)));
+
+    private Task<HttpResponseMessage> PostAsync(byte[] body) =>
+        _all.Ports[1]
+            .Client.PostAsync(
+                DataPort.Url(Small(9), $"&{FstProtocol.ChainQuery}=1"),
+                new ByteArrayContent(body) { Headers = { ContentType = new(ReplicaBatch.MediaType) } }
+            );
+}
