@@ -8,6 +8,8 @@ namespace Eos.Benchmarks;
 /// <summary>One Redis server that syncs its log before it answers a write.</summary>
 internal sealed class RedisServer(ServerProcess process, int port) : IAsyncDisposable
 {
+    public int Port => port;
+
     /// <summary>Null, with a word on standard error, where it is not installed.</summary>
     public static async Task<RedisServer?> StartAsync(string folder)
     {

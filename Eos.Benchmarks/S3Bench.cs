@@ -6,12 +6,12 @@ namespace Eos.Benchmarks;
 /// <summary>One node beside MinIO, which take turns in each round; medians of five.</summary>
 public sealed class S3Bench : IBenchmark
 {
-    private const int Clients = 16,
-        SmallObjects = 1000;
+    private const int Clients = 16;
 
     public string Name => "s3";
 
-    public string Purpose => "objects and listings by S3, beside MinIO: [MiB, default 512] [keys, default 100000]";
+    public string Purpose =>
+        "large objects and listings by S3, beside MinIO: [MiB, default 512] [keys, default 100000]";
 
     public async Task Run(string[] args)
     {
@@ -32,19 +32,13 @@ public sealed class S3Bench : IBenchmark
 
     private static async Task CompareAsync(ObjectServer[] servers, int mebibytes, int keys)
     {
-        var (large, small) = (new byte[mebibytes << 20], new byte[4096]);
+        var large = new byte[mebibytes << 20];
         new Random(1).NextBytes(large);
-        await LineAsync(servers, $"PUT of {mebibytes} MiB, MB/s", large.Length / 1e6, (s3, _) =>
+        await LineAsync(servers, $"PUT of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
             s3.PutAsync("/bench/large", large)
         );
-        await LineAsync(servers, $"GET of {mebibytes} MiB, MB/s", large.Length / 1e6, (s3, _) =>
+        await LineAsync(servers, $"GET of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
             s3.GetAsync("/bench/large", large.Length)
-        );
-        await LineAsync(servers, $"PUT of 4 KiB by {Clients} clients, a second", SmallObjects, (s3, round) =>
-            EachAsync(SmallObjects, i => s3.PutAsync($"/bench/{round}/{i}", small))
-        );
-        await LineAsync(servers, $"GET of 4 KiB by {Clients} clients, a second", SmallObjects, (s3, round) =>
-            EachAsync(SmallObjects, i => s3.GetAsync($"/bench/{round}/{i}", small.Length))
         );
         foreach (var s3 in servers.Select(server => server.Client))
         {
@@ -52,7 +46,7 @@ public sealed class S3Bench : IBenchmark
             await EachAsync(keys, i => s3.PutAsync($"/listed/{i / 1000:d3}/{i:d8}", []));
         }
 
-        await LineAsync(servers, $"listing of {keys} keys, a second", keys, async (s3, _) =>
+        await LineAsync(servers, $"listing of {keys} keys, a second", keys, async s3 =>
         {
             if (await s3.ListAsync("listed") is var listed && listed != keys)
                 throw new InvalidOperationException($"{listed} keys were listed");
@@ -65,12 +59,7 @@ public sealed class S3Bench : IBenchmark
         );
 
     /// <summary>The first round only warms up.</summary>
-    private static async Task LineAsync(
-        ObjectServer[] servers,
-        string line,
-        double amount,
-        Func<S3Client, int, Task> run
-    )
+    private static async Task LineAsync(ObjectServer[] servers, string line, double amount, Func<S3Client, Task> run)
     {
         var rates = servers.Select(_ => new List<double>()).ToList();
         for (var round = 0; round <= Report.Rounds; round++)
@@ -78,7 +67,7 @@ public sealed class S3Bench : IBenchmark
             foreach (var (server, own) in servers.Zip(rates))
             {
                 var began = Stopwatch.GetTimestamp();
-                await run(server.Client, round);
+                await run(server.Client);
                 own.Add(amount / Stopwatch.GetElapsedTime(began).TotalSeconds);
             }
         }

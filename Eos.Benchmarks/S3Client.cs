@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -11,16 +12,14 @@ internal sealed class S3Client(int port) : IDisposable
     public const string KeyId = "benchmark",
         Secret = "the-secret-of-the-benchmark";
 
+    private static readonly ConcurrentDictionary<string, byte[]> KeysOfDays = new();
+
     private readonly HttpClient _http = DirectHttp.Client(TimeSpan.FromSeconds(60));
 
-    /// <param name="query">Escaped, and in the order of its names.</param>
-    /// <exception cref="HttpRequestException">It is refused.</exception>
-    public async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method,
-        string path,
-        string query = "",
-        HttpContent? body = null
-    )
+    public int Port => port;
+
+    /// <summary>The headers that sign a request.</summary>
+    public static (string Name, string Value)[] HeadersOf(int port, string method, string path, string query)
     {
         const string covered = "host;x-amz-content-sha256;x-amz-date",
             unsigned = "UNSIGNED-PAYLOAD";
@@ -31,13 +30,32 @@ internal sealed class S3Client(int port) : IDisposable
         var headers = $"host:127.0.0.1:{port}\nx-amz-content-sha256:{unsigned}\nx-amz-date:{time}\n";
         var canonical = $"{method}\n{path}\n{query}\n{headers}\n{covered}\n{unsigned}";
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(canonical)));
-        var text = $"AWS4-HMAC-SHA256\n{time}\n{scope}\n{hash}";
-        var signature = scope
-            .Split('/')
-            .Append(text)
-            .Aggregate(Encoding.UTF8.GetBytes($"AWS4{Secret}"), (key, part) =>
-                HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part))
-            );
+        var key = KeysOfDays.GetOrAdd(scope, day =>
+            day.Split('/').Aggregate(Encoding.UTF8.GetBytes($"AWS4{Secret}"), Mac)
+        );
+        var signature = Convert.ToHexStringLower(Mac(key, $"AWS4-HMAC-SHA256\n{time}\n{scope}\n{hash}"));
+        return
+        [
+            ("x-amz-date", time),
+            ("x-amz-content-sha256", unsigned),
+            (
+                "Authorization",
+                $"AWS4-HMAC-SHA256 Credential={KeyId}/{scope}, SignedHeaders={covered}, Signature={signature}"
+            ),
+        ];
+
+        static byte[] Mac(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
+    }
+
+    /// <param name="query">Escaped, and in the order of its names.</param>
+    /// <exception cref="HttpRequestException">It is refused.</exception>
+    public async Task<HttpResponseMessage> SendAsync(
+        HttpMethod method,
+        string path,
+        string query = "",
+        HttpContent? body = null
+    )
+    {
         using var request = new HttpRequestMessage(
             method,
             $"http://127.0.0.1:{port}{path}{(query.Length > 0 ? "?" : "")}{query}"
@@ -45,13 +63,8 @@ internal sealed class S3Client(int port) : IDisposable
         {
             Content = body,
         };
-        request.Headers.Add("x-amz-date", time);
-        request.Headers.Add("x-amz-content-sha256", unsigned);
-        request.Headers.TryAddWithoutValidation(
-            "Authorization",
-            $"AWS4-HMAC-SHA256 Credential={KeyId}/{scope}, SignedHeaders={covered}, "
-                + $"Signature={Convert.ToHexStringLower(signature)}"
-        );
+        foreach (var (name, value) in HeadersOf(port, method.Method, path, query))
+            request.Headers.TryAddWithoutValidation(name, value);
         return (await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode();
     }
 

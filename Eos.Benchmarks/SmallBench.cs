@@ -1,0 +1,83 @@
+using System.Globalization;
+
+namespace Eos.Benchmarks;
+
+/// <summary>Objects of 4 KiB beside MinIO and SeaweedFS, which take turns in each round; medians of five.</summary>
+public sealed class SmallBench : IBenchmark
+{
+    private static readonly int[] Clients = [1, 16, 64];
+
+    /// <summary>The compiler of .NET has done most of its work by then.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
+
+    public string Name => "small";
+
+    public string Purpose =>
+        "objects of 4 KiB by HTTP and S3, beside MinIO and SeaweedFS, and on three nodes: [seconds a round, default 2]";
+
+    public async Task Run(string[] args)
+    {
+        var time = TimeSpan.FromSeconds(args is [var word] ? double.Parse(word, CultureInfo.InvariantCulture) : 2);
+        var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
+        try
+        {
+            await using var eos = await SmallServer.StartEosAsync(Path.Combine(folder, "eos"), 1);
+            await CompareWithRivalsAsync(eos, folder, time);
+            await using var three = await SmallServer.StartEosAsync(Path.Combine(folder, "three"), 3);
+            Compare("three nodes, two replicas", [(three.Name, three.Plain), (eos.Name, eos.Plain)], time, "again");
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static async Task CompareWithRivalsAsync(SmallServer eos, string folder, TimeSpan time)
+    {
+        await using var minio = await SmallServer.StartMinioAsync(Path.Combine(folder, "minio"));
+        await using var seaweed = await SmallServer.StartSeaweedAsync(Path.Combine(folder, "seaweedfs"));
+        var all = new[] { eos, minio, seaweed }.OfType<SmallServer>().ToList();
+        Compare("HTTP", [.. all.Select(server => (server.Name, server.Plain))], time, "http");
+        Compare(
+            "signed S3",
+            [.. from server in all where server.Signed is not null select (server.Name, server.Signed)],
+            time,
+            "s3"
+        );
+    }
+
+    /// <summary>The ratio is that of the first to the best of the others.</summary>
+    /// <param name="prefix">Of the objects' names.</param>
+    private static void Compare(string title, (string Name, HttpTarget Target)[] systems, TimeSpan time, string prefix)
+    {
+        Console.WriteLine($"{title}: objects a second");
+        var stored = new Dictionary<HttpTarget, int>();
+        foreach (var (_, target) in systems)
+        {
+            stored[target] = SmallLoad.Put(target, $"{prefix}-", 16, target == systems[0].Target ? WarmUp : time).Count;
+            SmallLoad.Get(target, $"{prefix}-", stored[target], 16, time);
+        }
+        foreach (var clients in Clients)
+            Line($"PUT by {clients}", systems, (target, round) =>
+                SmallLoad.Put(target, $"{prefix}{clients}-{round}-", clients, time).Rate
+            );
+        foreach (var clients in Clients)
+            Line($"GET by {clients}", systems, (target, _) =>
+                SmallLoad.Get(target, $"{prefix}-", stored[target], clients, time).Rate
+            );
+    }
+
+    private static void Line(string line, (string Name, HttpTarget Target)[] systems, Func<HttpTarget, int, double> run)
+    {
+        var rounds = Enumerable
+            .Range(0, Report.Rounds)
+            .Select(round => Array.ConvertAll(systems, system => run(system.Target, round)))
+            .ToList();
+        var medians = systems
+            .Select((_, i) => rounds.Select(rates => rates[i]).Order().ElementAt(Report.Rounds / 2))
+            .ToList();
+        var figures = string.Concat(systems.Zip(medians, (system, median) => $"  {system.Name} {median, 7:N0}"));
+        var ratio = medians.Count > 1 ? $"  ratio {medians[0] / medians.Skip(1).Max():f2}" : "";
+        Console.WriteLine($"  {line, -10}{figures}{ratio}");
+    }
+}

@@ -1,0 +1,132 @@
+using System.Text;
+
+namespace Eos.Benchmarks;
+
+/// <summary>A system of <see cref="SmallBench"/>. Its answer means that bytes and name are on the disk.</summary>
+/// <param name="Signed">Null: it is measured without S3.</param>
+internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Signed, IAsyncDisposable[] Processes)
+    : IAsyncDisposable
+{
+    private const string Folder = "/eos/dev/small";
+
+    /// <summary>With several nodes files have two replicas, and all clients ask the first node.</summary>
+    public static async Task<SmallServer> StartEosAsync(string folder, int count)
+    {
+        var (dav, s3) = (ServerProcess.FreePorts(count), ServerProcess.FreePorts(count));
+        string[] others = ["http.mgm-port", "http.fst-port", "resp.port", "root.port", "root.fst-port"];
+        var nodes = await HostNodes.StartAsync(folder, count, "qdb,mgm,fst", node =>
+            [$"eos.dav.port={dav[node]}", $"eos.s3.port={s3[node]}", .. others.Select(key => $"eos.{key}=0")]
+        );
+        return await ReadyAsync(
+            new(
+                count == 1 ? "eos" : $"eos x{count}",
+                new(dav[0], Folder),
+                count == 1 ? SignedAt(s3[0]) : null,
+                [nodes]
+            ),
+            async () =>
+            {
+                await using var client = nodes.Connect();
+                await ServerProcess.UntilAsync(
+                    async () => (await client.FilesystemsAsync()).Rows.Length == count,
+                    "the filesystems"
+                );
+                await client.MakeDirectoryAsync(Folder, parents: true, mode: 0x1ff);
+                await client.SetAttributesAsync(
+                    Folder,
+                    [new("sys.forced.layout", "replica"), new("sys.forced.nstripes", count == 1 ? "1" : "2")]
+                );
+                await client.AdministerAsync(
+                    "s3",
+                    "key",
+                    ["add"],
+                    [new("id", S3Client.KeyId), new("secret", S3Client.Secret)]
+                );
+                using var signed = new S3Client(s3[0]);
+                await signed.PutAsync("/bench", []);
+            }
+        );
+    }
+
+    /// <summary>Null where it is not installed. A policy lets requests without a signature in.</summary>
+    public static async Task<SmallServer?> StartMinioAsync(string folder)
+    {
+        if (await ObjectServer.StartMinioAsync(folder) is not { } minio)
+            return null;
+        const string policy = """
+            {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
+            "Action": ["s3:GetObject", "s3:PutObject"], "Resource": "arn:aws:s3:::bench/plain/*"}]}
+            """;
+        var port = minio.Client.Port;
+        return await ReadyAsync(new("minio", new(port, "/bench/plain"), SignedAt(port), [minio]), async () =>
+        {
+            using var body = new ByteArrayContent(Encoding.ASCII.GetBytes(policy));
+            (await minio.Client.SendAsync(HttpMethod.Put, "/bench", "policy=", body)).Dispose();
+        });
+    }
+
+    /// <summary>
+    /// Null where it is not installed. Its filer syncs bytes when it is asked to, and never its own store of names: so
+    /// those go to a Redis that does.
+    /// </summary>
+    public static async Task<SmallServer?> StartSeaweedAsync(string folder)
+    {
+        if (!ServerProcess.Exists("weed"))
+        {
+            Console.Error.WriteLine("SeaweedFS is left out: needs weed (conda-forge package seaweedfs)");
+            return null;
+        }
+        if (await RedisServer.StartAsync(folder) is not { } redis)
+            return null;
+
+        var store = $"[redis2]\nenabled = true\naddress = \"127.0.0.1:{redis.Port}\"\n";
+        await File.WriteAllTextAsync(Path.Combine(folder, "filer.toml"), store);
+        var ports = ServerProcess.FreePorts(6);
+        var roles = ((string[])["master", "volume", "filer"]).SelectMany(
+            (role, i) => (string[])[$"-{role}.port={ports[2 * i]}", $"-{role}.port.grpc={ports[(2 * i) + 1]}"]
+        );
+        string[] words = ["server", "-filer", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false"];
+        string[] room = [$"-dir={folder}", "-master.volumeSizeLimitMB=1024", "-volume.max=16"];
+        var weed = ServerProcess.Start("weed", folder, "weed.log", [.. words, .. room, .. roles]);
+        return await ReadyAsync(
+            new("seaweedfs", new(ports[4], "/bench") { PutQuery = "?fsync=true" }, null, [weed, redis]),
+            () => Task.CompletedTask
+        );
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in Processes)
+            await process.DisposeAsync();
+    }
+
+    private static HttpTarget SignedAt(int port) => new(port, "/bench") { IsSigned = true };
+
+    /// <summary>SeaweedFS may refuse some of its first simultaneous uploads.</summary>
+    private static async Task<SmallServer> ReadyAsync(SmallServer server, Func<Task> prepare)
+    {
+        try
+        {
+            await prepare();
+            await ServerProcess.UntilAsync(() => Task.FromResult(Stores(server.Plain)), server.Name);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static bool Stores(HttpTarget target)
+    {
+        try
+        {
+            return SmallLoad.Put(target, "first-", 16, TimeSpan.FromSeconds(0.5)).Count > 0;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+}
