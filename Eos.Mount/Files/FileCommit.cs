@@ -155,6 +155,9 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
                 minimumSegmentSize: 64 << 10
             )
         );
+
+        // the open of a small upload is not stored, so an earlier one may still commit, and get this one refused
+        var earlierUpload = attempt.Upload != default && changes.Doubt is { Offset: 0 } ? changes.Doubt : null;
         changes.SetDoubt(attempt);
         var writing = WriteAllAsync();
         try
@@ -163,7 +166,7 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
         }
         catch (TransferFault refused) when (refused.Why is Errno.Busy or Errno.Stale)
         {
-            changes.SetDoubt(null);
+            changes.SetDoubt(earlierUpload);
             throw;
         }
         finally
