@@ -157,14 +157,20 @@ public sealed record LogView(
             else
                 low = mid + 1;
         }
+        return FirstOf(Tail, low, maxBytes);
+    }
+
+    /// <summary>The batches from that one on, until so many bytes are reached (at least one).</summary>
+    internal static ImmutableArray<LogBatch> FirstOf(IReadOnlyList<LogBatch> batches, int first, ulong maxBytes)
+    {
         var found = ImmutableArray.CreateBuilder<LogBatch>();
         ulong bytes = 0;
-        for (var i = low; i < Tail.Count; i++)
+        for (var i = first; i < batches.Count; i++)
         {
-            bytes += (ulong)Tail[i].Payload.Length + 64;
+            bytes += (ulong)batches[i].Payload.Length + 64;
             if (found.Count > 0 && bytes > maxBytes)
                 break;
-            found.Add(Tail[i]);
+            found.Add(batches[i]);
         }
         return found.ToImmutable();
     }

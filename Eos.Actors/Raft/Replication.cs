@@ -7,6 +7,9 @@ namespace Eos.Raft;
 /// <summary>The leader's side of log replication (paper §5.3, §5.4.2).</summary>
 public static class Replication
 {
+    /// <summary>Messages whose entries are read from the disk at once, so that a far follower is sent many.</summary>
+    private const int MessagesOfRead = 16;
+
     /// <summary>A candidate has its quorum: it leads, and puts its marker into the log. The first leader of all puts
     /// the founders there, so that from then on only the log says who belongs to the group.</summary>
     public static Step Ascend(RaftState s, Instant now)
@@ -185,7 +188,10 @@ public static class Replication
             return StartSnapshot(s, to, p, now, effects);
         if (s.Log.After(p.Next.Previous, s.Settings.MessageBytes) is not { } batches)
         {
-            effects.Add(new ReadLog(to, p.Next, s.Settings.MessageBytes));
+            if (p.InFlightCount > 0)
+                return p;
+            var messages = p.Next == p.Match.Next ? Math.Min(MessagesOfRead, s.Settings.Window) : 1;
+            effects.Add(new ReadLog(to, p.Next, (ulong)messages * s.Settings.MessageBytes));
             return p.ToProbe(p.Next) with { Waiting = now };
         }
         var previous = new LogPosition(term, p.Next.Previous);
@@ -246,13 +252,37 @@ public static class Replication
                     Lead = lead with { Peers = lead.Peers.SetItem(read.For, p with { Waiting = null }) },
                 }
             );
-        return Step.Create(
+
+        var appends = AppendsOf(s, read).ToList();
+        var next = p with { Waiting = read.Now };
+        if (read.Previous.Index == p.Match)
+            next = next with
+            {
+                Mode = ProgressMode.Stream,
+                Next = read.Batches[^1].Last.Next,
+                InFlight = [.. appends.Select(append => append.Batches[^1].Last)],
+                InFlightCount = appends.Count,
+            };
+        return new Step(
             s with
             {
-                Lead = lead with { Peers = lead.Peers.SetItem(read.For, p with { Waiting = read.Now }) },
+                Lead = lead with { Peers = lead.Peers.SetItem(read.For, next) },
             },
-            new Send(read.For, new Append(s.Term, read.Previous, read.Batches, s.Committed, read.Now))
+            [.. appends.Select(append => new Send(read.For, append))]
         );
+    }
+
+    /// <summary>What was read, cut into messages.</summary>
+    private static IEnumerable<Append> AppendsOf(RaftState s, LogRead read)
+    {
+        var previous = read.Previous;
+        for (var rest = read.Batches; !rest.IsEmpty; )
+        {
+            var batches = LogView.FirstOf(rest, 0, s.Settings.MessageBytes);
+            yield return new Append(s.Term, previous, batches, s.Committed, read.Now);
+            previous = batches[^1].Position;
+            rest = rest[batches.Length..];
+        }
     }
 
     public static Step OnAppended(RaftState s, MemberId from, Appended m, Instant now)

@@ -1,0 +1,43 @@
+using Eos.Raft;
+using Eos.Tests.Support.Raft;
+using static Eos.Raft.RaftProtocol;
+using static Eos.Tests.Support.Raft.OneMember;
+
+namespace Eos.Tests.Unit.Raft;
+
+/// <summary>A follower that is behind the entries in the leader's memory gets the others from its disk.</summary>
+public sealed class LogCatchUpTests
+{
+    [Fact]
+    public void Sixteen_messages_are_under_way_in_each_round_trip()
+    {
+        var leader = new OneMember();
+        leader.Leads();
+        var has = leader.State.Log.Last;
+        var payload = new byte[leader.State.Settings.MessageBytes - 100];
+        var stored = Enumerable
+            .Range(0, 300)
+            .SelectMany(i => leader.Do(now => new Propose(now, (ulong)i, 1, payload)).OfType<Persist>())
+            .SelectMany(persist => persist.Batches)
+            .ToList();
+        leader.Store();
+        leader.Has(Second, leader.Last);
+
+        var read = Assert.Single(leader.Has(Third, has.Index).OfType<ReadLog>());
+        for (var round = 0; round < 3; round++)
+        {
+            var batches = stored.SkipWhile(batch => batch.First < read.From).Take((int)(read.MaxBytes >> 20));
+            var sent = leader.Do(now => new LogRead(now, Third, has, [.. batches])).OfType<Send>().ToList();
+            Assert.Equal(16, sent.Count);
+            var reads = new List<ReadLog>();
+            foreach (var append in sent.Select(send => Assert.IsType<Append>(send.Message)))
+            {
+                Assert.Equal(has, append.Previous);
+                has = append.Batches[^1].Position;
+                reads.AddRange(leader.Has(Third, has.Index).OfType<ReadLog>());
+            }
+            read = Assert.Single(reads);
+            Assert.Equal(has.Index.Next, read.From);
+        }
+    }
+}
