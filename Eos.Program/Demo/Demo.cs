@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 using Eos.Kernel;
 
@@ -126,8 +127,9 @@ internal sealed class Demo(Home home, string folder, CancellationToken cancel)
         var victim = _instance.Nodes.FirstOrDefault(node => node.Place == leader) ?? throw Failed("no node leads");
         await RunAsync("ns", "master", victim.Name);
         Say($"$ eos cp -r {_source} {Second} &");
+        var first = StoredBytes();
         var writer = AskAsync("cp", "-r", _source, Second);
-        while (!writer.IsCompleted && CountReplicas() <= 2 * _files + _files / 4)
+        while (!writer.IsCompleted && StoredBytes() <= first + (first / 50))
             await Task.Delay(Look, cancel);
         if (writer.IsCompleted)
             throw Failed($"the client was done before the node was killed: {await writer}");
@@ -139,17 +141,22 @@ internal sealed class Demo(Home home, string folder, CancellationToken cancel)
         Say($"the client finished without an error, {watch.Elapsed.TotalSeconds:0} s after the kill");
     }
 
-    private int CountReplicas() =>
+    private long StoredBytes() =>
         _instance.Nodes.Sum(node =>
-            Directory
-                .EnumerateFiles(node.Of("fst"), "*", new EnumerationOptions { RecurseSubdirectories = true })
-                .Count()
+            new FileSystemEnumerable<long>(
+                node.Of("fst"),
+                (ref entry) => entry.IsDirectory ? 0 : entry.Length,
+                new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 }
+            ).Sum()
         );
 
     private async Task HealAsync()
     {
-        Say("$ rm -r node3/fst/3/0*");
-        foreach (var replicas in Directory.GetDirectories(_instance.Node(3).Of("fst/3"), "0*"))
+        Say("$ rm -r node3/fst/3/0* node3/fst/3/.eospacks");
+        var disk = _instance.Node(3).Of("fst/3");
+        foreach (
+            var replicas in Directory.GetDirectories(disk, "0*").Concat(Directory.GetDirectories(disk, ".eospacks"))
+        )
             Directory.Delete(replicas, recursive: true);
         await RunAsync("fs", "config", "3", "configstatus=draindead");
         await RunAsync("health");

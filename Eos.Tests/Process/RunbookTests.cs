@@ -1,3 +1,4 @@
+using Eos.Fst;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -97,11 +98,11 @@ public sealed class RunbookTests : IAsyncLifetime
         _site.Meanings["COPY"] = _user.Of("results");
         await File.WriteAllTextAsync(_user.Of("results"), "the only results");
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/results");
-        var replicas = ((string[])["host1", "host2", "host3"]).SelectMany(host =>
-            FilesIn(_site[host].Of("/data1/eos"))
-        );
-        foreach (var replica in replicas.Where(file => File.ReadAllText(file) == "the only results").ToList())
-            await File.WriteAllTextAsync(replica, "THE ONLY RESULTS");
+        var disks = ((string[])["host1", "host2", "host3"]).Select(host => _site[host].Of("/data1/eos")).ToList();
+        await Eventually.True(() => disks.Count(disk => ResultsIn(disk) is not null) == 2, "both replicas are kept");
+        foreach (var disk in disks)
+            if (ResultsIn(disk) is { } replica)
+                DiskInspector.Damage(DiskInspector.Of(disk), replica.File, 0);
         await _site["host1"].EosAsync("file", "verify", "/eos/dev/results", "-checksum");
         await UntilAsync("health", text => text.Contains("1 file is lost"));
         Assert.Contains("/eos/dev/results", await FollowAsync("Files are lost"), StringComparison.Ordinal);
@@ -165,9 +166,11 @@ public sealed class RunbookTests : IAsyncLifetime
         await Eventually.Is(async () => (await line.RunAsync(command.Split(' '))).Output, isSo, command);
     }
 
-    private static int ReplicasIn(string disk) =>
-        FilesIn(disk).Count(file => Path.GetFileName(file).All(char.IsAsciiHexDigit));
+    private static int ReplicasIn(string disk) => KeptIn(disk).Count();
 
-    private static IEnumerable<string> FilesIn(string disk) =>
-        Directory.EnumerateFiles(disk, "*", new EnumerationOptions { RecurseSubdirectories = true });
+    private static ReplicaRecord? ResultsIn(string disk) =>
+        KeptIn(disk).FirstOrDefault(replica => replica.Size == (ulong)"the only results".Length);
+
+    private static IEnumerable<ReplicaRecord> KeptIn(string disk) =>
+        DiskInspector.Of(disk).Survey().SelectMany(folder => folder.Kept);
 }

@@ -77,21 +77,23 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     public Task Metrics_say_how_the_instance_is(string line) =>
         Eventually.Is(MetricsAsync, metrics => metrics.Contains($"\n{line}\n"), line);
 
-    [Fact]
-    public async Task One_trace_leads_from_the_port_of_names_to_the_disks_of_both_replicas()
+    [Theory]
+    [InlineData(4, "fst POST")]
+    [InlineData(70_000, "fst PUT")]
+    public async Task One_trace_leads_from_the_port_of_names_to_the_disks_of_both_replicas(int size, string second)
     {
         var trace = ActivityTraceId.CreateRandom().ToHexString();
-        using var request = new HttpRequestMessage(HttpMethod.Put, $"{eos.Origin()}/eos/dev/traced")
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"{eos.Origin()}/eos/dev/traced{size}")
         {
-            Content = new StringContent("text"),
+            Content = new ByteArrayContent(new byte[size]),
             Headers = { { "traceparent", $"00-{trace}-00000000000000a1-01" } },
         };
         var data = (await _http.SendAsync(request)).Headers.Location;
-        (await _http.PutAsync(data, new StringContent("text"))).EnsureSuccessStatusCode();
+        (await _http.PutAsync(data, new ByteArrayContent(new byte[size]))).EnsureSuccessStatusCode();
 
         // in OTLP a span begins with its trace
         var mark = Encoding.Latin1.GetString(Convert.FromHexString(trace));
-        string[] wanted = ["mgm PUT", "gateway", "fst PUT", "fst PUT", "disk write", "disk write", "disk sync"];
+        string[] wanted = ["mgm PUT", "gateway", "fst PUT", second, "disk write", "disk write", "disk sync"];
         await Eventually.Is(
             () =>
                 Task.FromResult(
