@@ -53,6 +53,9 @@ public sealed record Awaiting(Instant At, OpId? Asked)
     /// The directory that has the file by now, as the index says; null: the one that it was opened in.
     /// </summary>
     public DirectoryId? Elsewhere { get; init; }
+
+    /// <summary>The directory was told to end the open.</summary>
+    internal bool IsAbandoned { get; init; }
 }
 
 /// <summary>Deleted replicas that the directory has not yet noted.</summary>

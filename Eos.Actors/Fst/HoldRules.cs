@@ -22,6 +22,9 @@ public enum Settlement
 /// </summary>
 public static class HoldRules
 {
+    /// <summary>The longest wait where no head is waited for.</summary>
+    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
+
     public static FilesystemStep Hold(FilesystemState s, Hold x, FilesystemFacts facts)
     {
         if (
@@ -69,8 +72,9 @@ public static class HoldRules
                 return FilesystemStep.To(s, new FilesystemEffect.Locate(x.Asked, transfer.Capability.File));
             case FstProtocol.Ownership.Wait:
                 var c = transfer.Capability;
+                var abandoned = new Awaiting(facts.Now, null) { IsAbandoned = true };
                 return FilesystemStep.To(
-                    With(s with { Begun = s.Begun + 1 }, id, transfer, new Awaiting(facts.Now, null)),
+                    With(s with { Begun = s.Begun + 1 }, id, transfer, abandoned),
                     new FilesystemEffect.ToDirectory(
                         new FstProtocol.AbandonOpen(c.Directory, new OpId(facts.Session, s.Begun + 1), c.Open, c.File)
                     )
@@ -108,7 +112,7 @@ public static class HoldRules
         foreach (
             var (id, transfer) in s
                 .Transfers.Where(t =>
-                    t.Value.Awaiting is { } awaiting && facts.Now - awaiting.At >= facts.Settings.SettleTimeout
+                    t.Value.Awaiting is { } awaiting && facts.Now - awaiting.At >= Patience(s, awaiting, facts)
                 )
                 .ToArray()
         )
@@ -139,6 +143,16 @@ public static class HoldRules
             ? FilesystemStep.To(next, discard, new FilesystemEffect.Answer(id, new NotStored(id, refusal)))
             : FilesystemStep.To(next, discard);
     }
+
+    /// <summary>
+    /// A drain ends only when no bytes are held. So a slow head is not waited for once its open was ended, nor on a
+    /// disk that is given up.
+    /// </summary>
+    private static TimeSpan Patience(FilesystemState s, Awaiting awaiting, FilesystemFacts facts) =>
+        (awaiting.IsAbandoned || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead)
+        && Soon < facts.Settings.SettleTimeout
+            ? Soon
+            : facts.Settings.SettleTimeout;
 
     /// <summary>
     /// It has the file's bytes, and an earlier try to attach it may count or still come. Else fsck finds it.

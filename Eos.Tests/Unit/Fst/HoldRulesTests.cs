@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -96,6 +97,32 @@ public class HoldRulesTests
         // the answer to a question of before counts for nothing
         Assert.Empty(c.Take(Answer(asked, FstProtocol.Ownership.Drop)));
         Assert.IsType<FilesystemEffect.Discard>(Assert.Single(c.Take(new Located(NotKnown(c), null, IsKnown: true))));
+    }
+
+    [Fact]
+    public void The_directory_is_asked_again_soon_after_it_was_told_to_end_the_open()
+    {
+        var (c, _) = Held();
+        c.Take(Answer(Asked(c), FstProtocol.Ownership.Wait));
+        Assert.True(AsksAfter(c, seconds: 10));
+    }
+
+    [Theory]
+    [InlineData("draindead", true)]
+    [InlineData("drain", false)]
+    [InlineData("rw", false)]
+    public void Only_a_disk_that_is_given_up_does_not_wait_for_a_slow_head(string status, bool asks)
+    {
+        var (c, _) = Held();
+        c.Take(new Configure(new(FsConfiguration.None.Values.Add(FsConfiguration.StatusKey, status))));
+        Assert.False(AsksAfter(c, seconds: 9));
+        Assert.Equal(asks, AsksAfter(c, seconds: 1));
+    }
+
+    private static bool AsksAfter(FilesystemCase c, int seconds)
+    {
+        c.Now += TimeSpan.FromSeconds(seconds);
+        return c.Take(new RetryTick()) is [FilesystemEffect.ToDirectory { Message: FstProtocol.WhoOwns }];
     }
 
     /// <summary>
