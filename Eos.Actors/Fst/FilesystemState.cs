@@ -54,8 +54,8 @@ public sealed record Awaiting(Instant At, OpId? Asked)
     /// </summary>
     public DirectoryId? Elsewhere { get; init; }
 
-    /// <summary>The directory was told to end the open.</summary>
-    internal bool IsAbandoned { get; init; }
+    /// <summary>The directory was asked, and its answer has not ended the wait.</summary>
+    internal bool IsOverdue { get; init; }
 }
 
 /// <summary>Deleted replicas that the directory has not yet noted.</summary>

@@ -72,7 +72,7 @@ public static class HoldRules
                 return FilesystemStep.To(s, new FilesystemEffect.Locate(x.Asked, transfer.Capability.File));
             case FstProtocol.Ownership.Wait:
                 var c = transfer.Capability;
-                var abandoned = new Awaiting(facts.Now, null) { IsAbandoned = true };
+                var abandoned = new Awaiting(facts.Now, null) { IsOverdue = true };
                 return FilesystemStep.To(
                     With(s with { Begun = s.Begun + 1 }, id, transfer, abandoned),
                     new FilesystemEffect.ToDirectory(
@@ -85,7 +85,9 @@ public static class HoldRules
     }
 
     /// <summary>
-    /// The index has spoken. A directory that does not know a file which it is said to have is asked again later.
+    /// The index has spoken. A directory that does not know bytes of a file which it is said to have is asked again,
+    /// as a rename may be under way. If it still doesn't, the file has left this filesystem, and the hold must end all
+    /// the same. What is not deleted yet is kept, for fsck to judge.
     /// </summary>
     public static FilesystemStep OnLocated(FilesystemState s, Located x, FilesystemFacts facts)
     {
@@ -97,7 +99,9 @@ public static class HoldRules
         if (x.Directory is not { } directory)
             return Settle(s, id, transfer, Settlement.Drop);
         if (directory == (awaiting.Elsewhere ?? transfer.Capability.Directory))
-            return FilesystemStep.To(With(s, id, transfer, awaiting with { At = facts.Now }));
+            return awaiting.IsOverdue && !IsUpdate(transfer)
+                ? Settle(s, id, transfer, Settlement.Keep)
+                : FilesystemStep.To(With(s, id, transfer, awaiting with { At = facts.Now, IsOverdue = true }));
         var (next, question) = Ask(s, id, transfer, awaiting with { Elsewhere = directory }, facts);
         return FilesystemStep.To(next, question);
     }
@@ -145,11 +149,11 @@ public static class HoldRules
     }
 
     /// <summary>
-    /// A drain ends only when no bytes are held. So a slow head is not waited for once its open was ended, nor on a
+    /// A drain ends only when no bytes are held. So a slow head is not waited for twice, nor on a
     /// disk that is given up.
     /// </summary>
     private static TimeSpan Patience(FilesystemState s, Awaiting awaiting, FilesystemFacts facts) =>
-        (awaiting.IsAbandoned || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead)
+        (awaiting.IsOverdue || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead)
         && Soon < facts.Settings.SettleTimeout
             ? Soon
             : facts.Settings.SettleTimeout;
@@ -164,6 +168,8 @@ public static class HoldRules
     }
 
     /// <summary>A copy is judged by its version, as an update is: the file may have other bytes here by now.</summary>
+    private static bool IsUpdate(Transfer transfer) => transfer.Capability.ChangesFile || transfer.Restores;
+
     private static (FilesystemState State, FilesystemEffect Question) Ask(
         FilesystemState s,
         TransferId id,
@@ -181,7 +187,7 @@ public static class HoldRules
                     awaiting.Elsewhere ?? c.Directory,
                     op,
                     facts.Identity.Id,
-                    [new FstProtocol.Held(c.File, c.Open) { IsUpdate = c.ChangesFile || transfer.Restores }]
+                    [new FstProtocol.Held(c.File, c.Open) { IsUpdate = IsUpdate(transfer) }]
                 )
             )
         );

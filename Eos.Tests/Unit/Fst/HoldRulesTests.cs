@@ -152,6 +152,18 @@ public class HoldRulesTests
         Assert.Single(c.State.Transfers);
     }
 
+    /// <summary>The head died after its commit, and a drain has moved the replica before the hold ended.</summary>
+    [Fact]
+    public void The_hold_of_a_file_that_has_left_the_filesystem_ends()
+    {
+        var (c, capability) = Held();
+        Assert.Empty(c.Take(new Located(NotKnown(c), capability.Directory, IsKnown: true)));
+        var keep = c.Only<FilesystemEffect.Keep>(new Located(NotKnown(c), capability.Directory, IsKnown: true));
+        c.Take(new Kept(keep.Transfer, new Refusal(Errno.NoEntry, "deleted")));
+        Assert.Empty(c.State.Transfers);
+        Assert.Equal(0ul, c.State.Replicas);
+    }
+
     /// <summary>The directory does not know the file: the number of the question that the index is to answer.</summary>
     private static OpId NotKnown(FilesystemCase c) =>
         c.Only<FilesystemEffect.Locate>(Answer(Asked(c), FstProtocol.Ownership.Unknown)).Asked;
