@@ -9,7 +9,7 @@ namespace Eos.Fst;
 /// Takes the reports of this node's filesystems to all views: to the one of this node at once, to the others by
 /// publish/subscribe, where one may be lost because the next follows. Subscriptions spread by gossip, so a node that
 /// has just joined would miss the first reports, and nobody could place a file until the next. So each view that is
-/// found gets the last reports directly, and the first of each filesystem. Path: `/user/reports`.
+/// found gets the last reports directly, and those of each filesystem's start. Path: `/user/reports`.
 /// </summary>
 public sealed class ReportRelay : ReceiveActor, IWithTimers
 {
@@ -74,7 +74,8 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
         _last[Sender] = report;
         if (before is null)
             Context.Watch(Sender);
-        if (before?.Health.Boot != report.Health.Boot)
+        // a filesystem says that it has no replica until its sweep has counted
+        if (before?.Health.Boot != report.Health.Boot || (before.Usage.Replicas == 0 && report.Usage.Replicas > 0))
             foreach (var view in _views.Values)
                 view.Forward(report);
     }

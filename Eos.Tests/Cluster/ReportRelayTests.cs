@@ -27,8 +27,12 @@ public sealed class ReportRelayTests
         Assert.Equal(early.Identity, (await view.Next<FsReport>()).Identity);
 
         var late = early with { Identity = early.Identity with { Id = new FsId(77) } };
-        relay.Tell(late, new Collector(cluster[0]).Ref);
+        var filesystem = new Collector(cluster[0]).Ref;
+        relay.Tell(late with { Usage = late.Usage with { Replicas = 0 } }, filesystem);
         Assert.Equal(late.Identity, (await view.Next<FsReport>()).Identity);
+
+        relay.Tell(late with { Usage = late.Usage with { Replicas = 251 } }, filesystem);
+        Assert.Equal(251ul, (await view.Next<FsReport>()).Usage.Replicas);
     }
 
     private sealed class Forwarder : ReceiveActor
