@@ -12,7 +12,10 @@ internal sealed partial class NameRequests
         {
             QueryType.Configuration => ServerWords.Answer(request.Text, "manager"),
             QueryType.Statistics => ServerWords.Statistics(session.Here),
-            QueryType.Checksum => await ChecksumAsync(RootPath.Parse($"{request.Text}?{session.ChecksumKeys}"), cancel),
+            QueryType.Checksum => await ChecksumAsync(
+                RootPath.Parse($"{request.Text}?{session.Opened.FindKeys(request) ?? session.ChecksumKeys}"),
+                cancel
+            ),
             QueryType.Space => Reply.Text(SpaceText.OfBytes(await SpaceAsync(RootPath.Parse(request.Text), cancel))),
             QueryType.Attributes => await AttributeTextAsync(RootPath.Parse(request.Text), cancel),
             QueryType.Prepare => await new PrepareRequests(ClientFor).QueryAsync(request.Text, cancel),

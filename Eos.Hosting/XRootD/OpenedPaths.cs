@@ -61,7 +61,8 @@ internal sealed class OpenedPaths
         );
     }
 
-    private string? FindKeys(Request request)
+    /// <summary>Those of a query for a checksum; null: it is none, or its path was opened without keys.</summary>
+    public string? FindKeys(Request request)
     {
         if (request.Code != RequestCode.Query || (QueryType)request.UInt16(4) != QueryType.Checksum)
             return null;

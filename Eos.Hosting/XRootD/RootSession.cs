@@ -46,7 +46,7 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
     /// <summary>Where names are asked, as the client was sent from there; null: nobody has said.</summary>
     public (string Host, int Port)? Manager { get; set; }
 
-    /// <summary>At a data port: what the client has opened, and with which keys.</summary>
+    /// <summary>Which files the client has opened at this port, and with which keys.</summary>
     public OpenedPaths Opened { get; } = new();
 
     /// <summary>At the port for names: the keys that its login has brought from <see cref="Opened"/>.</summary>
