@@ -105,6 +105,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         // a service has changed its places or its layout since the lookup: the client's next try finds them
         if (reply is DirectoryProtocol.Refused { Why: Errno.Stale })
             return new Unknown(Op, $"{path}: it has changed just now");
+        // a repetition gets the open of its first try, which can't commit to a replica that was made since
+        if (reply is DirectoryProtocol.FileOpened first && capability.Locations.Except(first.Open.Plan.Locations).Any())
+            return Refuse(Errno.Busy, $"{path}: its replicas have moved while it was being opened");
         return reply is DirectoryProtocol.FileOpened opened
             ? RedirectTo(capability with { Open = opened.Open.Id, Directory = opened.Directory }) with
             {

@@ -48,6 +48,25 @@ public class UpdateOperationTests
         Assert.Equal(3ul, Info().Content.Size);
     }
 
+    /// <summary>The answer to the first try was lost with a node, whose replica has been made elsewhere.</summary>
+    [Fact]
+    public void A_repeated_open_whose_file_has_got_another_replica_is_busy_and_a_new_one_commits()
+    {
+        _eos.Put(Path);
+        _eos.AddFilesystem(2);
+        var request = new OpenUpdate(_eos.HeadOfAnother(), Path);
+        Assert.IsType<Redirect>(_eos.Do(_ => request));
+
+        var file = Info();
+        var (size, sum) = (file.Content.Size, file.Content.Checksum);
+        var held = new FstProtocol.Held(file.Id, file.Open);
+        var attach = new FstProtocol.AttachReplica(Parent(), _eos.Head().Op, held, new FsId(2), size, sum, "f", null);
+        Assert.IsType<FstProtocol.Committed>(_eos.Tell(attach));
+
+        Assert.Equal(Errno.Busy, Assert.IsType<Refused>(_eos.Do(_ => request)).Why);
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(Open(), 9));
+    }
+
     [Fact]
     public void An_open_that_meets_a_repair_is_tried_again()
     {
