@@ -17,21 +17,27 @@ internal static class NsCheckCommand
             Description = "Go on where an interrupted check has stopped.",
             HelpName = "position",
         };
+        var anew = new Option<bool>("--anew") { Description = "Begin at the root, also if a check was interrupted." };
         var command = new Command(
             "check",
             "Compare all directories, indexes, quota and replicas. Exit code 1 if anything differs."
         )
         {
             after,
+            anew,
         };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
+                var named = parsed.GetValue(after) ?? "";
+                var stored = new CheckProgress(session.Client, session.Clock);
+                await stored.LoadAsync(goesOn: named.Length == 0 && !parsed.GetValue(anew), cancel);
                 var done = await CheckAsync(
                     session,
-                    parsed.GetValue(after) ?? "",
+                    named,
+                    stored,
                     text =>
                         session.Out.WriteLine(
                             form == Form.Monitoring ? new Pairs().AddQuoted("difference", text).Line() : text
@@ -65,11 +71,21 @@ internal static class NsCheckCommand
     /// <summary>Tells of totals that are on their way, and where to go on if it is interrupted.</summary>
     private static async Task<GatewayProtocol.TreeDone> CheckAsync(
         Session session,
-        string after,
+        string named,
+        CheckProgress stored,
         Action<string> print,
         CancellationToken cancel
     )
     {
+        var earlier = stored.Earlier;
+        var after = named.Length > 0 ? named : earlier.At;
+        if (earlier.At.Length > 0)
+            session.Terminal.Error.WriteLine(
+                $"info: an interrupted check goes on after {earlier.Files} files; --anew begins at the root"
+            );
+        foreach (var difference in earlier.Differences)
+            print(difference);
+
         var unsettled = 0;
         var example = "";
         using var progress = new ProgressLine(session);
@@ -77,11 +93,17 @@ internal static class NsCheckCommand
         {
             var done = await session.Client.ResumeNamespaceCheckAsync(after, Take, cancel);
             progress.Clear();
+            await stored.RemoveAsync(cancel);
             if (unsettled > 0)
                 session.Terminal.Error.WriteLine(
                     $"info: the totals of {unsettled} directories are still on their way, such as {PlainText.Name(example)}"
                 );
-            return done;
+            return done with
+            {
+                Files = earlier.Files + done.Files,
+                Directories = earlier.Directories + done.Directories,
+                Faults = (ulong)earlier.Differences.Length + done.Faults,
+            };
         }
         catch (Exception end)
             when (after.Length > 0
@@ -99,7 +121,11 @@ internal static class NsCheckCommand
             progress.Clear();
             foreach (var fault in part.Faults)
                 print(fault.Text);
-            progress.Show($"checked {part.Files} files, {part.Directories} directories");
+            progress.Show(
+                $"checked {earlier.Files + part.Files} files, {earlier.Directories + part.Directories} directories"
+            );
+            if (named.Length == 0) // else nobody knows what was found before
+                stored.Note(part, cancel);
             unsettled += part.Rows.Length;
             example = part.Rows.IsEmpty ? example : part.Rows[0].Path;
             after = part.At;

@@ -19,6 +19,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
     public Terminal Terminal => terminal;
     public TextWriter Out => terminal.Out;
     public Names Names => names;
+    public IClock Clock { get; init; } = SystemClock.Instance;
 
     /// <summary>Of the line in hand.</summary>
     public GlobalOptions Options { get; set; } = new();
