@@ -102,14 +102,9 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         if (Traces.AreCollected && Activity.Current is { } span)
             query += $"&{Traces.ParentKey}={span.Id}";
         var redirect = await open([]);
-        var response = call.Response;
-        response.StatusCode = StatusCodes.Status307TemporaryRedirect;
-        response.Headers.Location = UrlFor(call.Request, redirect).AbsoluteUri + query;
-        if (!HttpMethods.IsGet(call.Request.Method))
-            response.Headers.Connection = "close"; // the body of this request is not wanted on this connection
+        Redirects.Answer(call.Http, UrlFor(call.Request, redirect).AbsoluteUri + query);
         if (redirect.Warning.Length > 0)
-            response.Headers["X-Eos-Warning"] = redirect.Warning;
-        response.ContentLength = 0;
+            call.Response.Headers["X-Eos-Warning"] = redirect.Warning;
     }
 
     private void RequireTls(HttpRequest request)

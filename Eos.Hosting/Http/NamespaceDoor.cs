@@ -36,10 +36,7 @@ internal sealed class NamespaceDoor(
         }
         catch (RoutedException routed) when (routed.To.HttpPort > 0)
         {
-            http.Response.StatusCode = StatusCodes.Status307TemporaryRedirect;
-            http.Response.Headers.Location = UrlOf(routed.To, http.Request.QueryString).AbsoluteUri;
-            http.Response.Headers.Connection = "close";
-            http.Response.ContentLength = 0;
+            Redirects.Answer(http, UrlOf(routed.To, http.Request.QueryString).AbsoluteUri);
         }
         catch (EosException refusal) when (logins.ChallengesFor(http, refusal, isDav) is [_, ..] challenges)
         {

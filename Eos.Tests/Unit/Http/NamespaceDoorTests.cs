@@ -56,6 +56,31 @@ public sealed class NamespaceDoorTests : IAsyncLifetime
         Assert.Equal("3000000 1", sent);
     }
 
+    [Theory]
+    [InlineData(0, false, 1)]
+    [InlineData(64 << 10, false, 1)]
+    [InlineData(4096, true, 3)]
+    [InlineData(100_000, false, 3)]
+    public async Task A_redirect_keeps_the_connection_unless_that_costs_a_body(int size, bool waits, int connections)
+    {
+        var made = 0;
+        using var handler = Kernel.DirectHttp.Handler(Eventually.Patience);
+        handler.PlaintextStreamFilter = (context, _) =>
+        {
+            made++;
+            return ValueTask.FromResult(context.PlaintextStream);
+        };
+        using var http = new HttpClient(handler);
+        http.DefaultRequestHeaders.ExpectContinue = waits;
+        for (var i = 0; i < 3; i++)
+        {
+            using var answer = await http.PutAsync($"{_port.Url}/eos/dev/x{i}", new ByteArrayContent(new byte[size]));
+            Assert.Equal(HttpStatusCode.TemporaryRedirect, answer.StatusCode);
+        }
+
+        Assert.Equal(connections, made);
+    }
+
     [Fact]
     public async Task What_the_client_says_of_its_bytes_reaches_the_data_port()
     {
