@@ -329,7 +329,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Allowed = hasDraft ? plan.Limit : null,
             IsJoin = request.Opening == Opening.Join,
             Receipt = opened.Receipt,
-            IsSmall = IsSmall(options) && !plan.Layout.IsCoded,
+            IsSmall = IsSmall(options),
         };
         return new Redirect(
             Op,

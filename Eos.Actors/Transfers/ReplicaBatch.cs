@@ -86,7 +86,9 @@ internal static class ReplicaBatch
         if (to is null)
             return Outcome.Of(refusal!);
         if (!to.Grant.Capability.IsSmall || entry.Position == 0)
-            return Outcome.Of(new TransferRefusal(Errno.Invalid, "a batch has further replicas of small uploads"));
+            return Outcome.Of(
+                new TransferRefusal(Errno.Invalid, "a batch has further replicas or stripes of small uploads")
+            );
         if (entry.Settlement is { } settlement)
         {
             DataServer.Settle(to, settlement);

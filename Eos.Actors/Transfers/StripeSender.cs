@@ -12,9 +12,16 @@ namespace Eos.Transfers;
 /// it takes to read the file. Memory: one group, and what <see cref="ChainLink"/> holds for each server. Not
 /// thread-safe.
 /// </summary>
+/// <remarks>
+/// The stripes of a small upload go at its end, together with those of others. Links are opened only if it fills a
+/// group after all.
+/// </remarks>
 internal sealed class StripeSender : IAsyncDisposable
 {
+    private readonly IPeers _peers;
     private readonly IFilesystemGate _gate;
+    private readonly Instant _modified;
+    private readonly TransferSettings _settings;
     private readonly ChainGrant _head;
     private readonly ErasureCode _code;
     private readonly byte[] _group;
@@ -25,9 +32,19 @@ internal sealed class StripeSender : IAsyncDisposable
     private IUpload? _own;
     private int _filled;
     private long _length;
+    private bool _hasLinks;
 
-    private StripeSender(IFilesystemGate gate, ChainGrant head)
+    private StripeSender(
+        IPeers peers,
+        IFilesystemGate gate,
+        ChainGrant head,
+        Instant modified,
+        TransferSettings settings
+    )
     {
+        _peers = peers;
+        _modified = modified;
+        _settings = settings;
         _gate = gate;
         _head = head;
         var layout = head.Capability.Content.Layout;
@@ -56,7 +73,7 @@ internal sealed class StripeSender : IAsyncDisposable
         TransferSettings settings
     )
     {
-        var sender = new StripeSender(gate, head);
+        var sender = new StripeSender(peers, gate, head, modified, settings);
         try
         {
             var layout = head.Capability.Content.Layout;
@@ -67,9 +84,8 @@ internal sealed class StripeSender : IAsyncDisposable
                 Math.Max(length ?? 0, head.Booking),
                 StripeMark.Checksum
             );
-            var opened = head.Others.Select(place => sender.OpenLinkAsync(peers, place, length, modified, settings));
-            await Task.WhenAll(opened);
-            sender.CheckIsEnough();
+            if (!head.Capability.IsSmall)
+                await sender.OpenLinksAsync(length);
             return sender;
         }
         catch
@@ -87,8 +103,11 @@ internal sealed class StripeSender : IAsyncDisposable
             part.CopyTo(_group.AsMemory(_filled));
             _filled += part.Length;
             piece = piece[part.Length..];
-            if (_filled == GroupSize)
-                await SendGroupAsync(cancel);
+            if (_filled < GroupSize)
+                continue;
+            if (!_hasLinks)
+                await OpenLinksAsync(null);
+            await SendGroupAsync(cancel);
         }
     }
 
@@ -103,7 +122,7 @@ internal sealed class StripeSender : IAsyncDisposable
     {
         if (_filled > 0)
             await SendGroupAsync(cancel);
-        var answers = _links.Select((link, index) => link is null ? Task.CompletedTask : FinishLinkAsync(link, index));
+        var answers = _head.Others.Select(place => FinishPlaceAsync(place, cancel));
         var all = Task.WhenAll(answers.ToArray()); // they sync their disks while this one syncs its own
         await _own!.CompleteAsync(
             file with
@@ -137,17 +156,18 @@ internal sealed class StripeSender : IAsyncDisposable
         ArrayPool<byte>.Shared.Return(_group);
     }
 
-    private async Task OpenLinkAsync(
-        IPeers peers,
-        ChainGrant place,
-        ulong? length,
-        Instant modified,
-        TransferSettings settings
-    )
+    private async Task OpenLinksAsync(ulong? length)
+    {
+        _hasLinks = true;
+        await Task.WhenAll(_head.Others.Select(place => OpenLinkAsync(place, length)));
+        CheckIsEnough();
+    }
+
+    private async Task OpenLinkAsync(ChainGrant place, ulong? length)
     {
         try
         {
-            _links[place.Position] = await ChainLink.OpenToAsync(peers, place, length, modified, settings);
+            _links[place.Position] = await ChainLink.OpenToAsync(_peers, place, length, _modified, _settings);
         }
         catch (PeerFault fault)
         {
@@ -164,13 +184,11 @@ internal sealed class StripeSender : IAsyncDisposable
             _cells[index] = _group.AsMemory(index * cell, cell);
         _code.Encode(_cells);
 
-        for (var index = 0; index < _cells.Length; index++)
+        foreach (var place in _head.Others)
         {
-            var bytes = _cells[index].Span;
-            if (_links[index] is not { } link)
-                continue;
-            _sums[index].Append(bytes);
-            link.Write(bytes);
+            var bytes = _cells[place.Position].Span;
+            _sums[place.Position].Append(bytes);
+            _links[place.Position]?.Write(bytes);
         }
         _own!.Write(_cells[_head.Position].Span, _length);
         _gate.Meter.Wrote(cell);
@@ -196,13 +214,19 @@ internal sealed class StripeSender : IAsyncDisposable
         }
     }
 
-    private async Task FinishLinkAsync(ChainLink link, int index)
+    private async Task FinishPlaceAsync(ChainGrant place, CancellationToken cancel)
     {
-        var place = _head with { Position = index };
+        var index = place.Position;
+        if (_hasLinks && _links[index] is null)
+            return;
         try
         {
-            var stored = await link.FinishAsync();
             var sum = _sums[index].FinishValue();
+            // a copy: the batch may leave after the group's buffer is given back
+            var stored = await (
+                _links[index]?.FinishAsync()
+                ?? _peers.StoreSmallAsync(place, _cells[index].ToArray(), _modified, cancel)
+            );
             if (stored.Size != (ulong)_length || (stored.Checksum is { } other && other != sum))
                 Lose(
                     new PeerFault(

@@ -44,6 +44,43 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
         await Eventually.True(() => !_all.OnDisks.Any(path => path.Contains("/00000002")), "it has left nothing");
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4097)]
+    [InlineData(64 << 10)]
+    [InlineData(300_000)] // its client had said that it is small
+    public async Task Stripes_that_go_in_batches_are_those_that_go_by_links(int size)
+    {
+        var bytes = HttpFiles.Bytes(1, size);
+        Capability[] files = [Coded(1), Coded(2) with { IsSmall = false }];
+        foreach (var file in files)
+            Assert.Equal(
+                HttpStatusCode.Created,
+                (await Head.Client.PutAsync(DataPort.Url(file), new ByteArrayContent(bytes))).StatusCode
+            );
+
+        await Eventually.True(() => _all.Ports.Skip(1).All(port => port.Gate.Settled.Count == 2), "all are told");
+        foreach (var port in Enumerable.Range(0, 3))
+        {
+            Assert.Equal(
+                await File.ReadAllBytesAsync(_all.PathOf(port, files[1].File)),
+                await File.ReadAllBytesAsync(_all.PathOf(port, files[0].File))
+            );
+            Assert.Equal(port, _all.Ports[port].Gate.Disk.FindRecord(files[0].File)!.Stripe!.Value.Index);
+        }
+    }
+
+    [Fact]
+    public async Task A_small_upload_with_too_few_stripes_fails_and_leaves_nothing()
+    {
+        _all.Ports[2].Gate.Admission = _ => new EosException(Errno.NoSpace, "it is full");
+        using var answer = await PutAsync(Coded(1), 10);
+
+        Assert.Equal(507, (int)answer.StatusCode);
+        Assert.Empty(Head.Gate.Committed);
+        await Eventually.True(() => !_all.OnDisks.Any(), "it has left nothing");
+    }
+
     [Fact]
     public async Task Each_entry_needs_a_capability_of_a_small_upload_for_a_further_place()
     {
@@ -81,6 +118,13 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     }
 
     private Capability Small(ulong file) => _all.Chain(file) with { IsSmall = true };
+
+    private Capability Coded(ulong file)
+    {
+        var small = Small(file);
+        var layout = LayoutId.CreateCoded(LayoutType.Raid5, 3, 1, ChecksumType.Adler32, 4);
+        return small with { Content = small.Content with { Layout = layout } };
+    }
 
     private Task<HttpResponseMessage> PutAsync(Capability file, int size) =>
         Head.Client.PutAsync(DataPort.Url(file), new ByteArrayContent(HttpFiles.Bytes((int)file.File.Value, size)));
