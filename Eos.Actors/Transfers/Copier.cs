@@ -35,6 +35,8 @@ internal static class Copier
         }
 
         var record = finish((ulong)at, upload.Sum());
+        if (job.Gather is { } gather)
+            await gather();
         await upload.CompleteAsync(record);
         return record;
     }

@@ -33,7 +33,11 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         _peers = peers;
         _settings = settings;
         _queue = new RestoreQueue(settings.InFlight);
-        _work = new RestoreWork(gate, peers, settings, transfers);
+        var scheduler = Context.System.Scheduler;
+        _work = new RestoreWork(gate, peers, settings, transfers)
+        {
+            Gathering = new CopyGathering(gate.Meter.Throttle, time => PauseAsync(scheduler, time)),
+        };
 
         Receive<FilesystemProtocol.FoundBad>(TakeFinding);
         Receive<FilesystemProtocol.Repair>(x => AnswerWhenHealed(x.Found.Replica.Capability.File));
@@ -73,6 +77,13 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         Akka.Actor.Props.Create(() => new RestoreActor(gate, peers, settings, transfers));
 
     protected override void PostStop() => _peers.Dispose();
+
+    private static Task PauseAsync(IScheduler scheduler, TimeSpan time)
+    {
+        var over = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        scheduler.Advanced.ScheduleOnce(time, () => over.TrySetResult());
+        return over.Task;
+    }
 
     private static RestoreTask TaskOf(FstProtocol.VerifyReplica order)
     {

@@ -15,6 +15,9 @@ internal sealed class RestoreWork(
     private readonly FileConverter _converter = new(gate, peers, transfers);
     private readonly OpSource _ops = OpSource.Fresh();
 
+    /// <summary>Null: each copy is stored at once.</summary>
+    public CopyGathering? Gathering { get; init; }
+
     /// <summary>Null: a capability can't be read.</summary>
     public RestoreJob? JobOf(RestoreTask task, string source, string target = "")
     {
@@ -63,11 +66,7 @@ internal sealed class RestoreWork(
                 job.Rate,
                 job.Cancel
             );
-            var began = Throttle.Now;
-            var outcome = await MendAsync(job, verdict.Kind);
-            if (job.Grant.Capability.IsBackground && !job.IsLarge)
-                await gate.Meter.Throttle.YieldAsync(began, CancellationToken.None);
-            return new RestoreEnd(job, outcome) { Verdict = verdict };
+            return new RestoreEnd(job, await MendAndYieldAsync(job, verdict.Kind)) { Verdict = verdict };
         }
         catch (Exception) when (job.Cancel.IsCancellationRequested)
         {
@@ -109,6 +108,21 @@ internal sealed class RestoreWork(
             OrderKind.Verify => RestoreTask.Verify,
             _ => RestoreTask.Look,
         };
+
+    private async Task<RestoreOutcome> MendAndYieldAsync(RestoreJob job, ReplicaFault? fault)
+    {
+        var capability = job.Grant.Capability;
+        if (!capability.IsBackground || job.IsLarge)
+            return await MendAsync(job, fault);
+
+        CopyGathering.Group? group = null;
+        if (Gathering is { } gathering && capability.Content.Size <= Capability.SmallBytes)
+            job = job with { Gather = () => (group = gathering.Join()).Gathered };
+        var began = Throttle.Now;
+        var outcome = await MendAsync(job, fault);
+        await (group?.YieldAsync() ?? gate.Meter.Throttle.YieldAsync(began, CancellationToken.None).AsTask());
+        return outcome;
+    }
 
     private async Task<RestoreOutcome> MendAsync(RestoreJob job, ReplicaFault? fault)
     {

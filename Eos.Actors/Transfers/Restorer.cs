@@ -28,6 +28,9 @@ public sealed record RestoreJob(RestoreTask Task, ChainGrant Grant, FsId? Replac
     /// <summary>Ends the work when its order is given up.</summary>
     internal CancellationToken Cancel { get; init; }
 
+    /// <summary>Is awaited before the copy is stored; null: it is stored at once.</summary>
+    internal Func<Task>? Gather { get; init; }
+
     public FileId File => Grant.Capability.File;
 
     /// <summary>What is to be made is a stripe, not all of the file.</summary>

@@ -35,7 +35,8 @@ internal sealed class SubmitOperation(
         if (there.Rows is [var row] && StoredJob.Shape.Decode(row.Value).By != Op)
             return Refuse(Errno.Busy, $"{real}: already scheduled file");
 
-        var change = new RunnerProtocol.ChangeJobs(service, [new StoredJob(file.Id, "", text, file.Open, Op)], []);
+        var job = new StoredJob(file.Id, "", text, file.Open, Op) { IsSmall = StoredJob.IsOfSmall(file) };
+        var change = new RunnerProtocol.ChangeJobs(service, [job], []);
         if (!await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience))
             return new Unknown(Op, "the master has not answered");
         return new Report(Op, [AdminRecord.Empty.Add("fxid", file.Id.ToString()).Add("job", text)], []);

@@ -61,7 +61,10 @@ internal sealed class FileClosedOperation(
         if (occasion is null || PolicyConversions.Find(Facts, occasion, file.Content) is not { } wanted)
             return;
 
-        var job = new StoredJob(file.Id, "", wanted.TextFor(file.Id), file.Open, Op);
+        var job = new StoredJob(file.Id, "", wanted.TextFor(file.Id), file.Open, Op)
+        {
+            IsSmall = StoredJob.IsOfSmall(file),
+        };
         await RunnerProtocol.QueueAsync(Context, RunnerProtocol.Converter, job, Facts.Settings.NodePatience);
     }
 }

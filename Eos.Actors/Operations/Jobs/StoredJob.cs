@@ -1,3 +1,5 @@
+using Eos.Api;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Wire;
 
@@ -20,6 +22,7 @@ internal sealed record StoredJob(FileId File, string Slot, string Text, OpenId O
             w.Value(4, KernelShapes.Open, v.Open);
             w.Value(5, KernelShapes.Op, v.By);
             w.UInt(6, v.Tries);
+            w.Flag(7, v.IsSmall);
         },
         r => new StoredJob(
             new FileId(r.UInt(1)),
@@ -30,9 +33,15 @@ internal sealed record StoredJob(FileId File, string Slot, string Text, OpenId O
         )
         {
             Tries = r.UInt32(6),
+            IsSmall = r.Flag(7),
         }
     );
 
     /// <summary>How often it has failed for a reason that may pass.</summary>
     public uint Tries { get; init; }
+
+    /// <summary>The file was small then, so the job may run in a batch.</summary>
+    public bool IsSmall { get; init; }
+
+    public static bool IsOfSmall(FileRecord file) => file.Content.Size <= Capability.SmallBytes;
 }

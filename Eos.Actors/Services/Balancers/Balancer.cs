@@ -34,6 +34,8 @@ internal abstract class Balancer : IService
     /// <summary>Also the switch of a space.</summary>
     public abstract string Name { get; }
 
+    public bool TakesBatches => true;
+
     public bool IsOn(ServiceFacts facts) => facts.SpacesWith(Name).Any();
 
     public int Width(ServiceFacts facts) => (int)facts.SpacesWith(Name).Sum(space => WidthIn(space, facts));

@@ -8,6 +8,8 @@ internal sealed class ConverterService : IService
 {
     public string Name => RunnerProtocol.Converter;
 
+    public bool TakesBatches => true;
+
     public bool IsOn(ServiceFacts facts) => facts.IsOn("converter.status");
 
     public int Width(ServiceFacts facts) => facts.Number("converter.max-thread-pool-size");

@@ -28,6 +28,8 @@ internal abstract class DrainService : IService
 
     public abstract string Name { get; }
 
+    public bool TakesBatches => true;
+
     public abstract bool IsOn(ServiceFacts facts);
 
     public abstract int Width(ServiceFacts facts);

@@ -18,6 +18,9 @@ internal interface IService
     /// </summary>
     bool BacksOff => false;
 
+    /// <summary>Jobs of small files start together, and count as one: see <see cref="JobBatch"/>.</summary>
+    bool TakesBatches => false;
+
     bool IsOn(ServiceFacts facts);
 
     /// <summary>Jobs at a time.</summary>

@@ -56,9 +56,10 @@ internal sealed class Pass
     /// <summary>Items of the page that have no plan yet.</summary>
     public Queue<SourceItem> Waiting { get; } = new();
 
-    /// <summary>A job that waits for room in one of its lanes.</summary>
+    /// <summary>A job that waits for room.</summary>
     public (SourceItem Item, Job Job)? Held { get; set; }
 
+    /// <summary>Batches of jobs.</summary>
     public int Running { get; set; }
 
     public PassReport Report { get; set; }

@@ -34,6 +34,7 @@ internal sealed class ServiceRun(
     private List<Pass> _underWay = [];
     private bool _isOn;
     private int _width;
+    private int _batches;
 
     public string Name => service.Name;
 
@@ -228,21 +229,43 @@ internal sealed class ServiceRun(
 
     private void StartJobs(Pass pass)
     {
-        while (
-            _running.Count < _width
-            && pass.Running < pass.Source.Width
-            && (pass.Held ?? PlanNext(pass)) is var (item, job)
-        )
+        List<JobBatch> ofSmall = [];
+        while ((HasRoom(pass) || ofSmall.Count > 0) && (pass.Held ?? PlanNext(pass)) is var (item, job))
         {
-            pass.Held = job.Lanes.Any(lane => _lanes.GetValueOrDefault(lane.Name) >= lane.Most) ? (item, job) : null;
+            var isSmall = service.TakesBatches && JobBatch.IsSmall(item);
+            var batch = isSmall ? ofSmall.Find(begun => begun.Takes(job)) : null;
+            pass.Held = batch is null && !(HasRoom(pass) && HasLanesFor(job)) ? (item, job) : null;
             if (pass.Held is not null)
                 return;
 
-            if (item.File == default || host.Claims.Add(item.File))
-                Start(pass, item, job);
-            else
+            if (item.File != default && !host.Claims.Add(item.File))
+            {
                 Skip(pass, job);
+                continue;
+            }
+            if (batch is null)
+            {
+                batch = new JobBatch(job.Lanes);
+                Count(pass, batch, +1);
+                if (isSmall)
+                    ofSmall.Add(batch);
+            }
+            Start(pass, item, job, batch);
+            ofSmall.RemoveAll(begun => begun.Running == JobBatch.MostJobs);
         }
+    }
+
+    private bool HasRoom(Pass pass) => _batches < _width && pass.Running < pass.Source.Width;
+
+    private bool HasLanesFor(Job job) => job.Lanes.All(lane => _lanes.GetValueOrDefault(lane.Name) < lane.Most);
+
+    /// <summary>A batch begins or ends.</summary>
+    private void Count(Pass pass, JobBatch batch, int change)
+    {
+        _batches += change;
+        pass.Running += change;
+        foreach (var (lane, _) in batch.Lanes)
+            _lanes[lane] = _lanes.GetValueOrDefault(lane) + change;
     }
 
     private static void Skip(Pass pass, Job job)
@@ -265,7 +288,7 @@ internal sealed class ServiceRun(
         return null;
     }
 
-    private void Start(Pass pass, SourceItem item, Job job)
+    private void Start(Pass pass, SourceItem item, Job job, JobBatch batch)
     {
         var rate = (ulong)host.Facts.Number($"{Name}.rate") * 1_000_000;
         var op = host.Run(
@@ -277,21 +300,19 @@ internal sealed class ServiceRun(
             pass,
             item,
             job,
+            batch,
             new JobNote(host.Now.Seconds, item.File.Value, pass.Source.Name, job.Text, Errno.None)
         );
-        pass.Running++;
-        foreach (var (lane, _) in job.Lanes)
-            _lanes[lane] = _lanes.GetValueOrDefault(lane) + 1;
+        batch.Running++;
     }
 
     private void End(IFinal answer)
     {
         _running.Remove(answer.Op, out var running);
-        var (pass, item, job, _) = running!;
+        var (pass, item, job, batch, _) = running!;
         host.Claims.Remove(item.File);
-        pass.Running--;
-        foreach (var (lane, _) in job.Lanes)
-            _lanes[lane]--;
+        if (--batch.Running == 0)
+            Count(pass, batch, -1);
 
         job.Ended?.Invoke(answer);
         if (!running.IsAbandoned)
@@ -344,7 +365,7 @@ internal sealed class ServiceRun(
             _ledger.Rest(item.File, host.Facts.Settings.Interval, host.Now);
     }
 
-    private sealed record RunningJob(Pass Pass, SourceItem Item, Job Job, JobNote Note)
+    private sealed record RunningJob(Pass Pass, SourceItem Item, Job Job, JobBatch Batch, JobNote Note)
     {
         public bool IsAbandoned { get; set; }
     }

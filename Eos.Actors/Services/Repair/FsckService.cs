@@ -18,6 +18,8 @@ internal sealed class FsckService : IService
 
     public bool BacksOff => true;
 
+    public bool TakesBatches => true;
+
     public bool IsOn(ServiceFacts facts) => facts.IsOn("fsck.collect");
 
     public int Width(ServiceFacts facts) => facts.Number("fsck.max-thread-pool-size");

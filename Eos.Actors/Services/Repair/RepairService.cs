@@ -18,6 +18,8 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
 
     public bool BacksOff => true;
 
+    public bool TakesBatches => true;
+
     public bool IsOn(ServiceFacts facts) => facts.IsOn("repair.status");
 
     public int Width(ServiceFacts facts) => facts.Number("repair.ntx");

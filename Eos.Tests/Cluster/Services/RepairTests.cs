@@ -155,7 +155,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     public async Task A_new_master_goes_on_and_no_copy_is_made_twice()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
-        await space.PutManyAsync(8);
+        await space.PutManyAsync(8, 70_000); // small files would start all at once
         var spares = await space.AddAsync(0, [2, 3]);
         await SetAsync("service config repair ntx=", "2", "64");
         Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Reset());

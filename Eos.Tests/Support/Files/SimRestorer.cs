@@ -16,7 +16,10 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         new SimPeers(world, () => fs.IsDead),
         RestoreSettings.From(new Settings(Settings.Reference, "eos.fst.restore")),
         SimProcess.Settings
-    );
+    )
+    {
+        Gathering = new CopyGathering(fs.Meter.Throttle, time => world.Loop.PauseAsync(time)),
+    };
     private readonly OrderBook _orders = new();
 
     public void Take(ReplicaOrder order, Action<object> answer)
