@@ -113,6 +113,7 @@ internal static class FilesystemStart
         )
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
+            MarksCleanStop = () => handles.Format() >= Levels.OfPacks,
         };
     }
 

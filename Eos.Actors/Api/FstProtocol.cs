@@ -24,6 +24,9 @@ public static partial class FstProtocol
     /// <summary>Header of a stripe: its index.</summary>
     public const string StripeHeader = "X-Eos-Stripe";
 
+    /// <summary>Answers HEAD of bytes in a pack: its path below the filesystem, `@`, and their offset.</summary>
+    internal const string ItemHeader = "X-Eos-Item";
+
     /// <summary>
     /// Query key between data servers: which of the capability's places is meant. Without it a write means the head.
     /// </summary>

@@ -29,6 +29,15 @@ public interface IDisk
     /// <summary>Does what the disk has to do by itself. It is called about each second.</summary>
     internal void Tend() { }
 
+    /// <summary>
+    /// The count of replicas if the last run has left nothing for a sweep, else null. It is given once. A writable disk
+    /// is asked before anything is written to it.
+    /// </summary>
+    internal ulong? TakeCleanStop() => null;
+
+    /// <summary>The filesystem ends in order, and has so many replicas. It does not block.</summary>
+    internal void NoteCleanStop(ulong replicas) { }
+
     /// <summary>Bytes and inodes as the operating system counts them.</summary>
     DiskSpace Space();
 
@@ -94,6 +103,10 @@ public interface IDisk
 
     /// <summary>The same of all files with higher numbers, in order. Lazy.</summary>
     internal IEnumerable<ReplicaRecord> ListRecords(FileId after) => [];
+
+    /// <inheritdoc cref="FstProtocol.ItemHeader"/>
+    /// <returns>Null: the file has no kept item here.</returns>
+    internal string? DescribeItem(FileId file) => null;
 
     /// <summary>Gives kept bytes another record, durably; ENOENT if the file is not kept as that open.</summary>
     void Rewrite(ReplicaRecord record);

@@ -24,10 +24,6 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             ),
             FilesystemEffect.Keep x => new(() => Keep(disk, x), no => new Kept(x.Transfer, no)),
             FilesystemEffect.Discard x => new(() => Discard(disk, x), no => new Discarded(no)),
-            FilesystemEffect.Delete x => new(
-                () => new Deleted(x.Directory, x.Files, disk.Delete(x.Files), null),
-                no => new Deleted(x.Directory, x.Files, 0, no)
-            ),
             FilesystemEffect.List { Order: var x } => new(
                 () => OrderResult.Of(x) with { Listed = [.. disk.ListRecords(x.File).Take((int)x.Limit)] },
                 no => OrderResult.Of(x, no.Why, no.Text)
@@ -35,17 +31,24 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             _ => throw new InvalidOperationException($"no hand for {effect.GetType().Name}"),
         };
 
+    /// <summary>Its message is an array of <see cref="Deleted"/>.</summary>
+    public static DiskJob For(DeleteRound round, IDisk disk) => new(() => round.Run(disk), no => round.Results(0, no));
+
     private static Attached Attach(IDisk disk, FstProtocol.FsIdentity identity, FilesystemEffect.Attach x)
     {
         disk.Attach(identity.Id, identity.Uuid, x.Labelled);
-        return new Attached(disk.Space(), null);
+        var space = disk.Space();
+        return new Attached(space, null) { Replicas = space.IsReadOnly ? null : disk.TakeCleanStop() };
     }
 
     private static Measured Measure(IDisk disk, FilesystemFacts facts)
     {
         disk.CheckLabel();
         disk.DropInterrupted(facts.Now + -facts.Settings.InterruptedLife);
-        return new Measured(disk.Space(), null);
+        var space = disk.Space();
+        if (!space.IsReadOnly)
+            disk.TakeCleanStop(); // it may have been read-only when it was attached
+        return new Measured(space, null);
     }
 
     private static Kept Keep(IDisk disk, FilesystemEffect.Keep x)

@@ -11,42 +11,6 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>What a filesystem's actor is given by its node.</summary>
-/// <param name="Directories">Where messages for directories go: the shard region.</param>
-/// <param name="Views">Who gets the reports.</param>
-/// <param name="Sessions">Gives a fresh id for each start of the actor: it names the actor in operation ids.</param>
-public sealed record FilesystemParts(
-    FstProtocol.FsIdentity Identity,
-    FstProtocol.ConfigStatus Status,
-    IDisk Disk,
-    FilesystemMeter Meter,
-    ICanTell Directories,
-    ICanTell Views,
-    IClock Clock,
-    Func<Guid> Sessions
-)
-{
-    /// <summary>Tells the configuration of the instance; nobody: there is none.</summary>
-    public IActorRef Instance { get; init; } = ActorRefs.Nobody;
-
-    /// <summary>Which directory has a file now, by the index; null: there is no index.</summary>
-    public Func<FileId, Task<DirectoryId?>>? Find { get; init; }
-
-    /// <summary>Which files are on this filesystem, by the index; null: there is no index.</summary>
-    public ListFiles? List { get; init; }
-
-    /// <summary>What the process takes of its machine now; called where disks are measured.</summary>
-    public Func<FstProtocol.FsSystem> System { get; init; } = () => FstProtocol.FsSystem.None;
-
-    /// <summary>
-    /// Makes the actor that makes replicas anew, from the filesystem's own; null: bad replicas are only counted.
-    /// </summary>
-    public Func<IActorRef, Props>? Restorer { get; init; }
-
-    /// <summary>The child that reads all replicas in time; null: there is no index to go by.</summary>
-    internal Props? Scanner { get; init; }
-}
-
 /// <summary>
 /// One filesystem: path `/user/fst-&lt;id&gt;`, persistence id `fs-&lt;id&gt;` in the node's own journal. Asks
 /// <see cref="FilesystemRules"/> what to do and does it; disk work runs outside of its turns and comes back as a
@@ -72,6 +36,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private readonly ulong _incarnation;
     private readonly Guid _session;
     private FilesystemState _state = FilesystemState.Empty;
+    private DeleteRound? _deletions;
     private ulong _sequence;
     private int _unsaved;
     private int _sweeps;
@@ -118,6 +83,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             else
                 Timers.StartSingleTimer("leave", tick, LeaveGrace);
         });
+        Command<DeleteTick>(_ => StartDeletions());
+        Command<Deleted[]>(results => Array.ForEach(results, Handle));
         Command<TendTick>(_ => Tend());
         Command<Tended>(OnTended);
         Command<InstanceProtocol.Published>(p =>
@@ -182,6 +149,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             door.Tell(
                 new NotStored(transfer, new Refusal(Errno.TryAgain, "the filesystem stopped; the outcome is not known"))
             );
+        if (MountRules.EndsClean(_state))
+            _parts.Disk.NoteCleanStop(_state.Replicas);
         base.PostStop();
     }
 
@@ -347,12 +316,36 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                         failure: _ => new Located(x.Asked, null, IsKnown: false)
                     );
                 break;
+            case FilesystemEffect.Delete x:
+                GatherDeletion(x);
+                break;
             default:
+                StartDeletions(); // the lane keeps the order of the effects
                 var job = DiskJob.For(effect, disk, Facts, _parts.System);
                 _lane.Run(job.Run, job.Failed).PipeTo(effect is FilesystemEffect.List ? Sender : Self);
                 break;
         }
     }
+
+    private void GatherDeletion(FilesystemEffect.Delete deletion)
+    {
+        if (_deletions?.TryAdd(deletion) == true)
+            return;
+        StartDeletions();
+        _deletions = new DeleteRound(deletion);
+        Timers.StartSingleTimer("delete", new DeleteTick(), DeleteRound.Wait);
+    }
+
+    private void StartDeletions()
+    {
+        if (_deletions is null)
+            return;
+        var job = DiskJob.For(_deletions, _parts.Disk);
+        _deletions = null;
+        _lane.Run(job.Run, job.Failed).PipeTo(Self);
+    }
+
+    private sealed record DeleteTick;
 
     private sealed record LeaveTick(IActorRef Asker);
 

@@ -121,7 +121,11 @@ public static class FilesystemProtocol
 
     // signals: what a disk job came to. Refusal null: done.
 
-    public sealed record Attached(DiskSpace Space, Refusal? Refusal);
+    public sealed record Attached(DiskSpace Space, Refusal? Refusal)
+    {
+        /// <inheritdoc cref="IDisk.TakeCleanStop"/>
+        internal ulong? Replicas { get; init; }
+    }
 
     public sealed record Measured(DiskSpace Space, Refusal? Refusal)
     {
@@ -156,7 +160,11 @@ public static class FilesystemProtocol
     /// <summary>
     /// The sweep has seen everything. What an open that may still be committed left is looked at again later.
     /// </summary>
-    public sealed record Swept(SweepCounts Counts);
+    public sealed record Swept(SweepCounts Counts)
+    {
+        /// <summary>Some opens are looked at again, so the counts may be too low.</summary>
+        internal bool HasMore { get; init; }
+    }
 
     /// <param name="Replicas">Kept replicas found.</param>
     /// <param name="Finished">Complete uploads that were owned and are kept now.</param>

@@ -125,7 +125,7 @@ public static class FilesystemRules
             FstProtocol.Noted x => DropRules.OnNoted(s, x),
             AskIdle x => OnAskIdle(s, x),
             Unwanted x => DropRules.OnUnwanted(s, x, facts),
-            Swept x => OnSwept(s, x.Counts),
+            Swept x => OnSwept(s, x),
             BlocksSummed x => FilesystemStep.To(s with { Unsummed = s.Unsummed - Math.Min(s.Unsummed, x.Replicas) }),
             Attached x => MountRules.OnAttached(s, x, facts),
             Measured x => MountRules.OnMeasured(s, x),
@@ -201,8 +201,9 @@ public static class FilesystemRules
     }
 
     /// <summary>What lay there when the sweep began, and what has come and gone since.</summary>
-    private static FilesystemStep OnSwept(FilesystemState s, SweepCounts found)
+    private static FilesystemStep OnSwept(FilesystemState s, Swept x)
     {
+        var found = x.Counts;
         var replicas = (long)(s.Replicas + found.Replicas + found.Finished) - (long)s.Counted;
         return FilesystemStep.To(
             s with
@@ -211,6 +212,7 @@ public static class FilesystemRules
                 Counted = 0,
                 HasSwept = true,
                 Unsummed = found.Unsummed,
+                NeedsSweep = s.NeedsSweep || x.HasMore || found.Strange > 0,
             },
             found.Unsummed > 0
                 ? [new FilesystemEffect.Report(), new FilesystemEffect.SumBlocks()]

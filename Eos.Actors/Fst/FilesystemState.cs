@@ -134,6 +134,9 @@ public sealed record FilesystemState(
     /// <summary>How often in this run its disk may have come back older than it was.</summary>
     internal int Doubts { get; init; }
 
+    /// <summary>Its count of replicas may be wrong, or its disk has failed: the next run sweeps.</summary>
+    internal bool NeedsSweep { get; init; }
+
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;
 
     public FilesystemState Apply(IEvent e) => this with { Memory = Memory.Apply(e) };

@@ -44,6 +44,8 @@ public sealed partial class FolderDisk(string root) : IDisk
 
     IVolume IDisk.Volume => Volume;
 
+    internal CleanStop Stop => LazyInitializer.EnsureInitialized(ref field, () => new CleanStop(this));
+
     /// <inheritdoc />
     public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
 
@@ -81,6 +83,7 @@ public sealed partial class FolderDisk(string root) : IDisk
             if (IsUnsettled(file, open))
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
             MakeFolder(file);
+            Stop.NoteBegun(file, open);
             return new FolderUpload(this, file, open, PartPath(file, open), reserve, sum);
         });
 
@@ -107,6 +110,7 @@ public sealed partial class FolderDisk(string root) : IDisk
             }
 
             _unkept.TryRemove((file, open), out _);
+            Stop.NoteSettled(file, open);
             return 0;
         });
 
@@ -148,6 +152,7 @@ public sealed partial class FolderDisk(string root) : IDisk
             Volume.Remove(PartPath(file, open));
             _updates.TryRemove((file, open), out _);
             _unkept.TryRemove((file, open), out _);
+            Stop.NoteSettled(file, open);
             return 0;
         });
 

@@ -26,6 +26,7 @@ public sealed partial class FolderDisk
             var stored = Open(next.File, basis);
             try
             {
+                Stop.NoteBegun(next.File, next.Open);
                 var blocks = stored.Record.Blocks
                     ?? throw new InvalidOperationException("its blocks have no checksums");
                 var update = new FolderUpdate(this, stored, blocks, next, PartPath(next.File, next.Open));
@@ -44,6 +45,7 @@ public sealed partial class FolderDisk
         Guarded<IUpdate>(() =>
         {
             MakeFolder(file);
+            Stop.NoteBegun(file, open);
             var record = new ReplicaRecord(file, default, open, 0, Checksum.None, default, Instant.Epoch, 0);
             var blocks = new BlockTable(BlockTable.UsualBlockSize, [], []);
             return new FolderUpdate(this, new NoBytes(record), blocks, record, PartPath(file, open))
@@ -63,6 +65,16 @@ public sealed partial class FolderDisk
             || Volume.Exists(RecordPath(file))
             || (open is { } id && (Volume.Exists(PartPath(file, id)) || Volume.Exists(RecordPath(file, id))));
     }
+
+    /// <summary>Whether an open has left anything under its own name.</summary>
+    internal bool HasFilesOf(FileId file, OpenId open) =>
+        new[]
+        {
+            PartPath(file, open),
+            RoomPath(file, open),
+            RecordPath(file, open),
+            RecordPath(file, open) + NewSuffix,
+        }.Any(Volume.Exists);
 
     /// <summary>Makes a complete upload of an item. It keeps its record, so damage of the bytes still shows.</summary>
     internal void Complete(ReplicaRecord record, ReadOnlySpan<byte> bytes)

@@ -28,7 +28,7 @@ internal static class MountRules
             Errno.ReadOnly when s.Booted => s with { Health = ReadOnly },
             _ => Failed(s, BootStatus.OperationError, refusal),
         };
-        return FilesystemStep.To(next, [.. effects, new FilesystemEffect.Report()]);
+        return FilesystemStep.To(next with { NeedsSweep = true }, [.. effects, new FilesystemEffect.Report()]);
     }
 
     /// <summary>A disk that was away may have come back older, or empty: all of it is compared.</summary>
@@ -43,6 +43,8 @@ internal static class MountRules
             return FilesystemStep.To(s);
 
         var booted = s with { Health = HealthOf(x.Space), Space = x.Space, WasAway = false };
+        if (x.Replicas is { } replicas && s is { Swept: false, WasAway: false, Doubts: 0, Memory.Uuid.Length: > 0 })
+            booted = booted with { Replicas = replicas, Swept = true, HasSwept = true };
         var step = s.WasAway ? Compare(booted) : FilesystemStep.To(booted);
         var (next, deletions) = DropRules.Resume(step.State, facts);
         ImmutableArray<FilesystemEffect> effects = [new FilesystemEffect.Report(), .. step.Effects, .. deletions];
@@ -76,6 +78,13 @@ internal static class MountRules
     public static bool IsOut(FilesystemState s, FilesystemFacts facts) =>
         s.Configured.IsUnregistered
         || (s.Configured[FsConfiguration.UuidKey] is { Length: > 0 } uuid && uuid != facts.Identity.Uuid);
+
+    /// <summary>Its node stops, its count of replicas is right, and no write or deletion is under way.</summary>
+    public static bool EndsClean(FilesystemState s) =>
+        s is { IsLeaving: true, HasSwept: true, NeedsSweep: false, Doubts: 0, Unsummed: 0, FailedFolds.IsEmpty: true }
+        && s.Health == Well
+        && !s.Transfers.Values.Any(transfer => transfer.Writes)
+        && s.Deleting.IsSubsetOf(s.Notices.Values.SelectMany(notice => notice.Message.Files));
 
     private static FsHealth HealthOf(DiskSpace space) => space.IsReadOnly ? ReadOnly : Well;
 

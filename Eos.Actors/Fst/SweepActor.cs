@@ -99,6 +99,12 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
             Context.GetLogger().Warning("sweep of filesystem {0}: {1}", fs, refusal.Text);
             JobEnded();
         });
+        Receive<Unclaimed>(x =>
+        {
+            if (x.Text is not null)
+                Context.GetLogger().Warning("{0}", x.Text);
+            JobEnded();
+        });
         Receive<FstProtocol.Noted>(_ => { });
         Receive<Status.Failure>(failure =>
             throw new InvalidOperationException("a disk job failed in a way that no disk does", failure.Cause)
@@ -160,15 +166,11 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
                 break;
             case SweepEffect.Tell x:
                 Context.GetLogger().Info("sweep done: {0}", x.Message.Counts);
-                if (x.Message.Counts.Unclaimed > 0)
-                    Context
-                        .GetLogger()
-                        .Error(
-                            "{0}: {1} replicas are of no file that their directories know of; they stay. Is it the "
-                                + "right journal?",
-                            _disk.Root,
-                            x.Message.Counts.Unclaimed
-                        );
+                var state = _state;
+                _jobs++;
+                _lane
+                    .Run(() => new Unclaimed(SweepJob.DescribeUnclaimed(state, _disk)), refusal => refusal)
+                    .PipeTo(Self);
                 Context.Parent.Tell(x.Message);
                 break;
             case SweepEffect.Stop:
@@ -224,6 +226,8 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
     private sealed record Listed(IReadOnlySet<FileId> Files);
 
     private sealed record NotListed(string Why);
+
+    private sealed record Unclaimed(string? Text);
 
     private sealed record ListAgain;
 

@@ -25,6 +25,25 @@ internal static class SweepJob
         return effect;
     }
 
+    /// <summary>
+    /// What the log says of replicas that nobody has claimed. Those that were deleted while the sweep asked about them
+    /// don't count. Null: none is left.
+    /// </summary>
+    public static string? DescribeUnclaimed(SweepState s, IDisk disk)
+    {
+        var left = s.Unclaimed.FindAll(found => IsThere(found.Suspect));
+        var count = s.Counts.Unclaimed - (ulong)(s.Unclaimed.Count - left.Count);
+        if (count == 0)
+            return null;
+        var advice = left.Exists(found => found.IsStranger)
+            ? "Is it the right journal?"
+            : "fsck lists them as orphans.";
+        return $"{disk.Root}: {count} replicas are of no file that their directories know of; they stay. {advice}";
+
+        bool IsThere(Suspect one) =>
+            disk.FindRecord(one.File)?.Open == one.Open || disk.IsUnsettled(one.File, one.Open);
+    }
+
     public static FilesystemProtocol.AskIdle AskIdle(FoundFolder folder) =>
         new([.. folder.Partial, .. folder.Complete.Concat(folder.Kept).Select(HeldOf)]);
 

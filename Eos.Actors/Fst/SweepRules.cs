@@ -35,6 +35,8 @@ public abstract record SweepEffect
 /// </summary>
 public static class SweepRules
 {
+    private const int MostUnclaimed = 10_000;
+
     /// <summary>
     /// What was found in a folder, without what transfers of now use; null: there are no more folders.
     /// </summary>
@@ -130,12 +132,14 @@ public static class SweepRules
             .ToLookup(suspect => suspect.IsUpdate);
         var drop = notWanted[false].ToArray();
         var givenUp = notWanted[true].Select(suspect => suspect.Held).ToImmutableArray();
-        var unclaimed =
-            known.Count(IsUnclaimed)
-            + judged.Count(j =>
+        var unclaimed = judged
+            .Where(j =>
                 j.Second == FstProtocol.Ownership.Stranger
                 || (j.Second == FstProtocol.Ownership.Unknown && !j.First.Complete)
-            );
+            )
+            .Select(j => (j.First, j.Second == FstProtocol.Ownership.Stranger))
+            .Concat(known.Where(IsUnclaimed).Select(suspect => (suspect, false)))
+            .ToArray();
         var later = judged.Where(j => j.Second == FstProtocol.Ownership.Wait).Select(j => j.First).ToArray();
         var abandoned = later
             .Where(suspect => suspect.Complete)
@@ -155,13 +159,14 @@ public static class SweepRules
             Asked = s.Asked.Remove(answer.Asked),
             Waiting = moved.Aggregate(s.Waiting, (queue, next) => queue.Enqueue(next)),
             Later = s.Later.AddRange(later),
+            Unclaimed = s.Unclaimed.AddRange(unclaimed.Take(MostUnclaimed - s.Unclaimed.Count)),
             Operations = s.Operations + (ulong)later.Length,
             Counts = s.Counts with
             {
                 Finished = s.Counts.Finished + (ulong)keep.Count(held => !held.IsUpdate),
                 Partial = s.Counts.Partial + (ulong)givenUp.Length,
                 Dropped = s.Counts.Dropped + (ulong)drop.Length,
-                Unclaimed = s.Counts.Unclaimed + (ulong)unclaimed,
+                Unclaimed = s.Counts.Unclaimed + (ulong)unclaimed.Length,
                 Replicas = s.Counts.Replicas - (ulong)drop.Count(suspect => !suspect.Complete),
             },
         };
@@ -228,7 +233,7 @@ public static class SweepRules
         if (!s.Read || !s.Waiting.IsEmpty || !s.Asked.IsEmpty)
             return (s, effects.ToImmutable());
         if (!s.Told)
-            effects.Add(new SweepEffect.Tell(new FilesystemProtocol.Swept(s.Counts)));
+            effects.Add(new SweepEffect.Tell(new FilesystemProtocol.Swept(s.Counts) { HasMore = !s.Later.IsEmpty }));
         if (s.Later.IsEmpty)
             effects.Add(new SweepEffect.Stop());
         return (s with { Told = true }, effects.ToImmutable());

@@ -30,6 +30,9 @@ public sealed record SweepState(
     ulong Operations
 )
 {
+    /// <summary>The first that are counted as unclaimed, and whether their directories were never made.</summary>
+    internal ImmutableList<(Suspect Suspect, bool IsStranger)> Unclaimed { get; init; } = [];
+
     public static readonly SweepState Empty = new(
         [],
         ImmutableDictionary<OpId, Question>.Empty,

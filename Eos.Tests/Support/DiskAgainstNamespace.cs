@@ -29,7 +29,7 @@ internal static class DiskAgainstNamespace
         var found = Directory
             .EnumerateFiles(disk.Root, "*", SearchOption.AllDirectories)
             .Where(f => !Path.GetFileName(f).StartsWith(".eosfs", StringComparison.Ordinal))
-            .Where(f => Path.GetFileName(f) != ".eosscan")
+            .Where(f => Path.GetFileName(f) is not (".eosscan" or ".eosclean"))
             .Where(f => !f.Contains(PackFiles.FolderName, StringComparison.Ordinal))
             .ToHashSet();
         var folders = disk.Survey().ToList();

@@ -28,7 +28,7 @@ internal abstract class ForwardingVolume(IVolume real) : IVolume
 
     public void Move(string from, string to) => real.Move(from, to);
 
-    public void Remove(string path) => real.Remove(path);
+    public virtual void Remove(string path) => real.Remove(path);
 
     public virtual void CreateFolder(string path) => real.CreateFolder(path);
 

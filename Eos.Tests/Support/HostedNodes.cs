@@ -55,19 +55,17 @@ internal sealed class HostedNodes : IAsyncDisposable
             : [];
     }
 
+    /// <summary>What the first node says of its member of the group.</summary>
+    public Task<MemberStatus> DescribeAsync() =>
+        _nodes[0]
+            .Loop.Current!.ActorSelection("/user/qdb/*")
+            .Ask<MemberStatus>(new DescribeMember(), TimeSpan.FromSeconds(5));
+
     /// <summary>The node that leads the group.</summary>
     public async Task<int> LeaderAsync()
     {
         var leader = await Eventually.Is(
-            async () =>
-                (
-                    await _nodes[0]
-                        .Loop.Current!.ActorSelection("/user/qdb/*")
-                        .Ask<MemberStatus>(new DescribeMember(), TimeSpan.FromSeconds(5))
-                )
-                    .Leadership
-                    .Leader
-                    ?.Value,
+            async () => (await DescribeAsync()).Leadership.Leader?.Value,
             found => found is not null,
             "a leader"
         );

@@ -19,7 +19,11 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     /// <summary>Held while a file's bytes change between item and ordinary file, or go.</summary>
     private readonly Lock[] _files = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
+    private readonly Lock _stopping = new();
     private volatile bool _isAttached;
+
+    /// <summary>Null: the filesystem has not ended in order.</summary>
+    private ulong? _replicasAtStop;
 
     /// <param name="itemBytes">The most that a new item may have now; 0: none is written.</param>
     public PackedDisk(FolderDisk folder, Func<int> itemBytes, PackLimits limits)
@@ -43,6 +47,11 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     IVolume IDisk.Volume => _folder.Volume;
 
+    /// <summary>False while an earlier release may still use the disk: it would not remove the mark.</summary>
+    public Func<bool> MarksCleanStop { get; init; } = () => true;
+
+    private bool HasUnsettledItems => _log.Use(index => index.HasUnsettled);
+
     /// <summary>Is told of the record of each item that is deleted.</summary>
     public Action<ReplicaRecord>? Deleting { get; init; }
 
@@ -63,6 +72,12 @@ internal sealed class PackedDisk : IDisk, IDisposable
     }
 
     void IDisk.Tend() => Guarded(_upkeep.Run);
+
+    /// <remarks>An index that was made anew may show items whose marks are damaged.</remarks>
+    ulong? IDisk.TakeCleanStop() =>
+        FolderDisk.Guarded(() => _folder.Stop.Take() is { } replicas && !HasUnsettledItems ? replicas : (ulong?)null);
+
+    void IDisk.NoteCleanStop(ulong replicas) => _replicasAtStop = replicas;
 
     public DiskSpace Space() => _folder.Space() with { Dead = (ulong)Math.Max(0, _log.DeadBytes) };
 
@@ -146,13 +161,20 @@ internal sealed class PackedDisk : IDisk, IDisposable
             _items.ListKept(after).Select(record => record with { Blocks = null })
         );
 
+    string? IDisk.DescribeItem(FileId file) =>
+        FolderDisk.Guarded(() =>
+            Locate(file) is var (pack, place)
+                ? $"{Path.GetRelativePath(Root, pack)}@{place.Offset + place.Length - place.Size}"
+                : null
+        );
+
     public void Rewrite(ReplicaRecord record)
     {
         Guarded(() => Unpack(record.File));
         _folder.Rewrite(record);
     }
 
-    public IEnumerable<FoundFolder> Survey() => PackedSurvey.Of(_folder, _items);
+    public IEnumerable<FoundFolder> Survey() => _folder.Stop.Noting(PackedSurvey.Of(_folder, _items));
 
     public void SetAside(string path) => _folder.SetAside(path);
 
@@ -165,9 +187,15 @@ internal sealed class PackedDisk : IDisk, IDisposable
     /// <summary>Its filesystem has stopped.</summary>
     public void Dispose()
     {
+        using var alone = _stopping.EnterScope();
+        var replicas = _replicasAtStop;
+        _replicasAtStop = null;
         try
         {
+            var isSettled = replicas is not null && MarksCleanStop() && !HasUnsettledItems;
             _log.Rest();
+            if (isSettled && _log.IsAtRest)
+                _folder.Stop.Leave(replicas!.Value);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
@@ -193,6 +221,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         catch (DiskFault away) when (away.Why is Errno.NoDevice or Errno.NoEntry)
         {
             _isAttached = false;
+            _folder.Stop.Forget();
             _log.Reset(isForGood: false);
             throw;
         }

@@ -24,6 +24,7 @@ internal sealed class SimFilesystem : IFilesystemGate
     private readonly Dictionary<TransferId, TaskCompletionSource<object>> _waiting = [];
     private readonly SimLane _lane;
     private FilesystemState _state;
+    private DeleteRound? _deletions;
     private ulong _reports;
 
     public SimFilesystem(SimServers world, SimNode node, SimVolume volume)
@@ -160,11 +161,28 @@ internal sealed class SimFilesystem : IFilesystemGate
             case FilesystemEffect.Sweep:
                 new SimSweep(_world, this).Start();
                 break;
+            case FilesystemEffect.Delete x:
+                if (_deletions?.TryAdd(x) == true)
+                    break;
+                StartDeletions();
+                _deletions = new DeleteRound(x);
+                _world.Loop.After(DeleteRound.Wait, StartDeletions);
+                break;
             default:
+                StartDeletions();
                 var job = DiskJob.For(effect, Disk, Facts, () => FstProtocol.FsSystem.None);
                 _lane.Run(job.Run, job.Failed, result => Handle(result));
                 break;
         }
+    }
+
+    private void StartDeletions()
+    {
+        if (_deletions is null)
+            return;
+        var job = DiskJob.For(_deletions, Disk);
+        _deletions = null;
+        _lane.Run(job.Run, job.Failed, results => Array.ForEach((Deleted[])results, one => Handle(one)));
     }
 
     private void Report()

@@ -162,6 +162,9 @@ public sealed class ServiceInstance : IAsyncLifetime
         }
     }
 
+    /// <summary>Entries of the group's log so far.</summary>
+    internal async Task<long> CountEntriesAsync() => (long)(await _nodes.DescribeAsync()).Log.Committed.Value;
+
     internal PackedDisk DiskOf(FsId fs) => (PackedDisk)_filesystems[fs].Filesystem.Gate.Disk;
 
     internal SmallVolume VolumeOf(FsId fs) => _filesystems[fs].Volume;

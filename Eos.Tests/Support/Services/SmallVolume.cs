@@ -8,6 +8,9 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
     public const ulong Capacity = 10_000_000;
 
     private int _waiting;
+    private int _syncsOfPacks;
+
+    public int SyncsOfPacks => _syncsOfPacks;
 
     /// <summary>Opens that are held up.</summary>
     public int Waiting => _waiting;
@@ -43,7 +46,8 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
             Interlocked.Decrement(ref _waiting);
         }
 
-        return base.Open(path, mode, access, isExclusive, options);
+        var file = base.Open(path, mode, access, isExclusive, options);
+        return path.Contains(PackFiles.FolderName, StringComparison.Ordinal) ? new CountedPack(file, this) : file;
     }
 
     private static long LengthOf(FileInfo file)
@@ -55,6 +59,15 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
         catch (FileNotFoundException)
         {
             return 0;
+        }
+    }
+
+    private sealed class CountedPack(IVolumeFile real, SmallVolume volume) : ForwardingFile(real)
+    {
+        public override void Sync()
+        {
+            Interlocked.Increment(ref volume._syncsOfPacks);
+            base.Sync();
         }
     }
 }

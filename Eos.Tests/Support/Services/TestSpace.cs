@@ -49,6 +49,16 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
         return files;
     }
 
+    /// <summary>Many at a time, and without a look at the disks.</summary>
+    public Task FillAsync(int count)
+    {
+        for (var i = 0; i < count; i++)
+            _files[$"f{i}"] = HttpFiles.Bytes(i, 1000);
+        return Parallel.ForEachAsync(_files, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (file, _) =>
+            await eos.Client.PutAsync(PathOf(file.Key), new MemoryStream(file.Value))
+        );
+    }
+
     public string PathOf(string file) => $"{Directory}/{file}";
 
     public string OnDisk(FsId fs, FileRecord file) => eos.DiskOf(fs).Folder.PathOf(file.Id);

@@ -104,6 +104,69 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task An_index_that_is_damaged_under_a_running_disk_is_made_anew_by_the_next_boot()
+    {
+        await StoreManyAsync(100);
+        Disk.Delete([IdOf(1)]);
+        Settle();
+        var before = Describe();
+        Settle();
+        await File.WriteAllBytesAsync(Index, new byte[9000]);
+
+        Assert.Equal(Errno.TryAgain, Assert.Throws<DiskFault>(() => Read(2)).Why); // it is not said to be missing
+        Assert.Equal(Errno.TryAgain, (await Assert.ThrowsAsync<DiskFault>(() => StoreAsync(101, 5))).Why);
+        Assert.Equal(Errno.InputOutput, Assert.Throws<DiskFault>(Disk.CheckLabel).Why);
+        Disk.Attach(new FsId(1), "uuid", labelled: true);
+
+        Disk.CheckLabel();
+        Assert.Equal(before, Describe());
+        Assert.Equal(HttpFiles.Bytes(2, 4000), Read(2));
+    }
+
+    [Fact]
+    public async Task A_compaction_that_fails_is_tried_every_twenty_turns_and_holds_up_no_other()
+    {
+        await StoreManyAsync(600);
+        var first = _disk.Locate(IdOf(1))!.Value.Path;
+        var other = _disk.Locate(IdOf(400))!.Value.Path;
+        _disk.Dispose();
+        var volume = new Unremovable(first);
+        _disk = Start(_limits, volume);
+        Disk.Delete([.. Enumerable.Range(2, 599).Select(IdOf)]);
+
+        var failed = Enumerable.Range(0, 70).Where(_ => TendFails()).ToList();
+        Assert.Equal([0, 21, 42], failed.Take(3).Select(turn => turn - failed[0]));
+        Assert.False(File.Exists(other));
+        volume.IsHealed = true;
+        Assert.DoesNotContain(Enumerable.Range(0, 25), _ => TendFails());
+        Assert.False(File.Exists(first));
+        Assert.Equal(HttpFiles.Bytes(1, 4000), Read(1));
+
+        bool TendFails()
+        {
+            Read(1); // a disk at rest has no turns
+            return Record.Exception(Disk.Tend) is DiskFault;
+        }
+    }
+
+    [Fact]
+    public async Task Deletions_that_wait_together_are_one_job_with_a_result_for_each_directory()
+    {
+        await StoreManyAsync(4);
+        var round = new DeleteRound(new(new DirectoryId(7), [IdOf(1)]));
+        Assert.True(round.TryAdd(new(new DirectoryId(8), [IdOf(2)])));
+        Assert.True(round.TryAdd(new(new DirectoryId(7), [IdOf(3)])));
+        Assert.False(
+            round.TryAdd(new(new DirectoryId(7), [.. Enumerable.Range(4, DropRules.FilesPerJob).Select(IdOf)]))
+        );
+
+        var results = round.Run(Disk);
+        Assert.Equal([(7ul, 2), (8ul, 1)], results.Select(one => (one.Directory.Value, one.Files.Length)));
+        Assert.Equal(3, results.Sum(one => one.Replicas));
+        Assert.Equal(IdOf(4), Assert.Single(Disk.ListRecords(default)).File);
+    }
+
+    [Fact]
     public async Task Packs_of_which_half_is_dead_give_their_space_back_and_readers_go_on()
     {
         await StoreManyAsync(1000);
@@ -306,43 +369,5 @@ public sealed class PackedDiskTests : IDisposable
         var bytes = new byte[stored.Length];
         stored.Read(bytes, 0);
         return bytes;
-    }
-
-    /// <summary>The page with that byte of each pack can't be read.</summary>
-    private sealed class BadSector(long bad) : ForwardingVolume(LocalVolume.Instance)
-    {
-        public override IVolumeFile Open(
-            string path,
-            FileMode mode,
-            FileAccess access,
-            bool isExclusive,
-            FileOptions options
-        ) => new Pack(base.Open(path, mode, access, isExclusive, options), bad / 4096 * 4096);
-
-        private sealed class Pack(IVolumeFile real, long page) : IVolumeFile
-        {
-            public long Length => real.Length;
-
-            public int Read(Span<byte> into, long at) =>
-                at < page + 4096 && at + into.Length > page
-                    ? throw new IOException("a bad sector", (int)Errno.InputOutput)
-                    : real.Read(into, at);
-
-            public void Write(ReadOnlySpan<byte> bytes, long at) => real.Write(bytes, at);
-
-            public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at) => real.Write(pieces, at);
-
-            public void SetLength(long length) => real.SetLength(length);
-
-            public void Sync() => real.Sync();
-
-            public bool Reserve(long at, long length) => real.Reserve(at, length);
-
-            public void Free(long at, long length) => real.Free(at, length);
-
-            public void StartWriteBack(long at, long length) => real.StartWriteBack(at, length);
-
-            public void Dispose() => real.Dispose();
-        }
     }
 }

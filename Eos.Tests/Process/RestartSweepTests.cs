@@ -1,0 +1,45 @@
+using System.Net;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Which starts of a real node are followed by a sweep.</summary>
+public sealed class RestartSweepTests
+{
+    [Fact]
+    public async Task A_stop_is_followed_by_no_sweep_and_a_kill_after_it_by_one()
+    {
+        await using var node = await EosProcess.StartedAsync();
+        using var files = new HttpFiles();
+        var disk = Path.Combine(node.Data, "fst", "1");
+        var cutOff = Path.Combine(disk, "00000000", $"00000999.{Guid.Empty:n}-8.part");
+        await Eventually.True(() => node.LastLines(1000).Contains("sweep done"), "the first start sweeps");
+        foreach (var size in new[] { 10, 100_000 })
+            await Eventually.Is(
+                () => files.PutAsync(node.Status.Http, $"/eos/dev/f{size}", new byte[size]),
+                answer => answer.Status == HttpStatusCode.Created,
+                "it stores"
+            );
+
+        Assert.Equal(0, await node.StopAsync());
+        Assert.Equal("replicas=2\n", await File.ReadAllTextAsync(Path.Combine(disk, ".eosclean")));
+        await File.WriteAllTextAsync(cutOff, "only a sweep removes this");
+        await node.StartAsync();
+        await CountsAsync(2);
+        await files.DeleteAsync(node.Status.Http, "/eos/dev/f10");
+        await CountsAsync(1);
+        Assert.True(File.Exists(cutOff));
+
+        await node.KillAsync();
+        await node.StartAsync();
+        await Eventually.True(() => !File.Exists(cutOff), "it has swept");
+        await CountsAsync(1);
+
+        Task CountsAsync(int replicas) =>
+            Eventually.Is(
+                () => node.CliAsync("fs", "ls", "-m"),
+                listed => listed.Output.Contains($" stat.usedfiles={replicas} "),
+                $"it counts {replicas}"
+            );
+    }
+}

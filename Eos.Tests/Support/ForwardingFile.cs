@@ -1,0 +1,27 @@
+using Eos.Fst;
+
+namespace Eos.Tests.Support;
+
+/// <summary>An open file of another volume, of which a test changes some calls.</summary>
+internal abstract class ForwardingFile(IVolumeFile real) : IVolumeFile
+{
+    public long Length => real.Length;
+
+    public virtual int Read(Span<byte> into, long at) => real.Read(into, at);
+
+    public void Write(ReadOnlySpan<byte> bytes, long at) => real.Write(bytes, at);
+
+    public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at) => real.Write(pieces, at);
+
+    public void SetLength(long length) => real.SetLength(length);
+
+    public virtual void Sync() => real.Sync();
+
+    public bool Reserve(long at, long length) => real.Reserve(at, length);
+
+    public void Free(long at, long length) => real.Free(at, length);
+
+    public void StartWriteBack(long at, long length) => real.StartWriteBack(at, length);
+
+    public void Dispose() => real.Dispose();
+}

@@ -1,0 +1,34 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Fst.FstProtocol;
+
+namespace Eos.Tests.Unit.Fst;
+
+/// <summary>What a sweep logs of a replica that its directory does not know.</summary>
+public sealed class UnclaimedReplicaTests
+{
+    [Theory]
+    [InlineData(Ownership.Stranger, false, "Is it the right journal?")]
+    [InlineData(Ownership.Unknown, false, "fsck lists them as orphans.")]
+    [InlineData(Ownership.Stranger, true, null)]
+    [InlineData(Ownership.Unknown, true, null)]
+    public void One_that_was_deleted_meanwhile_is_no_cause_for_alarm(Ownership verdict, bool isDeleted, string? advice)
+    {
+        using var folder = new TemporaryFolder();
+        var disk = new FolderDisk(folder.Path);
+        var (fs, settings) = (new FsId(1), FilesystemCase.Settings.Sweep);
+        var record = FilesystemCase.Record(FilesystemCase.Capability(5));
+        disk.Complete(record, new byte[record.Size]);
+        disk.Keep(record.File, record.Open);
+
+        var (state, _) = SweepRules.OnFolder(SweepState.Empty, disk.Survey().Single(), new HashSet<FileId>(), settings);
+        (state, _) = SweepRules.GoOn(state, fs, Guid.Empty, Instant.Epoch, settings);
+        if (isDeleted)
+            disk.Delete([record.File]);
+        var answer = new Owned(state.Asked.Keys.Single(), record.Directory, [verdict]);
+        (state, _) = SweepRules.OnOwned(state, answer, fs, Guid.Empty, new Dictionary<FileId, DirectoryId>());
+
+        Assert.Equal(advice, SweepJob.DescribeUnclaimed(state, disk)?.Split("they stay. ")[1]);
+    }
+}
