@@ -39,10 +39,13 @@ public sealed class DisksBench : IBenchmark
                 return facts.ChooseForUpload(view, Instant.Epoch, request, []).Chosen.Length;
             });
 
-            Task MeasureAsync(string what, Func<uint, ulong, int> open) =>
-                Report.Median($"{disks:N0} filesystems: {what}", "ns", () =>
+            async Task MeasureAsync(string what, Func<uint, ulong, int> open)
+            {
+                var bytes = 0L;
+                await Report.Median($"{disks:N0} filesystems: {what}", "ns", () =>
                 {
                     var before = Environment.CpuUsage.TotalTime;
+                    bytes = -GC.GetAllocatedBytesForCurrentThread();
                     for (var turn = 0u; turn < Opens; turn++)
                     {
                         var fs = (turn * 7919 % disks) + 1;
@@ -50,8 +53,11 @@ public sealed class DisksBench : IBenchmark
                         if (open(fs, turn) != 2)
                             throw new InvalidOperationException($"{what}: there are no two filesystems");
                     }
+                    bytes += GC.GetAllocatedBytesForCurrentThread();
                     return Task.FromResult((Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Opens);
                 });
+                Console.WriteLine($"  allocates {bytes / Opens:N0} bytes");
+            }
         }
     }
 
