@@ -98,8 +98,8 @@ public sealed partial class EosClient
                     [.. locations.Where(other => other != fs)],
                     cancel: cancel
                 );
-                var (size, sum) = await _transfer.Value.LookAsync(redirect, 0, cancel);
-                states.Add(new ReplicaState(fs, size, sum, null));
+                var (size, sum, item) = await _transfer.Value.LookAsync(redirect, 0, cancel);
+                states.Add(new ReplicaState(fs, size, sum, null) { Item = item });
             }
             catch (TransferFault fault)
             {
@@ -147,8 +147,8 @@ public sealed partial class EosClient
         var there = redirect with { Host = place.Host, Port = place.Port, Locations = [fs], ServerKeys = keys };
         try
         {
-            var (size, _) = await _transfer.Value.LookAsync(there, position, cancel);
-            return new ReplicaState(fs, size, Checksum.None, null) { IsStripe = true };
+            var (size, _, item) = await _transfer.Value.LookAsync(there, position, cancel);
+            return new ReplicaState(fs, size, Checksum.None, null) { IsStripe = true, Item = item };
         }
         catch (TransferFault fault)
         {

@@ -388,6 +388,9 @@ public sealed record ReplicaState(FsId Fs, ulong Size, Checksum Checksum, Refusa
     /// The bytes are one stripe of the file: the server has compared their number with what follows from the layout.
     /// </summary>
     public bool IsStripe { get; init; }
+
+    /// <summary>Of bytes in a pack: its path below the filesystem, `@`, and their offset. Else null.</summary>
+    public string? Item { get; init; }
 }
 
 /// <summary>What was stored.</summary>

@@ -65,7 +65,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
 
     /// <summary>Size and checksum of the replica of that very server; its bytes are not read.</summary>
     /// <param name="place">Its number among the places of the capability.</param>
-    public async Task<(ulong Size, Checksum Checksum)> LookAsync(
+    public async Task<(ulong Size, Checksum Checksum, string? Item)> LookAsync(
         GatewayProtocol.Redirect redirect,
         int place,
         CancellationToken cancel
@@ -77,7 +77,8 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
             redirect.ServerKeys
         );
         using var response = await AskAsync(redirect, request, cancel);
-        return ((ulong)(response.Content.Headers.ContentLength ?? 0), DigestOf(response));
+        var item = response.Headers.TryGetValues(FstProtocol.ItemHeader, out var items) ? items.First() : null;
+        return ((ulong)(response.Content.Headers.ContentLength ?? 0), DigestOf(response), item);
     }
 
     /// <summary>Hands the body on piece by piece.</summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Eos.Cli.Render;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -49,7 +50,7 @@ internal static class FileCommand
         };
         var fullPath = new Option<bool>("--fullpath")
         {
-            Description = "Also the path of each replica on its filesystem.",
+            Description = "Also the path of each replica on its filesystem; in a pack: PACK@OFFSET.",
         };
         command.Add(path);
         var proxy = new Option<bool>("--proxy") { Description = "Also the proxy group of each replica's filesystem." };
@@ -68,14 +69,49 @@ internal static class FileCommand
                     foreach (var line in chosen)
                         session.Out.WriteLine(line);
                 else
-                    Print(session.Out, form, found, parsed.GetValue(fullPath), parsed.GetValue(proxy));
+                {
+                    var seen = parsed.GetValue(fullPath) ? await AskServersAsync(session, found, cancel) : null;
+                    Print(session.Out, form, found, seen, parsed.GetValue(proxy));
+                }
                 return 0;
             }
         );
         return command;
     }
 
-    private static void Print(TextWriter output, Form form, IFinal found, bool fullPath, bool proxy)
+    /// <summary>Only its server knows whether a small replica lies in a pack.</summary>
+    private static async Task<IReadOnlyList<ReplicaState>?> AskServersAsync(
+        Session session,
+        IFinal found,
+        CancellationToken cancel
+    )
+    {
+        const ulong LargestItem = 256 << 10;
+        if (
+            found is not FileInformation { File.Content: { Locations.IsEmpty: false } content } file
+            || content.Size / (ulong)content.Layout.Needed > LargestItem
+        )
+            return [];
+
+        IReadOnlyList<ReplicaState> seen = [];
+        string? why;
+        try
+        {
+            seen = await session.Client.CheckReplicasAsync(file, cancel);
+            why = seen.FirstOrDefault(state => state.Problem is not null)?.Problem!.Text;
+        }
+        catch (EosException refusal)
+        {
+            why = refusal.Message;
+        }
+        if (why is not null)
+            session.Terminal.Error.WriteLine(
+                $"info: a replica may lie in a pack, and not at its path: {PlainText.Name(why)}"
+            );
+        return seen;
+    }
+
+    private static void Print(TextWriter output, Form form, IFinal found, IReadOnlyList<ReplicaState>? seen, bool proxy)
     {
         switch (found)
         {
@@ -83,9 +119,9 @@ internal static class FileCommand
                 output.Write(
                     form switch
                     {
-                        Form.Json => FileInfoJson.Write(file) + "\n",
-                        Form.Monitoring => FileInfoText.Monitoring(file, fullPath) + "\n",
-                        _ => FileInfoText.Human(file, fullPath, proxy, TimeZoneInfo.Local),
+                        Form.Json => FileInfoJson.Write(file, seen) + "\n",
+                        Form.Monitoring => FileInfoText.Monitoring(file, seen) + "\n",
+                        _ => FileInfoText.Human(file, seen, proxy, TimeZoneInfo.Local),
                     }
                 );
                 break;

@@ -300,7 +300,7 @@ internal static class ReplicaCommands
             var place = view is null ? "unknown" : $"{view.Report.Identity.Host}:{view.Report.Identity.Port}";
             yield return string.Create(
                 CultureInfo.InvariantCulture,
-                $"nrep=\"{i:00}\" fsid=\"{state.Fs}\" host=\"{place}\" fstpath=\"{(view is null ? "" : FileFields.PhysicalPath(view, file.Id))}\" size=\"{state.Size}\" checksum=\"{state.Checksum.Hex}\" status=\"{state.Problem?.Text ?? (IsRight(info, state, CheckTags.All) ? "ok" : "differs")}\""
+                $"nrep=\"{i:00}\" fsid=\"{state.Fs}\" host=\"{place}\" fstpath=\"{(view is null ? "" : FileFields.PhysicalPath(view, file.Id, [state]))}\" size=\"{state.Size}\" checksum=\"{state.Checksum.Hex}\" status=\"{state.Problem?.Text ?? (IsRight(info, state, CheckTags.All) ? "ok" : "differs")}\""
             );
         }
     }

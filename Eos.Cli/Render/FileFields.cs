@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -80,9 +81,14 @@ internal static class FileFields
 
     public static FsView? View(FileInformation info, FsId fs) => info.Replicas.FirstOrDefault(v => v.Id == fs);
 
-    /// <summary>Where a filesystem keeps the bytes: EOS's two levels of hexadecimal names.</summary>
-    public static string PhysicalPath(FsView view, FileId file) =>
-        $"{view.Report.Identity.Path.TrimEnd('/')}/{file.Value / FilesPerFolder:x8}/{file.Value:x8}";
+    /// <summary>Where a filesystem keeps the bytes: EOS's two levels of hexadecimal names, or PACK@OFFSET.</summary>
+    /// <param name="seen">What the servers that were asked have said.</param>
+    public static string PhysicalPath(FsView view, FileId file, IEnumerable<ReplicaState> seen)
+    {
+        var item = seen.FirstOrDefault(state => state.Fs == view.Id)?.Item;
+        var below = item ?? $"{file.Value / FilesPerFolder:x8}/{file.Value:x8}";
+        return $"{view.Report.Identity.Path.TrimEnd('/')}/{below}";
+    }
 
     private static ulong Id(IFinal info) =>
         info is FileInformation f ? f.File.Id.Value : ((DirectoryInformation)info).Directory.Id.Value;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,7 +11,7 @@ namespace Eos.Cli.Render;
 /// <summary>`fileinfo -j`: one object, with EOS's keys.</summary>
 internal static class FileInfoJson
 {
-    public static string Write(FileInformation info) =>
+    public static string Write(FileInformation info, IReadOnlyList<ReplicaState>? seen = null) =>
         Pairs.JsonText(json =>
         {
             var file = info.File;
@@ -40,7 +41,7 @@ internal static class FileInfoJson
             json.WriteNumber("nstripes", content.Layout.Stripes);
             json.WriteStartArray("locations");
             foreach (var fs in content.Locations)
-                Location(json, info, fs);
+                Location(json, info, fs, seen ?? []);
             json.WriteEndArray();
             if (!info.Unlinked.IsEmpty)
             {
@@ -79,7 +80,7 @@ internal static class FileInfoJson
             json.WriteEndObject();
         });
 
-    private static void Location(Utf8JsonWriter json, FileInformation info, FsId fs)
+    private static void Location(Utf8JsonWriter json, FileInformation info, FsId fs, IReadOnlyList<ReplicaState> seen)
     {
         json.WriteStartObject();
         json.WriteNumber("fsid", fs.Value);
@@ -88,7 +89,7 @@ internal static class FileInfoJson
             json.WriteString("host", view.Report.Identity.Host);
             json.WriteString("schedgroup", view.Report.Identity.Group);
             json.WriteString("mountpoint", view.Report.Identity.Path);
-            json.WriteString("fstpath", FileFields.PhysicalPath(view, info.File.Id));
+            json.WriteString("fstpath", FileFields.PhysicalPath(view, info.File.Id, seen));
             json.WriteString("configstatus", FsWords.ToWord(view.Report.Status));
             json.WriteString("active", FsWords.ToWord(view.Active));
         }

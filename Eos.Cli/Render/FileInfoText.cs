@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -22,7 +23,8 @@ internal static class FileInfoText
         new("geotag"),
     ];
 
-    public static string Human(FileInformation info, bool fullPath, bool proxy, TimeZoneInfo zone)
+    /// <param name="seen">What the servers have said of their replicas; null: no paths on disks are shown.</param>
+    public static string Human(FileInformation info, IReadOnlyList<ReplicaState>? seen, bool proxy, TimeZoneInfo zone)
     {
         var file = info.File;
         var content = info.File.Content;
@@ -53,10 +55,10 @@ internal static class FileInfoText
             Table.Draw(
                 [
                     .. ReplicaColumns,
-                    .. fullPath ? [new Column("physical location")] : Array.Empty<Column>(),
+                    .. seen is not null ? [new Column("physical location")] : Array.Empty<Column>(),
                     .. proxy ? [new Column("proxygroup")] : Array.Empty<Column>(),
                 ],
-                [.. content.Locations.Select((fs, i) => Replica(i, fs, info, fullPath, proxy))]
+                [.. content.Locations.Select((fs, i) => Replica(i, fs, info, seen, proxy))]
             )
         );
         foreach (var fs in info.Unlinked)
@@ -64,7 +66,7 @@ internal static class FileInfoText
         return text.Append("*******\n").ToString();
     }
 
-    public static string Monitoring(FileInformation info, bool fullPath)
+    public static string Monitoring(FileInformation info, IReadOnlyList<ReplicaState>? seen)
     {
         var file = info.File;
         var content = info.File.Content;
@@ -103,15 +105,21 @@ internal static class FileInfoText
         foreach (var fs in content.Locations)
         {
             pairs.Add("fsid", fs.Value);
-            if (fullPath && FileFields.View(info, fs) is { } view)
-                pairs.Add("fullpath", FileFields.PhysicalPath(view, file.Id));
+            if (seen is not null && FileFields.View(info, fs) is { } view)
+                pairs.Add("fullpath", FileFields.PhysicalPath(view, file.Id, seen));
         }
         foreach (var fs in info.Unlinked)
             pairs.Add("fsdel", fs.Value);
         return pairs.Line();
     }
 
-    private static string[] Replica(int index, FsId fs, FileInformation info, bool fullPath, bool proxy)
+    private static string[] Replica(
+        int index,
+        FsId fs,
+        FileInformation info,
+        IReadOnlyList<ReplicaState>? seen,
+        bool proxy
+    )
     {
         var view = FileFields.View(info, fs);
         string[] cells =
@@ -132,8 +140,8 @@ internal static class FileInfoText
                     view.Report.Identity.Geotag,
                 ],
         ];
-        if (fullPath)
-            cells = [.. cells, view is null ? "" : FileFields.PhysicalPath(view, info.File.Id)];
+        if (seen is not null)
+            cells = [.. cells, view is null ? "" : FileFields.PhysicalPath(view, info.File.Id, seen)];
         return proxy ? [.. cells, view?.Configured["proxygroup"] ?? ""] : cells;
     }
 }

@@ -112,7 +112,7 @@ internal abstract class FindPrinter(TextWriter output)
             Output.WriteLine(
                 InfoOf(row, views) switch
                 {
-                    FileInformation file => FileInfoText.Monitoring(file, fullPath: false),
+                    FileInformation file => FileInfoText.Monitoring(file, seen: null),
                     var directory => DirectoryInfoText.Monitoring((DirectoryInformation)directory),
                 }
             );

@@ -24,6 +24,12 @@ internal sealed class DownloadDoor(DataServer server, IClock clock)
         if (opened.Refusal is not null)
             return opened.Refusal;
         await using var file = opened.Value!;
+        if (
+            alone
+            && HttpMethods.IsHead(http.Request.Method)
+            && from.Gate.Disk.DescribeItem(file.Record.File) is { } item
+        )
+            http.Response.Headers[FstProtocol.ItemHeader] = item;
         return await AnswerAsync(http, file);
     }
 

@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using Eos.Client;
+using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
@@ -52,6 +54,57 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
             Assert.All(file.Content.Locations, place => Assert.NotNull(Instance.DiskOf(place).Locate(file.Id)))
         );
         await Eventually.True(() => !Instance.DiskOf(fs).Survey().Any(), "the drained disk has nothing");
+    }
+
+    [Fact]
+    public async Task Small_files_are_drained_in_batches_that_share_commits_and_syncs()
+    {
+        const int Files = 320;
+        var space = await NewPackedSpaceAsync("plain", 0);
+        var fs = space.Filesystems[0];
+        await space.FillAsync(Files);
+        await space.AddAsync(0, [1]);
+        await MustAsync($"space config {space.Name} space.drainer.fs.ntx=4");
+
+        var (entries, syncs) = (await Instance.CountEntriesAsync(), Syncs());
+        var begun = SystemClock.Instance.Now;
+        await MustAsync($"fs config {fs} configstatus=drain");
+        await SaysAsync("configstatus=empty", $"fs ls -m {space.Name}");
+        (entries, syncs) = (await Instance.CountEntriesAsync() - entries, Syncs() - syncs);
+
+        // File by file it takes 1.5 entries and 1.9 syncs. Status, leases and totals are written by the clock, and on
+        // a slow machine fewer files meet.
+        var most = Math.Min(Files, (Files / 3) + (int)(20 * (SystemClock.Instance.Now - begun).TotalSeconds));
+        Assert.InRange(entries, 1, most);
+        Assert.InRange(syncs, 1, most);
+        await space.WholeAsync(fs);
+
+        int Syncs() => space.Filesystems.Sum(one => Instance.VolumeOf(one).SyncsOfPacks);
+    }
+
+    [Theory]
+    [InlineData("replica", 2)]
+    [InlineData("rs:2+1", 3)]
+    public async Task The_full_path_of_an_item_is_where_its_bytes_lie(string layout, int copies)
+    {
+        var space = await NewPackedSpaceAsync(layout, 0, 1, 2);
+        var file = await space.PutAsync("f");
+        var places = Regex.Matches(
+            await MustAsync($"fileinfo {space.PathOf("f")} -m --fullpath"),
+            @"fsid=(\d+) fullpath=(\S+)@(\d+)"
+        );
+
+        Assert.Equal(copies, places.Count);
+        foreach (var place in places.Select(match => match.Groups))
+        {
+            using var stored = Instance.DiskOf(new FsId(uint.Parse(place[1].Value))).Open(file.Id, file.Open);
+            var right = new byte[stored.Length];
+            stored.Read(right, 0);
+            using var pack = File.OpenHandle(place[2].Value, share: FileShare.ReadWrite);
+            var found = new byte[right.Length];
+            RandomAccess.Read(pack, found, long.Parse(place[3].Value));
+            Assert.Equal(right, found);
+        }
     }
 
     [Theory]
