@@ -203,6 +203,7 @@ internal sealed class Incarnation(
                 Filesystems = () => _mayCommit ? Filesystems.Values.Select(filesystem => filesystem.Gate) : [],
                 Gateway = () => _forFiles ?? throw Starting(),
                 Ring = KeyRing.Find(system),
+                Carried = Transfers.CarriedFiles.Of(system),
             }
             : null;
         var root = RootSettings.From(new Settings(system.Settings.Config, "eos.root")) with

@@ -31,7 +31,8 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     {
         var node = parts.Nodes[request.Node];
         var client = request.Caller;
-        if (parts.Leases.LifeOf(node, client) is { } life)
+        var young = node.IsDirectory ? null : parts.Leases.YouthOf(node.Sighting?.Asked, client);
+        if ((parts.Leases.LifeOf(node, client) ?? young) is { } life)
         {
             request.Answer(new FuseAnswer().Attributes(node.Attributes, life));
             return;
@@ -39,12 +40,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
 
         try
         {
-            var askedAt = parts.Nodes.Tick();
-            await parts.Nodes.LocateAsync(node, client);
-            if (node == parts.Nodes.Top)
-                parts.Leases.Note(node, client, null, "", askedAt);
-            else if (node is { Place: null, Names: [.., var (parent, name)] })
-                parts.Leases.Note(node, client, parent, name, askedAt);
+            await parts.Finder.LocateAsync(node, client);
         }
         catch (EosException gone)
             when (node.IsRemoved || (node.Open is not null && gone.Why is Errno.Stale or Errno.AccessDenied))
@@ -52,7 +48,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             // programs that have it open get what is known
         }
 
-        Answer(request, node);
+        request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache));
     }
 
     public async Task SetAsync(FuseRequest request)
@@ -60,11 +56,14 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var node = parts.Nodes[request.Node];
         var client = request.Caller;
         var wanted = Wanted.Read(request);
-        var change = node.IsDirectory
-            ? ChangeAsync(node, client, wanted)
-            : files.UseAsync(node, client, file => ChangeFileAsync(file, request, wanted));
-        await parts.Leases.ChangingAsync(node, change);
-        Answer(request, node);
+        await (
+            node.IsDirectory
+                ? ChangeAsync(node, client, wanted)
+                : files.UseAsync(node, client, file => ChangeFileAsync(file, request, wanted))
+        );
+
+        // only the instance knows the time of the change
+        request.Answer(new FuseAnswer().Attributes(node.Attributes, TimeSpan.Zero));
     }
 
     public async Task AccessAsync(FuseRequest request)
@@ -72,7 +71,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var node = parts.Nodes[request.Node];
         var needs = (Rights)request.U32();
         if (!node.IsRemoved)
-            await parts.Nodes.LocateAsync(node, request.Caller, needs);
+            await parts.Finder.LocateAsync(node, request.Caller, needs);
         if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & 0x49) == 0)
             throw new EosException(Errno.AccessDenied, "it is no program");
     }
@@ -107,12 +106,12 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     private static async Task<Room?> AskRoomAsync(Node node, EosClient client)
     {
         var directory = node is { IsDirectory: false, Names: [.., var named] } ? named.Parent : node;
-        if (NodeTable.PathOf(directory) is not { } path)
+        if (NodeTable.PathOf(directory) is null)
             return null;
 
         try
         {
-            return await client.AskAsync<Room>(head => new AskRoom(head, path), default);
+            return await client.AskAsync<Room>(head => new AskRoom(head, Address.Of(directory).Path), default);
         }
         catch (EosException closed)
             when (closed.Why is Errno.NoEntry or Errno.NotADirectory or Errno.AccessDenied or Errno.NotPermitted)
@@ -121,16 +120,13 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         }
     }
 
-    private void Answer(FuseRequest request, Node node) =>
-        request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache));
-
     private async Task ChangeFileAsync(OpenFile file, FuseRequest request, Wanted wanted)
     {
         var (node, client) = (file.Node, request.Caller);
         if (wanted.Size is { } size)
         {
             if (wanted.Handle is null && !node.IsRemoved)
-                await parts.Nodes.LocateAsync(node, client, Rights.Write);
+                await parts.Finder.LocateAsync(node, client, Rights.Write);
             else if (wanted.Handle is null)
                 files.RequireAlikeOpen(file, client, reads: false, writes: true);
             file.Truncate(wanted.Handle is { } handle ? files[handle].Client : client, size);
@@ -142,18 +138,18 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         if ((wanted.Mode & Api.SetIds.Both) > 0) // a later commit would clear them
             await file.CommitAsync();
 
-        // a later commit would set the time of the last write
         if (wanted.Modified is { } modified && file.Changes is { } changes && !node.IsRemoved)
         {
             // as `tar` and `cp -p` do it: the commit takes the owner's time along
             if (modified > Instant.Epoch && request.Uid == node.Stored.Attributes.Owner.Uid)
+            {
                 changes.SetModified(modified);
-            await file.CommitAsync();
-            if (
-                wanted is { Accessed: null, Mode: null, Uid: null, Gid: null }
-                && node.Stored.Attributes.Times.Modified == modified
-            )
-                return;
+                wanted = wanted with { Modified = null };
+            }
+            else
+            {
+                await file.CommitAsync(); // a later one would set the time of the last write
+            }
         }
 
         await ChangeAsync(node, client, wanted);
@@ -161,33 +157,40 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
 
     private async Task ChangeAsync(Node node, EosClient client, Wanted wanted)
     {
-        if (node.IsRemoved)
-        {
-            parts.Nodes.Learn(node, wanted.Over(node.Stored), parts.Nodes.Tick());
-            return;
-        }
+        if (!node.IsRemoved)
+            await StoreAsync(node, client, wanted);
+        parts.Nodes.Learn(node, wanted.Over(node.Stored), parts.Nodes.Tick());
+    }
 
-        var path = await parts.Nodes.LocateAsync(node, client);
+    private async Task StoreAsync(Node node, EosClient client, Wanted wanted)
+    {
+        // what counts as a change, and which bits stay, follows from how it is now
+        var isKnown = !node.IsDirectory && (node.Open?.Changes is not null || IsYoung());
+        if (!isKnown && (node.IsDirectory ? wanted.Mode : null, wanted.Uid, wanted.Gid) is not (null, null, null))
+            await parts.Finder.LocateAsync(node, client);
+
         var now = node.Stored.Attributes;
         var isLink = node.Stored.Kind == EntryKind.Link;
-        var isGivenAway = wanted.Over(node.Stored).Attributes.Owner != now.Owner;
-        if (!isGivenAway && wanted is { Mode: null, Accessed: null, Modified: null })
-            return;
-
-        if (isGivenAway)
-            await client.ChangeOwnerAsync(path, $"{wanted.Uid}", $"{wanted.Gid}", isLink);
+        if (wanted.Over(node.Stored).Attributes.Owner != now.Owner)
+            await AskAsync((head, path) => new ChangeOwner(head, path, $"{wanted.Uid}", $"{wanted.Gid}", isLink));
         if (wanted.Mode is { } mode && !isLink)
         {
             var bits = (mode & Node.PermissionBits) | ((now.Mode & Inherits) == 0 ? NoInheritance : 0);
-            await client.AskAsync<Done>(
-                head => new ChangeMode(head, path, bits) { SetIds = mode & Api.SetIds.Both },
-                default
-            );
+            await AskAsync((head, path) => new ChangeMode(head, path, bits) { SetIds = mode & Api.SetIds.Both });
         }
 
         if ((wanted.Accessed ?? wanted.Modified) is not null)
-            await client.AskAsync<Done>(head => new ChangeTimes(head, path, wanted.Accessed, wanted.Modified), default);
-        await parts.Nodes.LocateAsync(node, client);
+            await AskAsync((head, path) => new ChangeTimes(head, path, wanted.Accessed, wanted.Modified));
+
+        bool IsYoung() => parts.Leases.YouthOf(node.Sighting?.Asked, client) is not null;
+
+        Task AskAsync(Func<Head, string, IRequest> change) =>
+            parts.Leases.ChangingAsync(
+                node,
+                parts.Finder.AtAsync(node, client, at =>
+                    client.AskAsync<Done>(head => change(at.On(head), at.Path), default)
+                )
+            );
     }
 
     /// <summary>`fuse_setattr_in`; null: it stays.</summary>
@@ -232,7 +235,12 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             var times = old.Times with { Modified = Modified ?? old.Times.Modified };
             return entry with
             {
-                Attributes = new EntryAttributes((Mode & Node.PermissionBits) ?? old.Mode, owner, times, old.Extended),
+                Attributes = new EntryAttributes(
+                    ((Mode & Node.PermissionBits) | (old.Mode & ~Node.PermissionBits)) ?? old.Mode,
+                    owner,
+                    times,
+                    old.Extended
+                ),
                 SetIds = (Mode & Api.SetIds.Both) ?? entry.SetIds,
                 Accessed = Accessed ?? entry.Accessed,
             };

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
-using Eos.Api;
 using Eos.Client;
+using Eos.Kernel;
 using Eos.Wire;
-using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
@@ -26,8 +25,11 @@ internal sealed class DirectoryRequests(MountParts parts)
     public async Task OpenAsync(FuseRequest request)
     {
         var client = request.Caller;
-        await parts.Nodes.LocateAsync(parts.Nodes[request.Node], client, Rights.Read);
-        while (!_listings.TryAdd(++_lastId, new OpenListing(client)))
+        var directory = parts.Nodes[request.Node];
+        var first = await parts.Walker.InAsync([directory], request, () =>
+            parts.Listings.ReadAsync(directory, "", client)
+        );
+        while (!_listings.TryAdd(++_lastId, new OpenListing(client) { Opened = first }))
         {
             // the last worker has given that number
         }
@@ -95,17 +97,24 @@ internal sealed class DirectoryRequests(MountParts parts)
     /// <summary>Of an entry that may have changed since its page came, the kernel gets only the name.</summary>
     private void Describe(FuseAnswer answer, Node directory, Row row, EosClient client)
     {
-        var life = parts.Options.Cache - TimeProvider.System.GetElapsedTime(row.Came);
-        if (row.AskedAt < parts.Nodes.NamesChangedAt || life <= TimeSpan.Zero)
+        if (row.Asked is not { } asked || LifeOf(directory, row.Entry, asked, client) is not { Ticks: > 0 } life)
         {
             answer.Zeros(FuseAnswer.EntrySize);
             return;
         }
 
-        var node = parts.Nodes.Add(directory, row.Entry.Name, row.Entry, row.AskedAt);
-        parts.Leases.Note(node, client, directory, row.Entry.Name, row.AskedAt);
+        var node = parts.Nodes.Add(directory, row.Entry.Name, row.Entry, asked.AskedAt);
+        parts.Leases.Note(node, asked);
         answer.Entry(node.Id, node.Attributes, life);
     }
+
+    private TimeSpan? LifeOf(Node directory, Entry entry, Question asked, EosClient client) =>
+        parts.Listings.LeaseOn(directory, entry, asked, client)
+        ?? (
+            asked.AskedAt < parts.Nodes.NamesChangedAt
+                ? null
+                : parts.Options.Cache - (BootClock.Instance.Now - asked.Sent)
+        );
 
     /// <summary>Makes the rows begin with that entry. They are empty at the end.</summary>
     private async Task SeekAsync(Node directory, OpenListing listing, ulong offset)
@@ -140,23 +149,39 @@ internal sealed class DirectoryRequests(MountParts parts)
             await FetchAsync(directory, listing);
         }
 
-        static Row Dot(Node node, string name) => new(node.Stored with { Name = name }, AskedAt: -1, Came: 0);
+        static Row Dot(Node node, string name) => new(node.Stored with { Name = name }, Asked: null);
     }
 
     private async Task FetchAsync(Node directory, OpenListing listing)
     {
-        var askedAt = parts.Nodes.Tick();
-        var came = TimeProvider.System.GetTimestamp();
-        var page = await parts.Nodes.InAsync(directory, "", path =>
-            listing.Client.AskAsync<Listing>(head => new List(head, path, listing.After!, Long: true), default)
-        );
-        foreach (var entry in page.Entries.Where(entry => !HiddenNames.IsHidden(entry.Name)))
-            listing.Rows.Enqueue(new Row(entry, askedAt, came));
-        listing.HasMore = page.More && !page.Entries.IsEmpty;
-        listing.After = page.Entries.IsEmpty ? listing.After : page.Entries[^1].Name;
+        var (client, after) = (listing.Client, listing.After!);
+        var page =
+            after.Length == 0 && parts.Leases.YouthOf(listing.Opened?.Asked, client) is not null
+                ? listing.Opened!
+                : await ReadOnAsync(directory, after, client);
+        listing.Opened = null;
+        foreach (var entry in page.Entries)
+            listing.Rows.Enqueue(new Row(entry, page.Asked));
+        listing.HasMore = page.Next is not null;
+        listing.After = page.Next ?? after;
     }
 
-    private sealed record Row(Entry Entry, long AskedAt, long Came);
+    private async Task<ListedPage> ReadOnAsync(Node directory, string after, EosClient client)
+    {
+        try
+        {
+            return await parts.Finder.AtAsync(directory, client, _ =>
+                parts.Listings.ReadAsync(directory, after, client)
+            );
+        }
+        catch (EosException gone) when (gone.Why == Errno.Stale)
+        {
+            throw new EosException(Errno.NoEntry, "the directory was removed");
+        }
+    }
+
+    /// <param name="Asked">Null: it is `.` or `..`.</param>
+    private sealed record Row(Entry Entry, Question? Asked);
 
     /// <summary>A listing in the journal: the names of its last answer, and how many lie before them.</summary>
     private sealed record Progress(Login Login, ulong First, ImmutableArray<string> Names)
@@ -183,6 +208,9 @@ internal sealed class DirectoryRequests(MountParts parts)
 
         /// <summary>How far the last worker has come; null: this one has opened it.</summary>
         public Progress? Inherited { get; init; }
+
+        /// <summary>The first page as the open has got it; null: it was used.</summary>
+        public ListedPage? Opened { get; set; }
 
         public Queue<Row> Rows { get; set; } = [];
 

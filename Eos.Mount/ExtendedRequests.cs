@@ -98,7 +98,7 @@ internal sealed class ExtendedRequests(MountParts parts)
     {
         var node = parts.Nodes[request.Node];
         return IsStored(key) && Node.TypeOf(node.Stored) != Node.LinkType
-            ? parts.Nodes.LocateAsync(node, request.Caller)
+            ? parts.Finder.LocateAsync(node, request.Caller)
             : throw new EosException(Errno.NotSupported, $"'{key}' can't be stored");
     }
 
@@ -112,16 +112,19 @@ internal sealed class ExtendedRequests(MountParts parts)
             return new Dictionary<string, string>();
 
         var client = request.Caller;
-        return await client.AttributesAsync(await parts.Nodes.LocateAsync(node, client));
+        var list = await parts.Finder.AtAsync(node, client, at =>
+            client.AskAsync<AttributeList>(head => new ReadAttributes(at.On(head), at.Path), default)
+        );
+        return list.Attributes;
     }
 
     private async Task<string?> DescribeAsync(FuseRequest request, string key)
     {
         var node = parts.Nodes[request.Node];
-        var path = await parts.Nodes.LocateAsync(node, request.Caller);
+        await parts.Finder.LocateAsync(node, request.Caller);
         return (key, node.IsDirectory) switch
         {
-            ("eos.name", _) => path,
+            ("eos.name", _) => NodeTable.PathOf(node),
             ("eos.btime", _) => node.Stored.Attributes.Times.Born.ToString(),
             ("eos.tsize", true) => $"{node.Stored.Size}",
             ("eos.checksum", false) => node.Stored.Checksum.Hex,

@@ -28,7 +28,6 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     public async Task OpenAsync(FuseRequest request, Node node, OpenFlags flags, FuseAnswer answer, bool isNew)
     {
         var handle = files.Open(node, request.Caller, flags);
-        handle.IsNew = isNew;
         var isOpen = false;
         try
         {
@@ -163,8 +162,9 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             if (
                 node.Names.Count == 0
                 || !(
-                    await parts.Nodes.IsAtItsNameAsync(node, handle.Client, needs)
-                    || await parts.Nodes.TrySucceedAsync(node, handle.Client, needs)
+                    await TryBeginAsync(handle)
+                    || await parts.Finder.IsAtItsNameAsync(node, handle.Client, needs)
+                    || await parts.Finder.TrySucceedAsync(node, handle.Client, needs)
                 )
             )
                 throw NodeTable.Gone();
@@ -178,6 +178,24 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
                 // the name is yet another file's
             }
         }
+    }
+
+    /// <summary>Where the kernel needs the bytes, one request checks the name and begins the download.</summary>
+    /// <returns>False: the check is still to be made, and says what is wrong.</returns>
+    private async Task<bool> TryBeginAsync(Handle handle)
+    {
+        var node = handle.File.Node;
+        var isNeeded = !handle.Writes && handle.File.Changes is null && !Node.IsSameVersion(node.Cached, node.Stored);
+        if (!isNeeded || node is not { Stored.Size: > 0, Names.Count: > 0 })
+            return false;
+
+        var asked = parts.Leases.Ask(handle.Client);
+        if (await handle.Reader.TryOpenAsync() is not { } entry)
+            return false;
+
+        parts.Nodes.Learn(node, entry, asked.AskedAt);
+        parts.Leases.Note(node, asked);
+        return true;
     }
 
     /// <inheritdoc cref="CheckAsync"/>

@@ -32,7 +32,7 @@ internal sealed class MountSession(
         r => (r.UInt(1), r.Flag(2))
     );
 
-    private readonly TaskFactory _loop = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+    private readonly Loop _loop = new();
     private readonly TaskCompletionSource _toldToStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>From any thread: the mount stores its changes, and ends.</summary>
@@ -53,7 +53,7 @@ internal sealed class MountSession(
             : await MountAsync(journal, Assemble);
         var system = new FileSystem(parts);
         if (device is not null)
-            await _loop.StartNew(system.TakeOver);
+            await _loop.Tasks.StartNew(system.TakeOver);
         journal.ForgetInherited();
         serving();
         supervisor.Send(Word.Serving);
@@ -76,7 +76,7 @@ internal sealed class MountSession(
     )
     {
         CheckSpool(options.Spool);
-        var top = await InTimeAsync(NodeTable.LookAsync(client, NodeTable.Join(options.Path, "")));
+        var top = await InTimeAsync(Finder.LookAsync(client, NodeTable.Join(options.Path, "")));
         var distrust = options.AllowsOthers ? await InTimeAsync(FindDistrustAsync(client)) : null;
         if (distrust is not null && logins is null)
             throw distrust;
@@ -97,7 +97,7 @@ internal sealed class MountSession(
         var evicted = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var renewals = new LeaseRenewals(parts, reason => evicted.TrySetResult(reason));
         var receiving = OnOwnThread(ReceiveAll);
-        await using var timer = new Timer(_ => _loop.StartNew(Tick), null, 0, 250);
+        await using var timer = new Timer(_ => _loop.Tasks.StartNew(Tick), null, 0, 250);
 
         var end = await Task.WhenAny(receiving, evicted.Task, _toldToStop.Task, toldToLeave);
         if (toldToLeave.IsCompleted)
@@ -110,7 +110,7 @@ internal sealed class MountSession(
             log($"an administrator has evicted it: {await evicted.Task}");
         if (end != receiving)
             await Fusermount.LeaveAsync(options.Folder, log);
-        var isStored = await EndsWithinAsync(_loop.StartNew(system.EndAsync).Unwrap(), Patience);
+        var isStored = await EndsWithinAsync(_loop.Tasks.StartNew(system.EndAsync).Unwrap(), Patience);
         supervisor.Send(Word.Ended);
         if (!isStored)
             throw new EosException(Errno.TimedOut, "the instance does not answer: changes of open files may be lost");
@@ -118,7 +118,7 @@ internal sealed class MountSession(
         async Task LeaveAsync()
         {
             await receiving;
-            await _loop.StartNew(system.AwaitWorkAsync).Unwrap();
+            await _loop.Tasks.StartNew(system.AwaitWorkAsync).Unwrap();
         }
 
         Task Tick()
@@ -130,7 +130,7 @@ internal sealed class MountSession(
         void ReceiveAll()
         {
             while (parts.Channel.Receive(toldToLeave) is { } request)
-                _loop.StartNew(() => system.Take(request));
+                _loop.Run(() => system.Take(request));
         }
     }
 
@@ -203,7 +203,7 @@ internal sealed class MountSession(
 
         try
         {
-            await NodeTable.LookAsync(client.As(client.Claim with { RoleUid = 65533, RoleGid = 65533 }), "/");
+            await Finder.LookAsync(client.As(client.Claim with { RoleUid = 65533, RoleGid = 65533 }), "/");
             return null;
         }
         catch (EosException refused) when (refused.Why == Errno.NotPermitted)

@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
@@ -13,21 +12,16 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
     private NodeTable Nodes => parts.Nodes;
 
-    public Task LookupAsync(FuseRequest request)
+    public async Task LookupAsync(FuseRequest request)
     {
         var parent = Nodes[request.Node];
         var name = request.Name();
-        if (
-            Nodes.Find(parent, name) is not { } node
-            || parts.Leases.LifeOf(node, request.Caller) is not { } life
-            || (node.Sighting?.Parent, node.Sighting?.Name) != (parent, name)
-        )
-            return AnswerEntryAsync(request, name);
+        if (TryAnswerKnown(request, parent, name))
+            return;
 
-        node.Lookups++;
-        Nodes.NoteChange(node);
-        AnswerEntry(request, node, life);
-        return Task.CompletedTask;
+        await parts.Listings.ReadAheadAsync(parent, request.Caller);
+        if (!TryAnswerKnown(request, parent, name))
+            await AnswerEntryAsync(request, name);
     }
 
     public Task MakeDirectoryAsync(FuseRequest request)
@@ -68,11 +62,13 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         await files.UseAsync(file, client, async open =>
         {
             await open.CommitAsync();
-            var source = await Nodes.LocateAsync(file, client);
+            await parts.Finder.LocateAsync(file, client);
+            var source = NodeTable.PathOf(file) ?? throw NodeTable.Gone();
             if (NodeTable.Join(NodeTable.PathOf(parent) ?? "", System.IO.Path.GetFileName(source)) != source)
                 throw new EosException(Errno.CrossDevice, "the names of a file lie in one directory");
-            var link = parts.Unanswered.AskOnceAsync(request, head => new MakeHardLink(head, source, name));
-            await parts.Leases.ChangingAsync(parent, link);
+            await ChangeAsync(request, System.IO.Path.GetFileName(source), (head, path) =>
+                new MakeHardLink(head, path, name)
+            );
         });
         await AnswerEntryAsync(request, name);
     }
@@ -148,14 +144,18 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         if (Nodes.Find(from.Parent, from.Name) is { Open: not null } written)
             await files.UseAsync(written, client, open => open.CommitAsync());
 
-        await RemovingAsync(request, to.Parent, to.Name, async () =>
+        await RemovingAsync(request, to.Parent, to.Name, () =>
+            parts.Walker.InAsync([from.Parent, to.Parent], request, TryAsync)
+        );
+
+        async Task<IFinal> TryAsync()
         {
-            var source = NodeTable.Join(await PathAsync(from.Parent, client), from.Name);
-            var destination = NodeTable.Join(await PathAsync(to.Parent, client), to.Name);
+            var source = Address.In(from.Parent, from.Name);
+            var destination = Address.In(to.Parent, to.Name);
             var rename = parts.Unanswered.AskOnceAsync(request, head => new Rename(
-                head,
-                source,
-                destination,
+                destination.On(source.On(head)),
+                source.Path,
+                destination.Path,
                 Overwrite: flags == 0
             )
             {
@@ -166,7 +166,8 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
                 Nodes.RenameAsync(rename, from, to, parts.Unanswered.WasSent(request))
             );
             await parts.Leases.ChangingAsync(to.Parent, renaming);
-        });
+            return await rename;
+        }
     }
 
     private static TouchFile NewFile(Head head, string path, uint mode) =>
@@ -177,9 +178,31 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             WantsStatus = true,
         };
 
-    /// <summary>While this mount renames something, the path is asked for: it may be a directory above.</summary>
-    private async Task<string> PathAsync(Node directory, EosClient client) =>
-        (Nodes.IsRenaming ? null : NodeTable.PathOf(directory)) ?? await Nodes.LocateAsync(directory, client);
+    /// <summary>By a lease on what was seen under the name, or by a page of the directory.</summary>
+    private bool TryAnswerKnown(FuseRequest request, Node parent, string name)
+    {
+        if (
+            Nodes.Find(parent, name) is { Sighting: { } seen } node
+            && (seen.Parent, seen.Name) == (parent, name)
+            && parts.Leases.LifeOf(node, request.Caller) is { } life
+        )
+        {
+            node.Lookups++;
+            Nodes.NoteChange(node);
+        }
+        else if (parts.Listings.Find(parent, name, request.Caller) is var (entry, asked, rest))
+        {
+            (node, life) = (Nodes.Add(parent, name, entry, asked.AskedAt), rest);
+            parts.Leases.Note(node, asked);
+        }
+        else
+        {
+            return false;
+        }
+
+        AnswerEntry(request, node, life);
+        return true;
+    }
 
     /// <summary>Takes a name from a file in such a way that programs which have it open can go on.</summary>
     private Task RemovingAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
@@ -190,7 +213,11 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var client = request.Caller;
         return files.UseAsync(node, client, async file =>
         {
-            if (file.Users > 1 && await Nodes.HasNameAsync(node, parent, name, client) && node.Stored.OtherLinks == 0)
+            if (
+                file.Users > 1
+                && await parts.Finder.HasNameAsync(node, parent, name, client)
+                && node.Stored.OtherLinks == 0
+            )
                 await KeepBytesAsync(file);
             await remove();
         });
@@ -219,11 +246,18 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     private async Task<Node?> ChangeAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
     {
         var parent = Nodes[request.Node];
-        var asking = Nodes.InAsync(parent, name, path =>
-            parts.Unanswered.AskOnceAsync(request, head => change(head, path))
-        );
+        var asking = parts.Walker.InAsync([parent], request, () =>
+        {
+            var at = Address.In(parent, name);
+            return parts.Unanswered.AskOnceAsync(request, head => change(at.On(head), at.Path));
+        });
         await parts.Leases.ChangingAsync(parent, asking);
-        return await asking is Status made ? Nodes.Add(parent, name, made.Entry, Nodes.Tick()) : null;
+        if (await asking is not Status made)
+            return null;
+
+        var node = Nodes.Add(parent, name, made.Entry, Nodes.Tick());
+        parts.Leases.NoteOwn(node, request.Caller);
+        return node;
     }
 
     private async Task AnswerEntryAsync(FuseRequest request, string name) =>
@@ -240,16 +274,17 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var parent = Nodes[request.Node];
         while (true)
         {
-            var askedAt = Nodes.Tick();
+            var asked = parts.Leases.Ask(request.Caller);
             var known = Nodes.Find(parent, name);
-            var found = await Nodes.InAsync(parent, name, path => NodeTable.LookAsync(request.Caller, path));
+            var found = await parts.Walker.LookUpAsync(parent, name, request);
 
             // the kernel checks its names while others remove them: an answer from before must not bring one back
             if (known is not null && Nodes.Find(parent, name) != known)
                 continue;
 
-            var node = Nodes.Add(parent, name, found.Entry, askedAt);
-            parts.Leases.Note(node, request.Caller, parent, name, askedAt);
+            var node = Nodes.Add(parent, name, found.Entry, asked.AskedAt);
+            parts.Leases.Note(node, asked);
+            parts.Listings.CountLookup(parent, asked);
             return node;
         }
     }

@@ -96,6 +96,12 @@ public static partial class GatewayProtocol
         /// </summary>
         internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 
+        /// <summary>
+        /// All bytes of a small file; empty: they are sent apart. A file that begins on the gateway's node is stored at
+        /// once, and the answer is its <see cref="Status"/>, or <see cref="Done"/> if it has been replaced again.
+        /// </summary>
+        internal ReadOnlyMemory<byte> Bytes { get; init; }
+
         string IRequest.Command => "OpenWrite";
     }
 
@@ -141,6 +147,9 @@ public static partial class GatewayProtocol
 
         /// <summary>As of <see cref="OpenWrite"/>.</summary>
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
+
+        /// <summary>The answer has <see cref="Redirect.Entry"/>, and perhaps <see cref="Redirect.Bytes"/>.</summary>
+        internal bool TakesBytes { get; init; }
 
         string IRequest.Command => "OpenRead";
     }
@@ -202,6 +211,12 @@ public static partial class GatewayProtocol
 
         /// <summary>For an append: the file's <see cref="AppendMarks"/>.</summary>
         internal string Appends { get; init; } = "";
+
+        /// <summary>The file to read, if that was asked for.</summary>
+        internal Entry? Entry { get; init; }
+
+        /// <summary>All of a small file that lies on the gateway's node, if that was asked for; else empty.</summary>
+        internal ReadOnlyMemory<byte> Bytes { get; init; }
 
         /// <summary>The URL to PUT to or GET from.</summary>
         public Uri Url

@@ -73,7 +73,11 @@ public static partial class GatewayProtocol
     /// What every request has. All operations of this client below <paramref name="AnsweredBelow"/> have had their
     /// answer.
     /// </summary>
-    public sealed record Head(OpId Op, ulong AnsweredBelow, Claim Claim);
+    public sealed record Head(OpId Op, ulong AnsweredBelow, Claim Claim)
+    {
+        /// <summary>What the client means by paths of the request, or by the directories of their last names.</summary>
+        internal ImmutableArray<Api.Anchor> Anchors { get; init; } = [];
+    }
 
     public interface IRequest
     {

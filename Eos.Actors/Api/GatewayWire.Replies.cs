@@ -40,6 +40,8 @@ public static partial class GatewayWire
                     w.Text(10, m.Warning);
                     w.Text(11, m.ServerKeys.Text);
                     w.Text(40, m.Appends);
+                    w.Part(41, EntryShape, m.Entry);
+                    w.Bytes(42, m.Bytes.Span);
                 },
                 r => new Redirect(
                     OpOf(r),
@@ -56,6 +58,8 @@ public static partial class GatewayWire
                     Warning = r.Text(10),
                     ServerKeys = new KeyPins(r.Text(11)),
                     Appends = r.Text(40),
+                    Entry = r.OptionalPart(41, EntryShape),
+                    Bytes = r.Bytes(42),
                 }
             ),
             Reply<Listing>(

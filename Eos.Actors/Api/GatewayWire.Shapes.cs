@@ -47,8 +47,12 @@ public static partial class GatewayWire
             w.Value(1, KernelShapes.Op, v.Op);
             w.UInt(2, v.AnsweredBelow);
             w.Part(3, ClaimShape, v.Claim);
+            w.Parts(4, Anchor.Shape, v.Anchors);
         },
         r => new Head(r.Part(1, KernelShapes.Op), r.UInt(2), r.Part(3, ClaimShape))
+        {
+            Anchors = r.Parts(4, Anchor.Shape),
+        }
     );
 
     internal static readonly Shape<Entry> EntryShape = new(

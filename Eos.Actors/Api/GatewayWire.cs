@@ -75,6 +75,7 @@ public static partial class GatewayWire
                     w.Flag(20, m.IsTrial);
                     w.Flag(30, m.Continues);
                     w.Map(22, m.OfNewKey);
+                    w.Bytes(31, m.Bytes.Span);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
@@ -87,6 +88,7 @@ public static partial class GatewayWire
                     IsTrial = r.Flag(20),
                     Continues = r.Flag(30),
                     OfNewKey = r.Map(22),
+                    Bytes = r.Bytes(31),
                 }
             ),
             Request<AdjustReplicas>(
@@ -185,8 +187,14 @@ public static partial class GatewayWire
                     w.Text(2, m.Path);
                     w.Filesystems(3, m.Excluded);
                     w.Map(4, m.Options);
+                    w.Flag(5, m.TakesBytes);
                 },
-                r => new OpenRead(HeadOf(r), r.Text(2)) { Excluded = r.Filesystems(3), Options = r.Map(4) }
+                r => new OpenRead(HeadOf(r), r.Text(2))
+                {
+                    Excluded = r.Filesystems(3),
+                    Options = r.Map(4),
+                    TakesBytes = r.Flag(5),
+                }
             ),
             Request<List>(
                 "gw.list",

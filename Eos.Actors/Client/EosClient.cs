@@ -159,21 +159,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         PutOptions options,
         ImmutableArray<FsId>? excluded = null,
         CancellationToken cancel = default
-    ) =>
-        AskAsync<Redirect>(
-            head => new OpenWrite(head, path, options.Size, options.Overwrite, options.Checksum)
-            {
-                Excluded = excluded ?? [],
-                Options = options.Query,
-                Replaces = options.Replaces,
-                Mode = options.Mode,
-                Opening = options.Opening,
-                Beside = options.Beside,
-                OfNewKey = options.OfNewKey,
-                Continues = options.Continues,
-            },
-            cancel
-        );
+    ) => AskAsync<Redirect>(head => options.ToRequest(head, path) with { Excluded = excluded ?? [] }, cancel);
 
     /// <summary>Where to change the bytes of a file that is there.</summary>
     public Task<Redirect> OpenUpdateAsync(string path, CancellationToken cancel = default) =>
@@ -379,6 +365,18 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
 
     /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
     public FileId? Replaces { get; init; }
+
+    internal OpenWrite ToRequest(Head head, string path) =>
+        new(head, path, Size, Overwrite, Checksum)
+        {
+            Options = Query,
+            Replaces = Replaces,
+            Mode = Mode,
+            Opening = Opening,
+            Beside = Beside,
+            OfNewKey = OfNewKey,
+            Continues = Continues,
+        };
 }
 
 /// <summary>What a server says of its replica; the problem is null if it serves it.</summary>

@@ -43,6 +43,9 @@ public sealed record GatewayParts(
     /// <summary>Whether data ports answer; null: clients are sent there without a question.</summary>
     public PortProbe? Ports { get; init; }
 
+    /// <summary>This node's data server, for small files; null: clients are redirected.</summary>
+    internal Transfers.CarriedFiles? Carried { get; init; }
+
     /// <summary>Runs synchronous actions; null: they fail.</summary>
     internal Workflows.WorkflowRunner? Workflows { get; init; }
 

@@ -149,6 +149,22 @@ internal sealed partial class RequestWorker : IOperationContext
         return (await ReceiveAsync<GatewaySignals.LengthAsked>(asked => asked.Question == run)).Length;
     }
 
+    async Task<T?> IOperationContext.CarryAsync<T>(Func<Transfers.CarriedFiles, Task<T?>> use)
+        where T : default
+    {
+        if (_parts.Carried is not { } files)
+            return default;
+        var run = _run;
+        _ = files
+            .Begin(use)
+            .PipeTo(
+                Self,
+                success: outcome => new GatewaySignals.Carried(run, outcome),
+                failure: _ => new GatewaySignals.Carried(run, null)
+            );
+        return (T?)(await ReceiveAsync<GatewaySignals.Carried>(carried => carried.Question == run)).Outcome;
+    }
+
     async Task<Roster.RosterState?> IOperationContext.ReadRosterAsync()
     {
         var run = _run;

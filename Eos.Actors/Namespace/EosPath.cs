@@ -52,8 +52,16 @@ public sealed class EosPath
             return (null, new Refusal(Errno.Invalid, "path is not valid Unicode"));
         if (bytes > MaxPath)
             return (null, new Refusal(Errno.NameTooLong, $"path has {bytes} bytes, {MaxPath} are allowed"));
+        return Root.Follow(text);
+    }
 
-        var names = ImmutableArray.CreateBuilder<string>();
+    /// <summary>Reads what <see cref="ToString"/> has written. Renames and mounts make paths of any length.</summary>
+    internal static EosPath OfOwn(string text) => new([.. text.Split('/', StringSplitOptions.RemoveEmptyEntries)]);
+
+    /// <summary>Where a text leads from this directory, as the target of a symbolic link does.</summary>
+    internal (EosPath? Path, Refusal? Refusal) Follow(string text)
+    {
+        var names = (text.StartsWith('/') ? Root : this).Names.ToBuilder();
         foreach (var part in text.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             if (part == ".")
@@ -102,6 +110,10 @@ public sealed class EosPath
             };
 
     public override string ToString() => "/" + string.Join('/', Names);
+
+    /// <summary>The text for addresses and capabilities: of a path that is too long, only its last name.</summary>
+    internal string ToShortString() =>
+        ToString() is var whole && Strict.GetByteCount(whole) <= MaxPath ? whole : $"/…/{Name}";
 
     private static int? ByteCount(string text)
     {

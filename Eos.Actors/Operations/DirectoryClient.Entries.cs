@@ -28,7 +28,24 @@ public partial class DirectoryClient
 
     /// <param name="follow">A symbolic link is what it points to; else it is a file.</param>
     /// <param name="wakes">A directory that sleeps is woken, not read in its sleep.</param>
-    protected async Task<Result<FoundEntry>> FindAsync(EosPath path, bool follow = false, bool wakes = true)
+    protected Task<Result<FoundEntry>> FindAsync(EosPath path, bool follow = false, bool wakes = true) =>
+        AnchorOf(path) is { } anchor
+            ? RequireAsync(anchor, path, FindAnyAsync(path, follow, wakes))
+            : FindAnyAsync(path, follow, wakes);
+
+    private async Task<Result<FoundEntry>> RequireAsync(Anchor anchor, EosPath path, Task<Result<FoundEntry>> finding)
+    {
+        var (found, end) = await finding;
+        var isOther = found switch
+        {
+            FoundFile { Record: var file } => !anchor.IsFile || (file.Inode != anchor.Number && !file.IsHardLink),
+            FoundDirectory => false, // the walk to it has compared
+            _ => end is Gateway.GatewayProtocol.Refused { Why: Errno.NoEntry or Errno.NotADirectory },
+        };
+        return isOther ? Moved(path) : await finding;
+    }
+
+    private async Task<Result<FoundEntry>> FindAnyAsync(EosPath path, bool follow, bool wakes)
     {
         if (!path.IsRoot)
         {

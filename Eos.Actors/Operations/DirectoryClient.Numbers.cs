@@ -7,11 +7,22 @@ namespace Eos.Operations;
 /// <summary>From the number of a file or directory to its path: by the rows of the indexes, upwards.</summary>
 public partial class DirectoryClient
 {
-    /// <summary>Deeper than a path of 4096 bytes can be.</summary>
-    private const int MaxDepth = EosPath.MaxPath / 2;
+    /// <summary>As deep as two paths of 4096 bytes can be.</summary>
+    private const int MaxDepth = EosPath.MaxPath;
 
     /// <summary>False: rows were asked for, and the instance keeps none.</summary>
     protected bool HasIndexes { get; private set; } = true;
+
+    /// <summary>A name in a directory that is given by its number, so that its path may have any length.</summary>
+    private async Task<Result<EosPath>> FindInAsync(string directory, string name)
+    {
+        if (EosPath.CheckName(name) is { } refusal)
+            return Refuse(refusal);
+        var (parent, end) = await FindByNumberAsync(directory);
+        if (end is not null)
+            return new(end);
+        return Limits.Look(parent.Child(name)) is { } limit ? Refuse(limit) : parent.Child(name);
+    }
 
     private async Task<Result<EosPath>> FindByNumberAsync(string text)
     {

@@ -34,11 +34,13 @@ public partial class DirectoryClient
     /// <summary>A directory on the way, and what it has of the name that comes next.</summary>
     private readonly record struct Waypoint(DirectoryRecord Record, DirectoryEntry? Entry);
 
-    /// <summary>The path that a text means: one itself, or a number like `fid:12`.</summary>
+    /// <summary>The path that a text means: one itself, a number like `fid:12`, or `cid:7/name`.</summary>
     protected async Task<Result<EosPath>> ParseAsync(string text)
     {
         if (EntryNumber.IsOne(text))
-            return await FindByNumberAsync(text);
+            return await (
+                text.Split('/', 2) is [var directory, var name] ? FindInAsync(directory, name) : FindByNumberAsync(text)
+            );
         var (path, refusal) = EosPath.Parse(PathMap.Apply(facts.Instance(), text));
         if (path is null)
             return Refuse(refusal!);
@@ -81,7 +83,35 @@ public partial class DirectoryClient
     /// directories above others that live elsewhere, and those go on.
     /// </summary>
     /// <param name="links">Links that were followed to get to this path.</param>
-    protected async Task<Result<Place>> ResolveAsync(EosPath path, int links = 0)
+    protected Task<Result<Place>> ResolveAsync(EosPath path, int links = 0) =>
+        AnchorOf(path) is { } anchor ? WalkToAsync(anchor, path, links) : WalkAsync(path, links);
+
+    private Anchor? AnchorOf(EosPath path)
+    {
+        if (head.Anchors.IsEmpty)
+            return null;
+        var text = path.ToString();
+        return head.Anchors.FirstOrDefault(anchor => anchor.Path == text);
+    }
+
+    private Refused Moved(EosPath path) => Refuse(Errno.Stale, $"{path}: was renamed, removed or replaced");
+
+    /// <summary>The client may know better than this node remembers, so a miss is checked by a second walk.</summary>
+    private async Task<Result<Place>> WalkToAsync(Anchor anchor, EosPath path, int links)
+    {
+        for (var walk = 0; walk < 2 && !anchor.IsFile; walk++)
+        {
+            var (place, end) = await WalkAsync(path, links);
+            if (end is null && place.Directory.Value == anchor.Number)
+                return place;
+            if (end is not (null or Refused { Why: Errno.NoEntry or Errno.NotADirectory }))
+                return new(end);
+            ForgetWay(path, path.Names.Length);
+        }
+        return Moved(path);
+    }
+
+    private async Task<Result<Place>> WalkAsync(EosPath path, int links)
     {
         var way = path;
         var at = DirectoryId.Root;
@@ -162,7 +192,7 @@ public partial class DirectoryClient
     {
         if (links > MaxLinks)
             return Refuse(Errno.Loop, $"{way}: more than {MaxLinks} symbolic links");
-        var (path, refusal) = EosPath.Parse(target.StartsWith('/') ? target : $"{way.Above(depth)}/{target}");
+        var (path, refusal) = way.Above(depth).Follow(target);
         if (path is null)
             return Refuse(refusal!);
         Limits.Follow(way.Above(depth + 1), path);

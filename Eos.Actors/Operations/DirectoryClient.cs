@@ -132,7 +132,7 @@ public partial class DirectoryClient(
 
         EosPath RealPathOf(TreeNode node)
         {
-            var below = EosPath.Parse(node.Path).Path!.Names[top.Names.Length..];
+            var below = EosPath.OfOwn(node.Path).Names[top.Names.Length..];
             return below.Aggregate(real, (path, name) => path.Child(name));
         }
     }

@@ -64,7 +64,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
             if (
                 HasEnough
                 || directory.Self is not { } self
-                || !rules.Fits(directory.Entry?.Name ?? EosPath.Parse(directory.Path).Path!.Name, self)
+                || !rules.Fits(directory.Entry?.Name ?? EosPath.OfOwn(directory.Path).Name, self)
             )
                 return;
             report.Directories++;

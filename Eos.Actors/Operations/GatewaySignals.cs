@@ -39,6 +39,9 @@ public static class GatewaySignals
     /// <summary>What a data port has said to that question.</summary>
     internal sealed record LengthAsked(OpId Question, ulong? Length);
 
+    /// <summary>What this node's data server has made of a small file; null: nothing.</summary>
+    internal sealed record Carried(OpId Question, object? Outcome);
+
     /// <summary>What the group has said to that question.</summary>
     internal sealed record RosterRead(OpId Question, Roster.RosterState? Roster);
 

@@ -19,7 +19,7 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
 
     protected Capability Opened => opened;
 
-    protected EosPath Named => EosPath.Parse(opened.Path).Path!;
+    protected EosPath Named => EosPath.OfOwn(opened.Path);
 
     protected Refused Gone => Refuse(Errno.NoEntry, $"{Named}: the file was removed or replaced while it was open");
 

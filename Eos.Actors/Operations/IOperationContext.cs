@@ -85,6 +85,10 @@ public interface IOperationContext
     internal Task<ulong?> AskAnsweredLengthAsync(ReplicaPlace place, string capability) =>
         Task.FromResult<ulong?>(null);
 
+    /// <summary>Has this node's data server read or write a small file.</summary>
+    /// <returns>Null: there is none, or it has failed.</returns>
+    internal Task<T?> CarryAsync<T>(Func<Transfers.CarriedFiles, Task<T?>> use) => Task.FromResult(default(T));
+
     /// <summary>Runs a synchronous action on this node, once for its id.</summary>
     internal Task<WorkflowOutcome> RunWorkflowAsync(WorkflowJob job) =>
         Task.FromResult(WorkflowOutcome.Failed(Errno.NotSupported, "this gateway runs no actions"));

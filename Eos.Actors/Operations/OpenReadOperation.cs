@@ -67,13 +67,20 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         if (PolicyConversions.Find(Facts, ConversionPolicy.Access, file.File.Content) is not null)
             client = client with { TellsClose = true };
         var answer = RedirectTo(path, found.Self, file.File, options, holders, client);
-        if (answer is not Redirect)
+        if (answer is not Redirect redirect)
             return answer;
         if (Held is null && EventsOf(Who, options) is { } events)
             if (await events.FireAsync(WorkflowNames.Open, real, found.Self, file.File) is { } failure)
                 return failure;
         NoteAccess(found, file);
-        return answer;
+        return request.TakesBytes ? await WithBytesAsync(redirect, path.Name, file.File) : redirect;
+    }
+
+    private async Task<Redirect> WithBytesAsync(Redirect redirect, string name, FileRecord file)
+    {
+        var isSmall = file.Content.Size is > 0 and <= Capability.SmallBytes;
+        var bytes = isSmall ? await Context.CarryAsync(here => here.ReadAsync(redirect.Capability)) : null;
+        return redirect with { Entry = EntryListing.ToEntry(name, file), Bytes = bytes };
     }
 
     /// <summary>The reader is refused. Unless it has come by HTTP, the file is brought back for its next try.</summary>
@@ -178,7 +185,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             HasNoBytes(file) ? default : file.Open,
             file.Id,
             directory.Id,
-            path.ToString(),
+            path.ToShortString(),
             places,
             new CapabilityContent(
                 file.Content.Layout,
@@ -207,7 +214,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             Op,
             places[0].Host,
             places[0].Port,
-            path.ToString(),
+            path.ToShortString(),
             Facts.Sign(capability),
             file.Id,
             file.Open,

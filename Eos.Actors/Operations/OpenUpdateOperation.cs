@@ -220,7 +220,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             new OpenId(Op),
             file.Id,
             found.Directory,
-            path.ToString(),
+            path.ToShortString(),
             places,
             new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, largest, 0),
             new CapabilityGrant(Writer.Uid, Writer.Gid, Facts.Now + Facts.Settings.CapabilityLife)

@@ -44,9 +44,25 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return Refuse(Errno.NotSupported, $"{path}: such an object is published when it is stored");
         if (request.IsTrial)
             return await TryAsync(path);
-        return options.IsInjection
-            ? await new InjectOperation(request.Head, request, Who, Facts).RunAsync(Context)
-            : await OpenAsync(path, options);
+        if (options.IsInjection)
+            return await new InjectOperation(request.Head, request, Who, Facts).RunAsync(Context);
+        var answer = await OpenAsync(path, options);
+        return answer is Redirect redirect && HasAllBytes ? await StoreAsync(redirect, path) : answer;
+    }
+
+    private bool HasAllBytes =>
+        request is { Opening: Opening.Transfer, Size: > 0 and <= Capability.SmallBytes }
+        && (ulong)request.Bytes.Length == request.Size;
+
+    private async Task<IFinal> StoreAsync(Redirect redirect, EosPath path)
+    {
+        if (await Context.CarryAsync(here => here.WriteAsync(redirect.Capability, request.Bytes)) is not { } outcome)
+            return redirect;
+        if (outcome.Refusal is { } refusal)
+            return Refuse(refusal.Why, refusal.Text);
+        return await FindAsync(path, follow: true) is (FoundFile file, null) && file.Record.Id == redirect.File
+            ? new Status(Op, file.Path.ToString(), EntryListing.ToEntry(path.Name, file.Record))
+            : new Done(Op);
     }
 
     private async Task<IFinal> TryAsync(EosPath path)
@@ -309,7 +325,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             opened.Open.Id,
             plan.File,
             opened.Directory,
-            path.ToString(),
+            path.ToShortString(),
             places,
             new CapabilityContent(
                 plan.Layout,
@@ -335,7 +351,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Op,
             places[0].Host,
             places[0].Port,
-            path.ToString(),
+            path.ToShortString(),
             Facts.Sign(capability),
             plan.File,
             opened.Open.Id,

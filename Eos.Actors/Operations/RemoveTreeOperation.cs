@@ -111,7 +111,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         var walk = new TreeWalk(Context, check, () => Caller, Facts)
         {
             LearnAsync = LearnLinkAsync,
-            Limit = LimitBelow(EosPath.Parse(path).Path!, real),
+            Limit = LimitBelow(EosPath.OfOwn(path), real),
         };
         await walk.RunAsync([new TreeNode(path, 0, directory, null, null)]);
         return Limits.TakeTree(real) ?? check.Denied;

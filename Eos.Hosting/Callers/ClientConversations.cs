@@ -31,7 +31,10 @@ internal sealed class ClientConversations(
     /// <exception cref="InvalidDataException">The client has sent what no client says.</exception>
     public async Task RunAsync(Stream stream, CallerProof caller, string? tooMany, CancellationToken cancel)
     {
-        var frames = Channel.CreateBounded<byte[]>(new BoundedChannelOptions(MostWaiting) { SingleReader = true });
+        // who has an answer begins its write, which does not block: to wake another thread costs more
+        var frames = Channel.CreateBounded<byte[]>(
+            new BoundedChannelOptions(MostWaiting) { SingleReader = true, AllowSynchronousContinuations = true }
+        );
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         if (tooMany is not null)
             end.CancelAfter(ConnectionBudget.RefusalTime);

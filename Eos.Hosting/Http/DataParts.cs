@@ -29,6 +29,9 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
     /// <summary>The cluster keys, by which data ports with TLS know each other; null: the node has none.</summary>
     internal KeyRing? Ring { get; init; }
 
+    /// <summary>By which the node's gateway reaches this data server; null: it does not.</summary>
+    internal CarriedFiles? Carried { get; init; }
+
     internal DataServerParts With(IPeers peers, ILogger log) =>
         new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
 

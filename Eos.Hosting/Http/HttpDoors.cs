@@ -311,6 +311,7 @@ public sealed class HttpDoors : IAsyncDisposable
         );
         await StartAsync(server, cancel);
         _local = new LocalContents(door, files, handles.Server, data);
+        data.Carried?.ServeBy(files, handles.Server, TaskScheduler.Default);
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),

@@ -12,7 +12,7 @@ namespace Eos.Mount;
 /// Stores the changes of a file: as an upload if none of its old bytes stay, else as an update in place. Both can be
 /// repeated, so a server that fails costs only time.
 /// </summary>
-internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
+internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
 {
     private const int PieceSize = 1 << 20;
 
@@ -21,33 +21,69 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
 
     private readonly EosClient _client = changes.Writer;
     private readonly Retries _retries = new(changes.Writer);
+    private bool _isCarrying;
+
+    /// <summary>An empty file keeps its inode, so it is found again whatever becomes of the upload.</summary>
+    private bool IsSmallAndNew =>
+        node.Stored is { Size: 0, Replicas: 0 }
+        && !changes.AreAppends
+        && changes.LengthOver(0) is > 0 and <= Fst.Capability.SmallBytes;
+
+    /// <summary>Returns when the instance has the changes on stable storage.</summary>
+    /// <returns>Whether the node is now exactly as the instance has described it.</returns>
+    public async Task<bool> RunAsync()
+    {
+        var path = NodeTable.PathOf(node) is null
+            ? await parts.Finder.LocateAsync(node, _client)
+            : Address.Of(node).Path;
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                if (isFirst && IsSmallAndNew && parts.Carriage.TakeTurn())
+                    return await CarryAsync(path);
+
+                await TryAsync(path);
+                return false;
+            }
+            catch (Exception failure) when (failure is EosException or TransferFault)
+            {
+                if (!_isCarrying) // else a data server may have refused, and the usual way finds another
+                    await _retries.AfterAsync(failure);
+                _isCarrying = false;
+                path = await parts.Finder.LocateAsync(node, _client);
+            }
+        }
+    }
 
     /// <summary>Of an upload that takes the place of the file as it is known here, and of no other.</summary>
-    public static PutOptions OptionsFor(Node node, long length, Instant modified) =>
+    private PutOptions OptionsFor(long length) =>
         new((ulong)length)
         {
             Replaces = new FileId(node.Stored.Id),
             Continues = true,
-            Query = NoOptions.Add(ModifiedOption, modified.ToString()),
+            Query = NoOptions.Add(ModifiedOption, changes.Modified.ToString()),
         };
 
-    /// <summary>Returns when the instance has the changes on stable storage.</summary>
-    public async Task RunAsync()
+    /// <summary>Sends the bytes with the open. If its answer is lost, an update writes the same bytes again.</summary>
+    private async Task<bool> CarryAsync(string path)
     {
-        var path = NodeTable.PathOf(node) ?? await table.LocateAsync(node, _client);
-        while (true)
-        {
-            try
-            {
-                await TryAsync(path);
-                return;
-            }
-            catch (Exception failure) when (failure is EosException or TransferFault)
-            {
-                await _retries.AfterAsync(failure);
-                path = await table.LocateAsync(node, _client);
-            }
-        }
+        var bytes = new byte[changes.LengthOver(0)];
+        changes.Overlay(0, bytes);
+        _isCarrying = true;
+        var answer = await _client.AskAsync<IFinal>(
+            head => OptionsFor(bytes.Length).ToRequest(head, path) with { Excluded = _retries.Avoided, Bytes = bytes },
+            default
+        );
+        _isCarrying = false;
+        parts.Carriage.Note(wasTaken: answer is not Redirect);
+        if (answer is Redirect redirect)
+            await UploadAsync(redirect, 0, bytes.Length);
+        else if (answer is Status stored)
+            parts.Nodes.Learn(node, stored.Entry, parts.Nodes.Tick());
+        else
+            Note(node.Stored with { Size = (ulong)bytes.Length, Replicas = 1 });
+        return answer is Status;
     }
 
     private async Task TryAsync(string path)
@@ -71,11 +107,12 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
         await UpdateAsync(path);
     }
 
-    private async Task UploadAsync(string path, long start, long length)
+    private async Task UploadAsync(string path, long start, long length) =>
+        await UploadAsync(await _client.OpenWriteAsync(path, OptionsFor(length), _retries.Avoided), start, length);
+
+    private async Task UploadAsync(Redirect redirect, long start, long length)
     {
-        var options = OptionsFor(node, length, changes.Modified);
-        var redirect = await _client.OpenWriteAsync(path, options, _retries.Avoided);
-        table.Expect(node, redirect.File);
+        parts.Nodes.Expect(node, redirect.File);
         await SendAsync(
             new Doubt(0, 0, redirect.File),
             to => CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
@@ -209,6 +246,6 @@ internal sealed class FileCommit(Node node, NodeTable table, Changes changes)
     private void Note(Entry stored)
     {
         var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };
-        table.Learn(node, stored with { Attributes = attributes, SetIds = 0 }, table.Tick());
+        parts.Nodes.Learn(node, stored with { Attributes = attributes, SetIds = 0 }, parts.Nodes.Tick());
     }
 }

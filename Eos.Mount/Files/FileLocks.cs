@@ -94,7 +94,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         if (file.Node.IsRemoved)
             return null;
 
-        var path = await parts.Nodes.LocateAsync(file.Node, client);
+        var path = await parts.Finder.LocateAsync(file.Node, client);
         var others = await client.AskAsync<Locks>(head => new ReadLocks(head, path, parts.Mount), default);
         return others.Held.FirstOrDefault(wanted.Range.Excludes) is { } range ? new LocalLock(range, 0, 0, 0) : null;
     }
@@ -230,7 +230,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     {
         var claim = new LockClaim(parts.Mount, ranges, IsRenewal: !_claimed.IsEmpty && !ranges.IsEmpty);
         var sentAt = SystemClock.Instance.Now;
-        var path = file.Node.IsRemoved ? null : NodeTable.PathOf(file.Node) ?? await TryLocateAsync(_holder!);
+        var path = file.Node.IsRemoved ? null : await PathAsync();
         var retries = new Retries(_holder!);
         while (path is not null)
         {
@@ -258,13 +258,16 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
 
         _claimed = ranges;
         _claimedAt = sentAt;
+
+        async Task<string?> PathAsync() =>
+            NodeTable.PathOf(file.Node) is null ? await TryLocateAsync(_holder!) : Address.Of(file.Node).Path;
     }
 
     private async Task<string?> TryLocateAsync(EosClient client)
     {
         try
         {
-            return await parts.Nodes.LocateAsync(file.Node, client);
+            return await parts.Finder.LocateAsync(file.Node, client);
         }
         catch (EosException gone) when (gone.Why == Errno.Stale)
         {

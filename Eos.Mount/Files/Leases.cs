@@ -4,10 +4,13 @@ using static Eos.Api.LeaseProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>The instance has told this caller that a name has a node.</summary>
-/// <param name="Parent">Null: the node is the top.</param>
+/// <summary>A question to the instance, by which its answer is dated.</summary>
 /// <param name="AskedAt">A <see cref="NodeTable.Tick"/>.</param>
-internal sealed record Sighting(EosClient Caller, Node? Parent, string Name, long AskedAt, Instant Came);
+internal sealed record Question(EosClient Caller, long AskedAt, Instant Sent);
+
+/// <summary>The instance has answered that a name has a node.</summary>
+/// <param name="Parent">Null: the node is the top.</param>
+internal sealed record Sighting(Question Asked, Node? Parent, string Name);
 
 /// <summary>
 /// The leases of a mount. What it has seen of a directory stays true until that is recalled, but only as far as the
@@ -33,39 +36,76 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     private ulong _number;
     private ulong _answered;
     private Instant? _knownAt;
-    private long _changedAt;
     private long _doubtedAt;
+
+    /// <summary>The tick at which this mount has last changed anything.</summary>
+    public long ChangedAt { get; private set; }
 
     /// <summary>When a lease was last of use, or would have been.</summary>
     public Instant WantedAt { get; private set; } = clock.Now;
 
-    /// <summary>How long the kernel may believe a node without a question to the instance; null: not at all.</summary>
+    /// <summary>Comes before the request.</summary>
+    public Question Ask(EosClient caller) => new(caller, nodes.Tick(), clock.Now);
+
+    /// <summary>How long the kernel may believe a node by leases; null: not at all.</summary>
     public TimeSpan? LifeOf(Node node, EosClient caller)
+    {
+        WantedAt = clock.Now;
+        if (node is not { Sighting: var (asked, parent, name), IsRemoved: false })
+            return null;
+        if (parent is null)
+            return LifeOf(node, asked, caller);
+        return nodes.Find(parent, name) == node && (!node.IsDirectory || Covers(node, asked))
+            ? LifeOf(parent, asked, caller)
+            : null;
+    }
+
+    /// <summary>The same for an answer about the names of a directory, and about the files that have them.</summary>
+    public TimeSpan? LifeOf(Node directory, Question asked, EosClient caller)
     {
         var now = WantedAt = clock.Now;
         var life = cache - (now - _knownAt);
-        if (life is not { Ticks: > 0 } || node is not { Sighting: { } seen, IsRemoved: false })
-            return null;
-
-        var isGood = seen.Caller == caller && seen.AskedAt > _doubtedAt && now - seen.Came < LongestSighting;
-        var isLeased =
-            (seen.Parent is null || (nodes.Find(seen.Parent, seen.Name) == node && Covers(seen.Parent, seen)))
-            && (!node.IsDirectory || Covers(node, seen));
-        return isGood && isLeased ? life : null;
+        var isGood = asked.Caller == caller && asked.AskedAt > _doubtedAt && now - asked.Sent < LongestSighting;
+        return life is { Ticks: > 0 } && isGood && Covers(directory, asked) ? life : null;
     }
 
-    /// <summary>Takes leases for what the instance has just said of a name.</summary>
-    public void Note(Node node, EosClient caller, Node? parent, string name, long askedAt)
+    /// <summary>How long an answer is still young enough without a lease; null: it is not.</summary>
+    public TimeSpan? YouthOf(Question? asked, EosClient caller) =>
+        asked?.Caller == caller
+        && asked.AskedAt > Math.Max(ChangedAt, _doubtedAt)
+        && cache - (clock.Now - asked.Sent) is { Ticks: > 0 } rest
+            ? rest
+            : null;
+
+    /// <summary>Takes leases for what the instance has said of a node under its newest name.</summary>
+    public void Note(Node node, Question asked)
     {
-        var at = _positions.FindLastIndex(answer => answer.Tick < askedAt);
-        if (at < 0 || askedAt < _changedAt || cache == TimeSpan.Zero)
+        if (!See(node, asked))
             return;
 
-        node.Sighting = new Sighting(caller, parent, name, askedAt, clock.Now);
-        if (parent is not null)
-            Take(parent, askedAt, _positions[at].Position);
+        if (node.Sighting!.Parent is { } parent)
+            Take(parent, asked);
         if (node.IsDirectory)
-            Take(node, askedAt, _positions[at].Position);
+            Take(node, asked);
+    }
+
+    /// <summary>The answer to a change by this mount has described the node. No lease covers that.</summary>
+    public void NoteOwn(Node node, EosClient caller) => See(node, Ask(caller));
+
+    /// <summary>Takes the lease that covers an answer about a directory.</summary>
+    public void Take(Node directory, Question asked)
+    {
+        var id = directory.Stored.Id;
+        var at = _positions.FindLastIndex(answer => answer.Tick < asked.AskedAt);
+        if (at < 0 || asked.AskedAt < ChangedAt || cache == TimeSpan.Zero || _held.ContainsKey(id))
+            return;
+
+        if (_held.Count >= MostHeld)
+            foreach (var (old, _) in _held.OrderBy(one => one.Value.AskedAt).Take(MostInMessage).ToList())
+                GiveUp(old);
+        _held[id] = new Held(asked.AskedAt, _positions[at].Position);
+        _toGiveUp.Remove(id);
+        _toTake.Add(id);
     }
 
     /// <summary>This mount changes a file, or a directory or its names. It does not wait for the recall.</summary>
@@ -77,10 +117,14 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         }
         finally
         {
-            _changedAt = nodes.Tick();
+            ChangedAt = nodes.Tick();
             node.Sighting = null;
             if (node.IsDirectory)
                 GiveUp(node.Stored.Id);
+            else if (node.Names is [.., var named])
+                GiveUp(named.Parent.Stored.Id);
+            else if (!node.IsRemoved)
+                Doubt(); // its directory is not known
         }
     }
 
@@ -126,23 +170,24 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         _answered = _number;
     }
 
-    private bool Covers(Node directory, Sighting seen) =>
+    private bool Covers(Node directory, Question asked) =>
         _held.GetValueOrDefault(directory.Stored.Id) is { } held
-        && held.AskedAt <= seen.AskedAt
+        && held.AskedAt <= asked.AskedAt
         && held.SentIn <= _answered;
 
-    private void Take(Node directory, long askedAt, ulong position)
+    /// <returns>False: it has no name here, or something newer was seen.</returns>
+    private bool See(Node node, Question asked)
     {
-        var id = directory.Stored.Id;
-        if (_held.ContainsKey(id))
-            return;
+        if (node.Sighting?.Asked.AskedAt > asked.AskedAt)
+            return false;
 
-        if (_held.Count >= MostHeld)
-            foreach (var (old, _) in _held.OrderBy(one => one.Value.AskedAt).Take(MostInMessage).ToList())
-                GiveUp(old);
-        _held[id] = new Held(askedAt, position);
-        _toGiveUp.Remove(id);
-        _toTake.Add(id);
+        node.Sighting = node switch
+        {
+            { Id: NodeTable.TopId } => new Sighting(asked, null, ""),
+            { Place: null, Names: [.., var (parent, name)] } => new Sighting(asked, parent, name),
+            _ => null,
+        };
+        return node.Sighting is not null;
     }
 
     private void GiveUp(ulong directory)

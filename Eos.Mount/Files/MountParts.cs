@@ -43,6 +43,14 @@ internal sealed record MountParts(
 {
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
+    public Finder Finder => field ??= new Finder(Nodes, Leases);
+
+    public Walker Walker => field ??= new Walker(Nodes, Finder, Options.Cache);
+
+    public Listings Listings => field ??= new Listings(Leases);
+
+    public Carriage Carriage { get; } = new();
+
     public Unanswered Unanswered { get; } = new(Journal, Channel);
 
     /// <summary>What has changed so far outlives this worker.</summary>

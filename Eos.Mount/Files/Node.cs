@@ -41,6 +41,9 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>Its whole path, if it is the top or was found by its number; else null.</summary>
     public string? Place { get; set; }
 
+    /// <summary>Null: nobody else has renamed it, as far as is known.</summary>
+    public LostName? LostName { get; set; }
+
     /// <summary>The file that an upload of this mount may have put in its place.</summary>
     public FileId? Successor { get; set; }
 

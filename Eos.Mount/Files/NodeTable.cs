@@ -1,6 +1,4 @@
-using Eos.Client;
 using Eos.Kernel;
-using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
@@ -8,10 +6,10 @@ namespace Eos.Mount;
 /// <summary>The nodes that the kernel knows, their names, and where they are in the instance.</summary>
 internal sealed class NodeTable
 {
-    private const ulong TopId = 1;
+    public const ulong TopId = 1;
 
-    /// <summary>Deeper than a path can be. Renames elsewhere can make a circle of the names known here.</summary>
-    private const int MostDepth = 2048;
+    /// <summary>As deep as the instance goes. Renames elsewhere can make a circle of the names here.</summary>
+    private const int MostDepth = 4096;
 
     private readonly Dictionary<ulong, Node> _byId = [];
     private readonly Dictionary<ulong, Node> _byInode = [];
@@ -45,14 +43,9 @@ internal sealed class NodeTable
 
     public IReadOnlyCollection<Node> All => _byId.Values;
 
-    public bool IsRenaming => _renames.Count > 0;
-
     public Node this[ulong id] => Find(id) ?? throw Gone();
 
     public static EosException Gone() => new(Errno.Stale, "the file was removed or replaced");
-
-    public static Task<Status> LookAsync(EosClient client, string path, Rights needs = Rights.None) =>
-        client.AskAsync<Status>(head => new Look(head, path, needs), default);
 
     /// <summary>A number that orders questions and changes, so that no late answer undoes a newer one.</summary>
     public long Tick() => ++_ticks;
@@ -74,6 +67,8 @@ internal sealed class NodeTable
     }
 
     public Node? Find(Node parent, string name) => _byName.GetValueOrDefault((parent, name));
+
+    public Node? Find(Entry entry) => _byInode.GetValueOrDefault(Node.InodeOf(entry));
 
     /// <summary>The kernel is about to be told that this name has that entry.</summary>
     public Node Add(Node parent, string name, Entry entry, long askedAt)
@@ -168,6 +163,9 @@ internal sealed class NodeTable
         }
     }
 
+    /// <summary>Ends with the renames that this mount has under way now.</summary>
+    public Task AwaitRenamesAsync() => Task.WhenAll(_renames);
+
     /// <summary>Null: it has no name that is known here.</summary>
     public static string? PathOf(Node node)
     {
@@ -184,139 +182,15 @@ internal sealed class NodeTable
 
     public static string Join(string directory, string name) => $"{directory.TrimEnd('/')}/{name}";
 
-    /// <summary>Asks about a name in a directory; again if this mount has just renamed something above it.</summary>
-    public async Task<T> InAsync<T>(Node directory, string name, Func<string, Task<T>> ask)
+    /// <summary>The node was found elsewhere than its names say.</summary>
+    public void Put(Node node, string place)
     {
-        while (true)
-        {
-            var path = PathOf(directory) ?? throw new EosException(Errno.NoEntry, "the directory was removed");
-            try
-            {
-                return await ask(Join(path, name));
-            }
-            catch (EosException missing) when (missing.Why == Errno.NoEntry)
-            {
-                await Task.WhenAll(_renames);
-                if (PathOf(directory) == path)
-                    throw;
-            }
-        }
+        DropNames(node);
+        node.Place = place;
     }
 
-    /// <summary>Learns how the node is now, by its name alone. False: the name is another's, or nobody's.</summary>
-    public async Task<bool> IsAtItsNameAsync(Node node, EosClient client, Rights needs = Rights.None)
-    {
-        while (PathOf(node) is { } path)
-        {
-            if (await TryAsync(node, client, path, needs) is not null)
-                return true;
-
-            await Task.WhenAll(_renames);
-            if (PathOf(node) == path)
-                break;
-        }
-
-        return false;
-    }
-
-    /// <summary>
-    /// Lets a node that nobody uses stand for the file that has taken its name, if the kernel would judge both alike.
-    /// </summary>
-    public async Task<bool> TrySucceedAsync(Node node, EosClient client, Rights needs)
-    {
-        var askedAt = Tick();
-        if (
-            node.Names.Count != 1
-            || PathOf(node) is not { } path
-            || await FindAsync(client, path, needs) is not { Entry: var entry }
-        )
-            return false;
-
-        var now = entry.Attributes;
-        var before = node.Stored.Attributes;
-        var isAlike = Node.TypeOf(entry) == Node.FileType && now.Mode == before.Mode && now.Owner == before.Owner;
-        var isUnused =
-            node.Open is { Users: 1, Changes: null } && _byInode.GetValueOrDefault(Node.InodeOf(entry))?.Open is null;
-        if (!isAlike || !isUnused || entry.OtherLinks > 0)
-            return false;
-
-        Expect(node, null);
-        Learn(node, entry, askedAt);
-        return node.Stored == entry;
-    }
-
-    /// <summary>Whether the node still has this name. If not, that is forgotten.</summary>
-    public async Task<bool> HasNameAsync(Node node, Node parent, string name, EosClient client)
-    {
-        if (Find(parent, name) != node)
-            return false;
-
-        Name(node, parent, name);
-        if (await IsAtItsNameAsync(node, client))
-            return true;
-
-        if (Find(parent, name) == node)
-            Unname((parent, name));
-        return false;
-    }
-
-    /// <summary>Learns how and where the node is now, also after a rename elsewhere. ESTALE: it is gone.</summary>
-    /// <returns>Its path.</returns>
-    public async Task<string> LocateAsync(Node node, EosClient client, Rights needs = Rights.None)
-    {
-        if (node.IsRemoved)
-            throw Gone();
-        if (await IsAtItsNameAsync(node, client, needs) && PathOf(node) is { } named)
-            return named;
-
-        var kind = node.IsDirectory ? "cid" : "fid";
-        foreach (var number in (ulong[])[node.Successor?.Value ?? node.Stored.Id, node.Stored.Id])
-        {
-            if (await TryAsync(node, client, $"{kind}:{number}", needs) is not { } path)
-                continue;
-
-            // its own rename may have ended meanwhile
-            if (path != PathOf(node))
-            {
-                DropNames(node);
-                node.Place = path;
-            }
-
-            return path;
-        }
-
-        throw Gone();
-    }
-
-    /// <returns>The real path; null: the node is not there.</returns>
-    private async Task<string?> TryAsync(Node node, EosClient client, string path, Rights needs)
-    {
-        var askedAt = Tick();
-        if (await FindAsync(client, path, needs) is not { } found)
-            return null;
-
-        var isSame = Node.InodeOf(found.Entry) == Node.InodeOf(node.Stored);
-        if (!isSame && !(found.Entry.Kind == EntryKind.File && found.Entry.Id == node.Successor?.Value))
-            return null;
-
-        Learn(node, found.Entry, askedAt);
-        return found.Path;
-    }
-
-    /// <returns>Null: nothing is there, or the instance finds nothing by its number.</returns>
-    private static async Task<Status?> FindAsync(EosClient client, string path, Rights needs)
-    {
-        try
-        {
-            return await LookAsync(client, path, needs);
-        }
-        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.NotSupported)
-        {
-            return null;
-        }
-    }
-
-    private void Name(Node node, Node parent, string name)
+    /// <summary>It has this name, which is now its newest.</summary>
+    public void Name(Node node, Node parent, string name)
     {
         Unname((parent, name));
         NoteChange(node);
@@ -330,7 +204,7 @@ internal sealed class NodeTable
     }
 
     /// <returns>The node that had the name; null: none.</returns>
-    private Node? Unname((Node Parent, string Name) name)
+    public Node? Unname((Node Parent, string Name) name)
     {
         if (!_byName.Remove(name, out var node))
             return null;

@@ -123,26 +123,16 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         }
 
         await Locks.ConfirmAsync();
-        await parts.Leases.ChangingAsync(node, new FileCommit(node, parts.Nodes, changes).RunAsync());
+        var commit = new FileCommit(node, parts, changes).RunAsync();
+        await parts.Leases.ChangingAsync(node, commit);
+        if (await commit)
+        {
+            parts.Leases.NoteOwn(node, changes.Writer);
+            node.Cached = node.Stored; // all its bytes have come through the kernel
+        }
+
         DropChanges();
         parts.Channel.ExpireAttributes(node.Id);
-    }
-
-    /// <summary>Gives a new file that has stayed empty its replicas: other protocols read no file without.</summary>
-    public async Task PlaceEmptyAsync(EosClient client)
-    {
-        if (Changes is not null || node is not { IsRemoved: false, Stored: { Size: 0, Replicas: 0 } })
-            return;
-
-        var path = await parts.Nodes.LocateAsync(node, client);
-        if (node.Stored is not { Size: 0, Replicas: 0 })
-            return;
-
-        var options = FileCommit.OptionsFor(node, 0, node.Stored.Attributes.Times.Modified);
-        var upload = client.PutAsync(path, Stream.Null, options);
-        await parts.Leases.ChangingAsync(node, upload);
-        parts.Nodes.Expect(node, (await upload).File);
-        await parts.Nodes.LocateAsync(node, client);
     }
 
     /// <summary>Copies the stored bytes here, so that programs can go on when the last name is removed.</summary>
@@ -199,7 +189,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             catch (Exception failure) when (failure is EosException or TransferFault)
             {
                 await retries.AfterAsync(failure);
-                await parts.Nodes.LocateAsync(node, client);
+                await parts.Finder.LocateAsync(node, client);
             }
         }
     }

@@ -9,9 +9,6 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
 {
     public EosClient Client => Reader.Client;
 
-    /// <summary>This open has made the file.</summary>
-    public bool IsNew { get; set; }
-
     /// <summary>The journal has it.</summary>
     public bool IsNoted { get; set; }
 }
@@ -44,17 +41,10 @@ internal sealed class OpenFiles(MountParts parts)
     }
 
     /// <summary>The kernel is about to be told of it.</summary>
-    public void Note(Handle handle, bool isClosing = false)
+    public void Note(Handle handle)
     {
         var reads = handle.File.Readers.Contains(handle.Reader);
-        var row = new Row(
-            handle.File.Node.Id,
-            parts.Callers.LoginOf(handle.Client),
-            reads,
-            handle.Writes,
-            handle.IsNew,
-            isClosing
-        );
+        var row = new Row(handle.File.Node.Id, parts.Callers.LoginOf(handle.Client), reads, handle.Writes);
         parts.Journal.Put(Table.Handles, handle.Id, Row.Shape, row);
         handle.IsNoted = true;
     }
@@ -63,7 +53,6 @@ internal sealed class OpenFiles(MountParts parts)
     /// <returns>The work that follows from it.</returns>
     public List<Task> Inherit()
     {
-        var closing = new List<Handle>();
         foreach (var (id, row) in parts.Journal.Inherited(Table.Handles, Row.Shape))
         {
             _lastId = Math.Max(_lastId, id);
@@ -73,20 +62,12 @@ internal sealed class OpenFiles(MountParts parts)
                 continue;
             }
 
-            var handle = Add(id, node, parts.Callers.ClientOf(row.Login), row.Reads, row.Writes);
-            handle.IsNew = row.IsNew;
-            handle.IsNoted = true;
-            if (row.IsClosing)
-                closing.Add(handle);
+            Add(id, node, parts.Callers.ClientOf(row.Login), row.Reads, row.Writes).IsNoted = true;
         }
 
         var open = _files.ToDictionary(file => file.Node.Id);
         OpenFile.Inherit(parts, open);
-        return
-        [
-            .. FileLocks.Inherit(parts, open).Select(file => LoggedAsync(file, file.Locks.ReclaimAsync)),
-            .. closing.Select(CloseAsync),
-        ];
+        return [.. FileLocks.Inherit(parts, open).Select(file => LoggedAsync(file, file.Locks.ReclaimAsync))];
     }
 
     /// <summary>
@@ -108,13 +89,6 @@ internal sealed class OpenFiles(MountParts parts)
     public async Task CloseAsync(Handle handle)
     {
         var file = handle.File;
-        if (handle is { IsNew: true, IsNoted: true, File.Node.Stored.Replicas: 0 })
-        {
-            // an upload that is left unfinished keeps its directory busy, so the next worker repeats it before all else
-            Note(handle, isClosing: true);
-            parts.Save();
-        }
-
         _handles.Remove(handle.Id);
         file.Readers.Remove(handle.Reader);
         await LoggedAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
@@ -123,8 +97,6 @@ internal sealed class OpenFiles(MountParts parts)
         handle.Reader.Dispose();
         if (handle.Writes || file.Users == 1)
             await LoggedAsync(file, file.CommitAsync);
-        if (handle.IsNew)
-            await LoggedAsync(file, () => file.PlaceEmptyAsync(handle.Client));
         if (handle.IsNoted)
             parts.Journal.Remove(Table.Handles, handle.Id);
         if (--file.Users > 0)
@@ -218,7 +190,7 @@ internal sealed class OpenFiles(MountParts parts)
         }
     }
 
-    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes, bool IsNew, bool IsClosing)
+    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes)
     {
         public static readonly Shape<Row> Shape = new(
             "mount-handle",
@@ -228,10 +200,8 @@ internal sealed class OpenFiles(MountParts parts)
                 w.Part(2, Login.Shape, v.Login);
                 w.Flag(3, v.Reads);
                 w.Flag(4, v.Writes);
-                w.Flag(5, v.IsNew);
-                w.Flag(6, v.IsClosing);
             },
-            r => new Row(r.UInt(1), r.Part(2, Login.Shape), r.Flag(3), r.Flag(4), r.Flag(5), r.Flag(6))
+            r => new Row(r.UInt(1), r.Part(2, Login.Shape), r.Flag(3), r.Flag(4))
         );
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Eos.Client;
 using Eos.Kernel;
@@ -26,6 +27,25 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 
     public EosClient Client => client;
 
+    /// <summary>Opens the file at its name. The bytes of a small one may come with the answer.</summary>
+    /// <returns>How it is now. Null: it can't be read there, or another file has the name.</returns>
+    public async Task<Entry?> TryOpenAsync()
+    {
+        try
+        {
+            var redirect = await OpenAsync(client.Suspects.Now);
+            if (redirect.Entry is not { } entry || Node.InodeOf(entry) != Node.InodeOf(node.Stored))
+                return null;
+
+            (_version, _redirect) = (entry, redirect);
+            return entry;
+        }
+        catch (EosException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>One try to begin the download of the whole file.</summary>
     public Task BeginAsync(Retries retries) => RequestAsync(0, (long)node.Stored.Size, retries);
 
@@ -46,6 +66,11 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
                     Math.Min((long)node.Stored.Size, offset + into.Length + (4 * _run)),
                     retries
                 );
+            if (_body is null)
+            {
+                _redirect!.Bytes.Slice((int)offset, into.Length).CopyTo(into);
+                return;
+            }
 
             var read = await ReceiveAsync(into[..(int)Math.Min(into.Length, _end - offset)], isFresh);
             into = into[read..];
@@ -58,15 +83,29 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 
     public void Dispose() => EndDownload();
 
+    private Task<Redirect> OpenAsync(ImmutableArray<FsId> avoided)
+    {
+        var path = Address.Of(node).Path;
+        return client.AskAsync<Redirect>(
+            head => new OpenRead(head, path) { Excluded = avoided, TakesBytes = true },
+            default
+        );
+    }
+
+    /// <summary>Begins a download, unless all bytes have come with the open.</summary>
     private async Task RequestAsync(long start, long end, Retries retries)
     {
         var version = node.Stored;
         var known = Node.IsSameVersion(_version, version) ? _redirect : null;
         _redirect = null;
-        var redirect = known
-            ?? await client.OpenReadAsync(NodeTable.PathOf(node) ?? throw NodeTable.Gone(), retries.Avoided);
+        var redirect = known ?? await OpenAsync(retries.Avoided);
         if (redirect.File.Value != version.Id || redirect.Size < version.Size)
             throw NodeTable.Gone();
+        if (!redirect.Bytes.IsEmpty)
+        {
+            (_version, _redirect) = (version, redirect);
+            return;
+        }
 
         try
         {

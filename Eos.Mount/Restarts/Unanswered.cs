@@ -67,12 +67,11 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel)
     /// <summary>Whether the last worker has sent the change of this request to the instance.</summary>
     public bool WasSent(FuseRequest request) => _inherited.ContainsKey(request.FirstNumber);
 
-    /// <summary>Asks for a change under the operation id of the last worker, so that it is made once.</summary>
+    /// <summary>Asks for a change under the operation id of any earlier try, so that it is made once.</summary>
     public async Task<IFinal> AskOnceAsync(FuseRequest request, Func<Head, IRequest> change)
     {
-        if (_lanes.Remove(request, out var refused))
-            _operations.End(refused);
-        if (!_inherited.TryGetValue(request.FirstNumber, out var op))
+        var op = _lanes.GetValueOrDefault(request)?.Op ?? _inherited.GetValueOrDefault(request.FirstNumber);
+        if (op == default)
         {
             op = (_lanes[request] = _operations.Begin()).Op;
             journal.Put(Table.Operations, request.FirstNumber, KernelShapes.Op, op);

@@ -41,7 +41,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
         _data = await HttpDoors.StartAsync(
             DataPort.Settings,
             null,
-            new DataParts(_gates.GetValueOrDefault, () => Keys, clock),
+            new DataParts(_gates.GetValueOrDefault, () => Keys, clock) { Carried = Transfers.CarriedFiles.Of(_system) },
             () => health,
             null,
             CancellationToken.None
@@ -117,6 +117,36 @@ public sealed class WholeNodeTests : IAsyncLifetime
         using var head = await _http.SendAsync(new HttpRequestMessage(HttpMethod.Head, "/eos/dev/a%20b%3F"));
         Assert.Equal(answer.Headers.ETag, head.Headers.ETag);
         Assert.Equal(bytes.Length, head.Content.Headers.ContentLength);
+    }
+
+    [Fact]
+    public async Task A_small_file_travels_with_its_open_and_outlives_a_repetition_of_that()
+    {
+        var bytes = Bytes(Capability.SmallBytes);
+        var op = new OpId(Guid.NewGuid(), 1);
+        var stored = await _eos.Client.AskAsync<GatewayProtocol.Status>(Upload, default);
+        Assert.Equal(ChecksumStream.Compute(ChecksumType.Adler32, bytes), stored.Entry.Checksum);
+
+        await Record.ExceptionAsync(() => _eos.Client.AskAsync<GatewayProtocol.IFinal>(Upload, default));
+
+        var read = await DownloadAsync();
+        Assert.Equal(bytes, read.Bytes.ToArray());
+        Assert.Equal(stored.Entry.Id, read.Entry!.Id);
+
+        await _eos.Client.PutAsync("/eos/dev/x", new MemoryStream(Bytes(bytes.Length + 1)));
+        Assert.True((await DownloadAsync()).Bytes.IsEmpty);
+
+        GatewayProtocol.IRequest Upload(GatewayProtocol.Head head) =>
+            new GatewayProtocol.OpenWrite(new(op, 1, head.Claim), "/eos/dev/x", (ulong)bytes.Length, true, null)
+            {
+                Bytes = bytes,
+            };
+
+        Task<GatewayProtocol.Redirect> DownloadAsync() =>
+            _eos.Client.AskAsync<GatewayProtocol.Redirect>(
+                head => new GatewayProtocol.OpenRead(head, "/eos/dev/x") { TakesBytes = true },
+                default
+            );
     }
 
     [Fact]

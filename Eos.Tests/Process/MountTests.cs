@@ -42,6 +42,32 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
     [FuseFact("python3")]
     public Task Open_files_outlive_their_names_and_follow_renames() => eos.RunAsync($"{Calls} open_files");
 
+    [FuseFact("python3")]
+    public Task Programs_stay_with_their_directory_however_long_its_path_is() =>
+        eos.RunAsync(
+            $"""
+            {Calls} directories
+            is 1 "$(eos find -f $E | grep -c '/large$')"; eos rm -r $E; fails 'no such' eos ls $E
+            """
+        );
+
+    [FuseFact]
+    public Task Small_files_take_few_requests_and_a_warm_listing_none() =>
+        eos.RunAsync(
+            """
+            count() { eos ns stat -m | grep -oPm1 "cmd=$1 total=\K\d+" || echo 0; }
+            mkdir tree m; (cd tree; seq 40 | split -l 1); tar -c tree | tar -x -C $A
+            eos mount m --path $E --cache 30; before=$(count Stat)
+            for file in tree/*; do test -s m/$file; done; test $(count Stat) -lt $((before + 20))
+            diff -r tree m/tree
+
+            warm() { ls m/tree; local before=$(count Ls); ls -l m/tree; [ "$before" -eq "$(count Ls)" ]; }
+            soon warm; touch m/tree/own; ls m/tree | grep -x own
+            soon warm; eos rm $E/tree/xaa; soon sh -c '! ls m/tree | grep -x xaa'
+            eos umount m
+            """
+        );
+
     [FuseFact("python3", "sqlite3")]
     public Task Locks_and_appends_hold_between_mounts() =>
         eos.RunAsync(
@@ -196,12 +222,14 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         eos.RunAsync(
             """
             port() { eos status | grep -oPm1 " $1=\K\S+"; }
-            mkdir $A/coded; eos attr set sys.forced.layout=rs:2+1 $E/coded
+            mkdir -m 777 $A/coded; eos attr set sys.forced.layout=rs:2+1 $E/coded
             for file in f coded/f; do
-              eos touch $E/$file; rm -f by-*
+              eos touch $E/$file; touch $A/$file-by-mount; rm -f by-*
+              eos cp $E/$file-by-mount by-other
               eos cp $E/$file by-cp; curl -fsSL -o by-http http://$(port http)$E/$file
               xrdcp -s root://$(port root)/$E/$file by-root; cp $B/$file by-mount
-              is "0 0 0 0" "$(stat -c %s by-* | xargs)"
+              is "0 0 0 0 0" "$(stat -c %s by-* | xargs)"
+              seq 9 | xrdcp -sf - root://$(port root)/$E/$file-by-mount; is 9 "$(wc -l < $B/$file-by-mount)"
             done
             """
         );

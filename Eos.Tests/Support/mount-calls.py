@@ -99,6 +99,60 @@ def open_files():
     assert read(f"{A}/both") == b"aabb"
 
 
+def directories():
+    """A program stays with its directory, whatever others do to the name, and however long the path is."""
+    os.makedirs(f"{A}/d/sub")
+    write(f"{A}/d/f", b"old")
+    here, sub = os.open(f"{A}/d", os.O_RDONLY), os.open(f"{A}/d/sub", os.O_RDONLY)
+    os.rename(f"{B}/d", f"{B}/moved")
+    os.makedirs(f"{B}/d/sub")
+    write(f"{B}/d/f", b"new")
+    os.mkdir("made", dir_fd=sub)
+    os.rename("f", "sub/g", src_dir_fd=here, dst_dir_fd=here)
+    assert (os.listdir(here), sorted(os.listdir(sub))) == (["sub"], ["g", "made"])
+    assert (read(f"{B}/moved/sub/g"), read(f"{B}/d/f"), os.listdir(f"{B}/d/sub")) == (b"old", b"new", [])
+
+    os.mkdir(f"{A}/turned")
+    for turn in range(3):
+        write(f"{A}/turned/f", b"%d" % turn)
+        os.rename(f"{B}/turned", f"{B}/turned{turn}")
+        os.mkdir(f"{B}/turned")
+    assert [read(f"{B}/turned{turn}/f") for turn in range(3)] == [b"0", b"1", b"2"]
+
+    os.mkdir(f"{A}/e")
+    gone = os.open(f"{A}/e", os.O_RDONLY)
+    os.rmdir(f"{B}/e")
+    os.mkdir(f"{B}/e")
+    write(f"{A}/e/by-name", b"1")
+    fails(errno.ESTALE, lambda: os.mkdir("lost", dir_fd=gone))
+    assert os.listdir(f"{B}/e") == ["by-name"]
+
+    write(f"{A}/mine", b"1")
+    mine = os.open(f"{A}/mine", os.O_RDONLY)
+    os.rename(f"{B}/mine", f"{B}/away")
+    write(f"{B}/mine", b"2")
+    os.fchmod(mine, 0o400)
+    time.sleep(1.05)
+    assert [os.stat(f"{B}/{name}").st_mode & 0o200 for name in ("away", "mine")] == [0, 0o200]
+
+    os.chdir(A)
+    for _ in range(40):
+        os.mkdir("\u00e4" * 120)
+        os.chdir("\u00e4" * 120)
+    write("small", b"1")
+    write("large", bytes(100_000))
+    with open("large", "r+b") as large:
+        large.write(b"x")
+    os.link("small", "linked")
+    os.rename("large", "../large")
+    os.chmod("linked", 0o600)
+    os.chdir(B)
+    for _ in range(40):
+        os.chdir("\u00e4" * 120)
+    assert (sorted(os.listdir()), read("linked"), read("../large")[:2]) == (["linked", "small"], b"1", b"x\0")
+    assert os.stat("small").st_mode & 0o777 == 0o600
+
+
 def locks():
     write(f"{A}/f", b"0")
     a, b = os.open(f"{A}/f", os.O_RDWR), os.open(f"{B}/f", os.O_RDWR)

@@ -154,7 +154,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     {
         foreach (var (path, directory, file) in oldest.OldestFirst.TakeWhile(_ => bytes > 0))
         {
-            var failure = await RemoveAsync(EosPath.Parse(path).Path!, directory, file);
+            var failure = await RemoveAsync(EosPath.OfOwn(path), directory, file);
             if (failure is null)
                 bytes -= Usage.Measure(file).Physical;
             else if (failure.Why != Errno.Busy)

@@ -116,6 +116,29 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
+    public async Task A_listing_ends_with_a_change_of_one_of_its_files_by_the_mount_itself()
+    {
+        var listed = _leases.Ask(_caller);
+        var file = See(listed.AskedAt);
+        Renew();
+        Assert.Equal(Cache, _leases.LifeOf(_nodes.Top, listed, _caller));
+
+        await _leases.ChangingAsync(file, Task.CompletedTask);
+        Assert.Equal((null, null), (_leases.LifeOf(_nodes.Top, listed, _caller), _leases.YouthOf(listed, _caller)));
+    }
+
+    [Fact]
+    public void Without_a_lease_an_answer_counts_from_its_question_and_for_its_caller()
+    {
+        var asked = _leases.Ask(_caller);
+        Now += Cache / 4;
+        Assert.Equal(Cache * 0.75, _leases.YouthOf(asked, _caller));
+        Assert.Null(_leases.YouthOf(asked, new EosClient(null!, Claim.Nobody)));
+        Now += Cache;
+        Assert.Null(_leases.YouthOf(asked, _caller));
+    }
+
+    [Fact]
     public void One_user_does_not_take_the_room_of_all()
     {
         for (ulong mount = 0; mount < LeaseBook.MostMountsOfUser; mount++)
@@ -163,7 +186,7 @@ public sealed class LeaseTests : IClock
     private Node See(long askedAt, string name = "f", ulong id = 1)
     {
         var node = _nodes.Add(_nodes.Top, name, EntryOf(EntryKind.File, id), askedAt);
-        _leases.Note(node, _caller, _nodes.Top, name, askedAt);
+        _leases.Note(node, new Question(_caller, askedAt, Now));
         return node;
     }
 

@@ -1,0 +1,141 @@
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>Asks the instance about nodes, and finds them again when they were renamed.</summary>
+internal sealed class Finder(NodeTable nodes, Leases leases)
+{
+    /// <summary>How often a request follows a node that is renamed again and again.</summary>
+    public const int MostMoves = 10;
+
+    public static Task<Status> LookAsync(EosClient client, string path, Rights needs = Rights.None) =>
+        client.AskAsync<Status>(head => new Look(head, path, needs), default);
+
+    /// <summary>Asks about a node, wherever it is by now.</summary>
+    public async Task<T> AtAsync<T>(Node node, EosClient client, Func<Address, Task<T>> ask)
+    {
+        for (var moves = 0; ; moves++)
+        {
+            try
+            {
+                return await ask(Address.Of(node));
+            }
+            catch (EosException moved) when (moved.Why == Errno.Stale && moves < MostMoves)
+            {
+                await LocateAsync(node, client);
+            }
+        }
+    }
+
+    /// <summary>Learns how the node is now, by its name alone. False: the name is another's, or nobody's.</summary>
+    public async Task<bool> IsAtItsNameAsync(Node node, EosClient client, Rights needs = Rights.None)
+    {
+        while (NodeTable.PathOf(node) is { } path)
+        {
+            if (await TryAsync(node, client, Address.Of(node).Path, needs) is not null)
+                return true;
+
+            await nodes.AwaitRenamesAsync();
+            if (NodeTable.PathOf(node) == path)
+                break;
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Lets a node that nobody uses stand for the file that has taken its name, if the kernel would judge both alike.
+    /// </summary>
+    public async Task<bool> TrySucceedAsync(Node node, EosClient client, Rights needs)
+    {
+        var askedAt = nodes.Tick();
+        if (
+            node.Names.Count != 1
+            || NodeTable.PathOf(node) is null
+            || await FindAsync(client, Address.Of(node).Path, needs) is not { Entry: var entry }
+        )
+            return false;
+
+        var now = entry.Attributes;
+        var before = node.Stored.Attributes;
+        var isAlike = Node.TypeOf(entry) == Node.FileType && now.Mode == before.Mode && now.Owner == before.Owner;
+        var isUnused = node.Open is { Users: 1, Changes: null } && nodes.Find(entry)?.Open is null;
+        if (!isAlike || !isUnused || entry.OtherLinks > 0)
+            return false;
+
+        nodes.Expect(node, null);
+        nodes.Learn(node, entry, askedAt);
+        return node.Stored == entry;
+    }
+
+    /// <summary>Whether the node still has this name. If not, that is forgotten.</summary>
+    public async Task<bool> HasNameAsync(Node node, Node parent, string name, EosClient client)
+    {
+        if (nodes.Find(parent, name) != node)
+            return false;
+
+        nodes.Name(node, parent, name);
+        if (await IsAtItsNameAsync(node, client))
+            return true;
+
+        if (nodes.Find(parent, name) == node)
+            nodes.Unname((parent, name));
+        return false;
+    }
+
+    /// <summary>Learns how and where the node is now, also after a rename elsewhere. ESTALE: it is gone.</summary>
+    /// <returns>The path of its <see cref="Address"/>.</returns>
+    public async Task<string> LocateAsync(Node node, EosClient client, Rights needs = Rights.None)
+    {
+        if (node.IsRemoved)
+            throw NodeTable.Gone();
+        if (await IsAtItsNameAsync(node, client, needs) && NodeTable.PathOf(node) is not null)
+            return Address.Of(node).Path;
+
+        foreach (var number in (ulong[])[node.Successor?.Value ?? node.Stored.Id, node.Stored.Id])
+        {
+            if (await TryAsync(node, client, Address.NumberOf(node, number), needs) is not { } path)
+                continue;
+
+            // its own rename may have ended meanwhile
+            if (path != NodeTable.PathOf(node))
+                nodes.Put(node, path);
+            return Address.Of(node).Path;
+        }
+
+        throw NodeTable.Gone();
+    }
+
+    /// <returns>Null: nothing is there, or the instance finds nothing by its number.</returns>
+    public static async Task<Status?> FindAsync(EosClient client, string path, Rights needs)
+    {
+        try
+        {
+            return await LookAsync(client, path, needs);
+        }
+        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.NotSupported)
+        {
+            return null;
+        }
+    }
+
+    /// <returns>The real path; null: the node is not there.</returns>
+    private async Task<string?> TryAsync(Node node, EosClient client, string path, Rights needs)
+    {
+        var asked = leases.Ask(client);
+        if (await FindAsync(client, path, needs) is not { } found)
+            return null;
+
+        var isSame = Node.InodeOf(found.Entry) == Node.InodeOf(node.Stored);
+        if (!isSame && !(found.Entry.Kind == EntryKind.File && found.Entry.Id == node.Successor?.Value))
+            return null;
+
+        nodes.Learn(node, found.Entry, asked.AskedAt);
+        if (path == NodeTable.PathOf(node))
+            leases.Note(node, asked);
+        return found.Path;
+    }
+}

@@ -1,0 +1,168 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>Entries of a directory, without hidden ones.</summary>
+/// <param name="Next">The name after which the next page begins; null: this is the last.</param>
+internal sealed record ListedPage(Question Asked, ImmutableArray<Entry> Entries, string? Next);
+
+/// <summary>
+/// Pages of directories that were listed lately. They answer listings while a lease covers them, and lookups also while
+/// they are young. A directory in which name after name is looked up is listed ahead.
+/// </summary>
+internal sealed class Listings(Leases leases)
+{
+    private const int MostEntries = 50_000,
+        MostOfDirectory = MostEntries / 4;
+
+    /// <summary>A page is fetched for so many lookups, which bounds the work that may be of no use.</summary>
+    private const int LookupsForPage = 2;
+
+    private readonly OrderedDictionary<Node, Known> _known = [];
+    private int _entries;
+
+    /// <summary>The page behind a name. The caller deals with ESTALE.</summary>
+    public async Task<ListedPage> ReadAsync(Node directory, string after, EosClient caller)
+    {
+        var kept = _known.GetValueOrDefault(directory)?.Pages.GetValueOrDefault(after);
+        if (kept is not null && leases.LifeOf(directory, kept.Asked, caller) is not null)
+            return kept;
+
+        var asked = leases.Ask(caller);
+        var at = Address.Of(directory);
+        var listing = await caller.AskAsync<Listing>(
+            head => new List(at.On(head), at.Path, after, Long: true),
+            default
+        );
+        var page = new ListedPage(
+            asked,
+            listing.Entries.RemoveAll(entry => HiddenNames.IsHidden(entry.Name)),
+            listing is { More: true, Entries: [.., var last] } ? last.Name : null
+        );
+        leases.Take(directory, asked);
+        Keep(directory, after, page);
+        return page;
+    }
+
+    /// <returns>Null: no page that can be believed has the name. It may still exist.</returns>
+    public (Entry Entry, Question Asked, TimeSpan Life)? Find(Node directory, string name, EosClient caller) =>
+        _known.GetValueOrDefault(directory)?.Names.GetValueOrDefault(name) is ({ } entry, var asked)
+        && (LeaseOn(directory, entry, asked, caller) ?? leases.YouthOf(asked, caller)) is { } life
+            ? (entry, asked, life)
+            : null;
+
+    /// <summary>How long a lease lets the kernel believe a listed entry. A sub-directory needs its own.</summary>
+    public TimeSpan? LeaseOn(Node directory, Entry entry, Question asked, EosClient caller) =>
+        entry.Kind == EntryKind.Directory ? null : leases.LifeOf(directory, asked, caller);
+
+    /// <summary>A name was found by a request of its own.</summary>
+    public void CountLookup(Node directory, Question asked)
+    {
+        var known = KnownOf(directory);
+        if (known.FirstLookup is not { } first || leases.YouthOf(first, asked.Caller) is null)
+            (known.FirstLookup, known.Lookups) = (asked, 0);
+        known.Lookups++;
+    }
+
+    /// <summary>Fetches the first page that is missing, if lookups have earned it.</summary>
+    public Task ReadAheadAsync(Node directory, EosClient caller)
+    {
+        if (_known.GetValueOrDefault(directory) is not { } known || leases.YouthOf(known.FirstLookup, caller) is null)
+            return Task.CompletedTask;
+        if (!known.Reading.IsCompleted || known.Lookups < LookupsForPage || known.Names.Count >= MostOfDirectory)
+            return known.Reading;
+
+        var after = "";
+        while (after is not null && known.Pages.GetValueOrDefault(after) is { } page && IsBelieved(page.Asked))
+            after = page.Next;
+        known.Lookups = 0;
+        return known.Reading = after is null ? Task.CompletedTask : TryAsync(after);
+
+        bool IsBelieved(Question asked) =>
+            (leases.LifeOf(directory, asked, caller) ?? leases.YouthOf(asked, caller)) is not null;
+
+        async Task TryAsync(string after)
+        {
+            try
+            {
+                await ReadAsync(directory, after, caller);
+            }
+            catch (EosException)
+            {
+                known.Lookups = int.MinValue; // he may not list it; a lookup says what else is wrong
+            }
+        }
+    }
+
+    private Known KnownOf(Node directory)
+    {
+        if (_known.TryGetValue(directory, out var known))
+            return known;
+
+        _entries++;
+        MakeRoom();
+        return _known[directory] = new Known();
+    }
+
+    /// <summary>A page that is fetched again ends all of its directory: later ones may begin at other names.</summary>
+    private void Keep(Node directory, string after, ListedPage page)
+    {
+        var known = KnownOf(directory);
+        if (after.Length == 0 || known.Pages.ContainsKey(after))
+        {
+            _entries -= known.Size - 1;
+            (known.Pages, known.Names, known.Size) = ([], [], 1);
+        }
+
+        if (known.Size >= MostOfDirectory)
+            return;
+
+        known.Pages[after] = page;
+        foreach (var entry in page.Entries)
+            known.Names[entry.Name] = (entry, page.Asked);
+        known.Size += page.Entries.Length + 1;
+        _entries += page.Entries.Length + 1;
+        MakeRoom();
+    }
+
+    /// <summary>The directories that came first go, until a quarter of the room is free.</summary>
+    private void MakeRoom()
+    {
+        if (_entries <= MostEntries)
+            return;
+
+        var staying = new List<KeyValuePair<Node, Known>>();
+        foreach (var one in _known)
+        {
+            if (_entries > MostEntries * 3 / 4)
+                _entries -= one.Value.Size;
+            else
+                staying.Add(one);
+        }
+
+        _known.Clear();
+        staying.ForEach(one => _known.Add(one.Key, one.Value));
+    }
+
+    private sealed class Known
+    {
+        /// <summary>By the name after which each begins.</summary>
+        public Dictionary<string, ListedPage> Pages { get; set; } = [];
+
+        public Dictionary<string, (Entry? Entry, Question Asked)> Names { get; set; } = [];
+
+        /// <summary>Its entries and pages, and one for itself.</summary>
+        public int Size { get; set; } = 1;
+
+        public Question? FirstLookup { get; set; }
+
+        /// <summary>Those since the last page, while the first is young.</summary>
+        public int Lookups { get; set; }
+
+        public Task Reading { get; set; } = Task.CompletedTask;
+    }
+}

@@ -1,0 +1,120 @@
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>A directory was renamed elsewhere, and the kernel may still know it by its old name.</summary>
+/// <param name="Told">The threads that were sent to walk their paths again.</param>
+internal sealed record LostName(Instant Until, HashSet<uint> Told);
+
+/// <summary>
+/// Asks about names in directories that another machine may have renamed or replaced. A program that is in one stays
+/// with it, and one that names its path means what has that path now. The kernel does not say which it is, but after
+/// ESTALE it walks the path again, once.
+/// </summary>
+internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
+{
+    /// <summary>For a change or an open. In a directory that is gone the answer stays ESTALE.</summary>
+    public Task<T> InAsync<T>(Node[] directories, FuseRequest request, Func<Task<T>> ask) =>
+        FollowAsync(directories, request, ask, walksAgain: true);
+
+    /// <summary>
+    /// `mkdir` and its like don't repeat their lookup. So that is refused only if the old path has the name too.
+    /// </summary>
+    public async Task<Status> LookUpAsync(Node directory, string name, FuseRequest request)
+    {
+        var before = NodeTable.PathOf(directory);
+        try
+        {
+            return await LookAsync();
+        }
+        catch (EosException moved) when (moved.Why == Errno.Stale)
+        {
+            await nodes.AwaitRenamesAsync();
+        }
+
+        var isTaken =
+            before is not null
+            && before == NodeTable.PathOf(directory)
+            && await Finder.FindAsync(request.Caller, Address.In(directory, name).Path, Rights.None) is not null;
+        try
+        {
+            return await FollowAsync([directory], request, LookAsync, walksAgain: isTaken);
+        }
+        catch (EosException gone) when (gone.Why == Errno.Stale && !isTaken)
+        {
+            throw new EosException(Errno.NoEntry, "the directory was removed");
+        }
+
+        Task<Status> LookAsync()
+        {
+            var at = Address.In(directory, name);
+            return request.Caller.AskAsync<Status>(head => new Look(at.On(head), at.Path, Rights.None), default);
+        }
+    }
+
+    /// <summary>The directories from below the top down to these, as far as their names are known.</summary>
+    private static List<Node> WaysTo(Node[] directories)
+    {
+        var ways = new List<Node>();
+        foreach (var directory in directories)
+        {
+            var start = ways.Count;
+            for (var at = directory; at is { Id: not NodeTable.TopId } && !ways.Contains(at); )
+            {
+                ways.Insert(start, at);
+                at = at.Names is [.., var named] ? named.Parent : null;
+            }
+        }
+
+        return ways;
+    }
+
+    private static bool IsToWalkAgain(Node[] directories, uint thread)
+    {
+        var now = BootClock.Instance.Now;
+        return WaysTo(directories).FindAll(at => at.LostName?.Until > now && at.LostName.Told.Add(thread)).Count > 0;
+    }
+
+    private async Task<T> FollowAsync<T>(Node[] directories, FuseRequest request, Func<Task<T>> ask, bool walksAgain)
+    {
+        for (var moves = 0; ; moves++)
+        {
+            if (walksAgain && IsToWalkAgain(directories, request.Pid))
+                throw NodeTable.Gone();
+
+            var before = Array.ConvertAll(directories, NodeTable.PathOf);
+            try
+            {
+                return await ask();
+            }
+            catch (EosException moved) when (moved.Why == Errno.Stale && moves < Finder.MostMoves)
+            {
+                await nodes.AwaitRenamesAsync();
+                if (before.SequenceEqual(directories.Select(NodeTable.PathOf)))
+                    await LocateAsync(directories, request);
+            }
+        }
+    }
+
+    /// <summary>From the top, so that those below the one that was renamed keep their names.</summary>
+    private async Task LocateAsync(Node[] directories, FuseRequest request)
+    {
+        foreach (var directory in WaysTo(directories))
+        {
+            var wasNamed = directory.Names.Count > 0;
+            try
+            {
+                await finder.LocateAsync(directory, request.Caller);
+            }
+            catch (EosException gone) when (gone.Why == Errno.Stale && !directories.Contains(directory))
+            {
+                // what lay in it may live on
+            }
+
+            if (wasNamed && directory.Names.Count == 0)
+                directory.LostName = new LostName(BootClock.Instance.Now + cache, []);
+        }
+    }
+}
