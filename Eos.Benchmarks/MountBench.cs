@@ -2,20 +2,21 @@ using System.Globalization;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Programs on a mount of one node, beside the local disk, bindfs and SeaweedFS. One round; seconds.</summary>
+/// <summary>Programs on a mount of one node, beside the local disk, bindfs and SeaweedFS. Medians of seconds.</summary>
 public sealed class MountBench : IBenchmark
 {
     private const int FilesInDirectory = 100;
 
     public string Name => "mount";
 
-    public string Purpose =>
-        "programs on a mount, beside bindfs and SeaweedFS: [MiB, default 1024] [files, default 10000]";
+    public string Purpose => "programs on a mount, beside bindfs and SeaweedFS: [MiB, 1024] [files, 10000] [rounds, 5]";
 
     public async Task Run(string[] args)
     {
         var numbers = args.Select(word => int.Parse(word, CultureInfo.InvariantCulture)).ToList();
-        var (mebibytes, files) = (numbers is [var size, ..] ? size : 1024, numbers is [_, var count] ? count : 10_000);
+        var mebibytes = numbers is [var size, ..] ? size : 1024;
+        var files = numbers is [_, var count, ..] ? count : 10_000;
+        var rounds = numbers is [_, _, var times] ? times : 5;
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         List<MountedFolder> all = [new("disk", folder), new("eos", folder)];
         try
@@ -27,7 +28,8 @@ public sealed class MountBench : IBenchmark
                 await all[^1].MountSeaweedAsync();
             MakeTree(Path.Combine(folder, "tree"), files);
             await all[0].RunAsync($"head -c {mebibytes}M /dev/urandom > $L/large; tar -C $L -cf $L/tree.tar tree");
-            await CompareAsync(all, mebibytes, files);
+            await CompareAsync(all, mebibytes, files, rounds);
+            await CompareFarAsync(all);
         }
         finally
         {
@@ -58,7 +60,7 @@ public sealed class MountBench : IBenchmark
         }
     }
 
-    /// <summary>Of the clone that the near mount has made.</summary>
+    /// <summary>One round, with the clone that the near mount has made: only the first is cold.</summary>
     private static async Task CompareFarAsync(List<MountedFolder> all)
     {
         const string status = "git -C clone status --short > /dev/null";
@@ -77,14 +79,14 @@ public sealed class MountBench : IBenchmark
         }
     }
 
-    private static async Task CompareAsync(List<MountedFolder> all, int mebibytes, int files)
+    private static async Task CompareAsync(List<MountedFolder> all, int mebibytes, int files, int rounds)
     {
         var few = Math.Max(4, files / 10);
         var repository = (
             await ServerProcess.RunAsync("git", "-C", AppContext.BaseDirectory, "rev-parse", "--show-toplevel")
         ).Trim();
         const string status = "git -C clone status --short > /dev/null";
-        const string pause = "sleep 2";
+        const string pause = "sleep 1.1"; // longer than the kernel keeps names
         (string Name, string Before, string Line)[] lines =
         [
             ($"{mebibytes} MiB in, with fsync", "", "dd if=$L/large of=large bs=1M conv=fsync status=none"),
@@ -97,7 +99,7 @@ public sealed class MountBench : IBenchmark
             ("find -ls", pause, "find tree -ls > /dev/null"),
             ("reading them", "", "find tree -type f -exec cat {} + > /dev/null"),
             ("rm -rf", "", "rm -rf tree"),
-            ("git clone of this repository", "", $"git clone -q --depth 1 'file://{repository}' clone"),
+            ("git clone of this repository", "rm -rf clone", $"git clone -q --depth 1 'file://{repository}' clone"),
             ("git status, warm", $"{pause}; {status}; {pause}; {status}; {pause}", status),
             .. ((int[])[1, 4]).SelectMany(processes =>
                 new[]
@@ -109,20 +111,21 @@ public sealed class MountBench : IBenchmark
             ),
         ];
 
-        Console.WriteLine($"{"seconds", -34}{string.Concat(all.Select(mount => $"{mount.Name, 11}"))}");
-        foreach (var (name, before, line) in lines)
+        var seconds = lines.Select(_ => all.ConvertAll(_ => new List<double>())).ToList();
+        for (var round = 0; round < rounds; round++)
+        for (var line = 0; line < lines.Length; line++)
+        for (var i = 0; i < all.Count; i++)
         {
-            Console.Write($"{name, -34}");
-            foreach (var mount in all)
-            {
-                await mount.RunAsync(before);
-                Console.Write($"{await mount.RunAsync(line), 11:f3}");
-            }
-
-            Console.WriteLine();
+            await all[i].RunAsync(lines[line].Before);
+            seconds[line][i].Add(await all[i].RunAsync(lines[line].Line));
         }
 
-        await CompareFarAsync(all);
+        Console.WriteLine($"{"seconds", -34}{string.Concat(all.Select(mount => $"{mount.Name, 11}"))}");
+        foreach (var (line, ofMounts) in lines.Zip(seconds))
+        {
+            var medians = ofMounts.Select(times => times.Order().ElementAt(rounds / 2));
+            Console.WriteLine($"{line.Name, -34}{string.Concat(medians.Select(median => $"{median, 11:f3}"))}");
+        }
 
         string Each(string program, int processes) =>
             $"seq -f many/%.0f {few} | xargs -P {processes} -n {few / processes} {program} > /dev/null";
