@@ -7,6 +7,8 @@ namespace Eos.Api;
 /// <summary>The bytes of replies.</summary>
 public static partial class GatewayWire
 {
+    internal static readonly Shape<Redirect> RedirectShape = new("redirect", WriteRedirect, ReadRedirect);
+
     private static IEnumerable<Manifest> Replies =>
         [
             Reply<Done>("gw.r.done", (m, w) => w.Text(2, m.Warning), r => new Done(OpOf(r)) { Warning = r.Text(2) }),
@@ -25,43 +27,7 @@ public static partial class GatewayWire
                 (m, w) => w.Parts(2, WorkShape, m.Work),
                 r => new Arranged(OpOf(r), r.Parts(2, WorkShape))
             ),
-            Reply<Redirect>(
-                "gw.r.redirect",
-                (m, w) =>
-                {
-                    w.Text(2, m.Host);
-                    w.UInt(3, (ulong)m.Port);
-                    w.Text(4, m.Path);
-                    w.Text(5, m.Capability);
-                    w.UInt(6, m.File.Value);
-                    w.Value(7, KernelShapes.Open, m.Open);
-                    w.UInt(8, m.Size);
-                    w.Filesystems(9, m.Locations);
-                    w.Text(10, m.Warning);
-                    w.Text(11, m.ServerKeys.Text);
-                    w.Text(40, m.Appends);
-                    w.Part(41, EntryShape, m.Entry);
-                    w.Bytes(42, m.Bytes.Span);
-                },
-                r => new Redirect(
-                    OpOf(r),
-                    r.Text(2),
-                    (int)r.UInt(3),
-                    r.Text(4),
-                    r.Text(5),
-                    new FileId(r.UInt(6)),
-                    r.Part(7, KernelShapes.Open),
-                    r.UInt(8)
-                )
-                {
-                    Locations = r.Filesystems(9),
-                    Warning = r.Text(10),
-                    ServerKeys = new KeyPins(r.Text(11)),
-                    Appends = r.Text(40),
-                    Entry = r.OptionalPart(41, EntryShape),
-                    Bytes = r.Bytes(42),
-                }
-            ),
+            Manifest.Create<Redirect>("gw.r.redirect", WriteRedirect, ReadRedirect),
             Reply<Listing>(
                 "gw.r.listing",
                 (m, w) =>
@@ -193,4 +159,42 @@ public static partial class GatewayWire
                 r => new InstanceVersion(OpOf(r), r.Text(2), r.Text(3), r.Text(4))
             ),
         ];
+
+    private static void WriteRedirect(Redirect m, FieldWriter w)
+    {
+        w.Value(1, KernelShapes.Op, m.Op);
+        w.Text(2, m.Host);
+        w.UInt(3, (ulong)m.Port);
+        w.Text(4, m.Path);
+        w.Text(5, m.Capability);
+        w.UInt(6, m.File.Value);
+        w.Value(7, KernelShapes.Open, m.Open);
+        w.UInt(8, m.Size);
+        w.Filesystems(9, m.Locations);
+        w.Text(10, m.Warning);
+        w.Text(11, m.ServerKeys.Text);
+        w.Text(40, m.Appends);
+        w.Part(41, EntryShape, m.Entry);
+        w.Bytes(42, m.Bytes.Span);
+    }
+
+    private static Redirect ReadRedirect(FieldReader r) =>
+        new(
+            OpOf(r),
+            r.Text(2),
+            (int)r.UInt(3),
+            r.Text(4),
+            r.Text(5),
+            new FileId(r.UInt(6)),
+            r.Part(7, KernelShapes.Open),
+            r.UInt(8)
+        )
+        {
+            Locations = r.Filesystems(9),
+            Warning = r.Text(10),
+            ServerKeys = new KeyPins(r.Text(11)),
+            Appends = r.Text(40),
+            Entry = r.OptionalPart(41, EntryShape),
+            Bytes = r.Bytes(42),
+        };
 }

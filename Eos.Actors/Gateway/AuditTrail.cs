@@ -73,6 +73,10 @@ internal sealed class AuditTrail(IActorRef? log)
             OpenWrite => Of("CREATE"),
             OpenUpdate => Of("UPDATE"),
             OpenRead => Of(AuditRecord.Read),
+            KeyProtocol.FindKey { Opens: true, At: var at } => Of(AuditRecord.Read) with
+            {
+                Path = $"{at.Bucket}/{at.Key}",
+            },
             List { After.Length: 0 } => Of(AuditRecord.List),
             ChangeMode change => Of("CHMOD", ("mode", Convert.ToString(change.Mode, 8))),
             ChangeOwner change => Of("CHOWN", ("user", change.User), ("group", change.Group)),

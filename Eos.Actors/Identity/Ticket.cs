@@ -41,6 +41,9 @@ public static class SignedTicket
 {
     private const int MaxText = 16 * 1024;
 
+    /// <summary>Each request with a ticket needs one.</summary>
+    private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<CapabilityKey, byte[]> Secrets = [];
+
     private static readonly Shape<Endorsement> Endorsed = new(
         "endorsement",
         (v, w) =>
@@ -89,7 +92,8 @@ public static class SignedTicket
     /// <summary>
     /// A secret of its own that follows from the one that signs capabilities, so that every node has it.
     /// </summary>
-    public static byte[] KeyOf(CapabilityKey key) => HMACSHA256.HashData(key.Secret.AsSpan(), "eos ticket"u8);
+    public static byte[] KeyOf(CapabilityKey key) =>
+        [.. Secrets.GetValue(key, one => HMACSHA256.HashData(one.Secret.AsSpan(), "eos ticket"u8))];
 
     public static string Sign(Ticket ticket, ReadOnlySpan<byte> key)
     {

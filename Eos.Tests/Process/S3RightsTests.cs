@@ -57,6 +57,32 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
         (await Node.CliAsync("-r", "99", "99", "mkdir", "/eos/dev/s3/of-nobody")).MustBe(Errno.NotPermitted, "");
     }
 
+    [Theory]
+    [InlineData("f")]
+    [InlineData("below/f")]
+    public async Task A_read_sees_at_once_that_its_bucket_has_changed(string key)
+    {
+        using var bob = await CreateAsync(Node, 2002);
+        await Ann.PutAsync(B, key, "first");
+        await Ann.PutBucketAclAsync(new() { BucketName = B, GrantRead = "id=2002" });
+        await RefusedAsync("NoSuchKey", bob.ReadAsync(B, $"{key}2"));
+
+        var grants = Host.Http.BucketSettings.GrantsKey;
+        await MustAsync("attr", "rm", grants, Folder);
+        await RefusedAsync("AccessDenied", bob.ReadAsync(B, $"{key}2"));
+
+        await MustAsync("mv", Folder, $"{Folder}-old");
+        await RefusedAsync("NoSuchBucket", Ann.ReadAsync(B, key));
+        Assert.Equal("first", await Ann.ReadAsync($"{B}-old", key));
+        await MustAsync("mv", $"{Folder}-old", Folder);
+        await bob.PutBucketAsync($"{B}-old");
+        await bob.PutAsync($"{B}-old", key, "second");
+        await MustAsync("mv", $"{Folder}-old", $"{Folder}-of-bob");
+        await MustAsync("mv", Folder, $"{Folder}-old");
+        Assert.Equal("first", await Ann.ReadAsync($"{B}-old", key));
+        await RefusedAsync("AccessDenied", bob.ReadAsync($"{B}-old", key));
+    }
+
     [Fact]
     public async Task A_link_makes_a_bucket_only_if_the_owner_of_the_directory_or_root_has_made_it()
     {

@@ -18,7 +18,13 @@ internal static class KeyProtocol
     /// <param name="Version">Empty: the latest, which may be a delete marker.</param>
     public sealed record FindKey(Head Head, KeyAddress At, string Version) : IKeyRequest, ILook
     {
-        string IRequest.Command => "Stat";
+        /// <summary>The answer has <see cref="KeyFound.Bucket"/>.</summary>
+        public bool WantsBucket { get; init; }
+
+        /// <summary>The answer has <see cref="KeyFound.Opened"/>.</summary>
+        public bool Opens { get; init; }
+
+        string IRequest.Command => Opens ? "OpenRead" : "Stat";
     }
 
     /// <summary>
@@ -65,7 +71,14 @@ internal static class KeyProtocol
     }
 
     /// <param name="File">Null: there is none.</param>
-    public sealed record KeyFound(OpId Op, string Path, FileRecord? File) : IFinal;
+    public sealed record KeyFound(OpId Op, string Path, FileRecord? File) : IFinal
+    {
+        /// <summary>The bucket's directory as it is now; null: it was not asked for, or is gone.</summary>
+        public DirectoryRecord? Bucket { get; init; }
+
+        /// <summary>Where the path is read; null: it was not asked for, or an open of its own says why not.</summary>
+        public Redirect? Opened { get; init; }
+    }
 
     /// <param name="Next">What is left, also where there are fewer rows than were asked for; null: nothing.</param>
     public sealed record KeyListing(OpId Op, ImmutableArray<KeyRow> Rows, KeyRange? Next) : IFinal;

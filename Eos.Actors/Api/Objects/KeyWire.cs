@@ -81,7 +81,16 @@ internal static class KeyWire
 
     public static IEnumerable<Manifest> Manifests =>
         [
-            About<FindKey>("gw.find-key", (m, w) => w.Text(3, m.Version), r => new(HeadOf(r), At(r), r.Text(3))),
+            About<FindKey>(
+                "gw.find-key",
+                (m, w) =>
+                {
+                    w.Text(3, m.Version);
+                    w.Flag(4, m.WantsBucket);
+                    w.Flag(5, m.Opens);
+                },
+                r => new(HeadOf(r), At(r), r.Text(3)) { WantsBucket = r.Flag(4), Opens = r.Flag(5) }
+            ),
             About<PrepareKey>("gw.prepare-key", (_, _) => { }, r => new(HeadOf(r), At(r))),
             About<DropUpload>("gw.drop-upload", (_, _) => { }, r => new(HeadOf(r), At(r))),
             About<ChangeKey>(
@@ -105,8 +114,15 @@ internal static class KeyWire
                 {
                     w.Text(2, m.Path);
                     w.Part(3, RecordShapes.File, m.File);
+                    w.Part(4, RecordShapes.Directory, m.Bucket);
+                    w.Part(5, RedirectShape, m.Opened);
                 },
-                r => new(OpOf(r), r.Text(2), r.OptionalPart(3, RecordShapes.File))
+                r =>
+                    new(OpOf(r), r.Text(2), r.OptionalPart(3, RecordShapes.File))
+                    {
+                        Bucket = r.OptionalPart(4, RecordShapes.Directory),
+                        Opened = r.OptionalPart(5, RedirectShape),
+                    }
             ),
             Reply<KeyListing>(
                 "gw.key-listing",

@@ -151,14 +151,26 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         var (found, end) = await LookUpAsync(request.Version);
         if (end is not null)
             return end;
-        if (found is null)
-            return new KeyFound(Op, "", null);
-        if (AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied)
+        if (found is not null && AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied)
             return Refuse(denied, Folder.Child(Name));
-        return found.Entry is FileEntry entry
-            ? new KeyFound(Op, $"{Folder.Child(entry.Name)}", entry.File)
-            : new KeyFound(Op, "", null);
+
+        var bucket = request.WantsBucket ? await ReadBucketAsync(found?.Self) : null;
+        if (found?.Entry is not FileEntry entry)
+            return new KeyFound(Op, "", null) { Bucket = bucket };
+
+        var path = $"{Folder.Child(entry.Name)}";
+        var opened =
+            request.Opens && entry.File.Content.Size > 0
+                ? await new OpenReadOperation(new OpenRead(request.Head, path), Who, Facts).RunAsync(Context)
+                : null;
+        return new KeyFound(Op, path, entry.File) { Bucket = bucket, Opened = opened as Redirect };
     }
+
+    /// <param name="folder">The key's directory, which may be the bucket.</param>
+    private async Task<DirectoryRecord?> ReadBucketAsync(DirectoryRecord? folder) =>
+        folder?.Id == request.At.BucketId
+            ? folder
+            : (await AskAsync(Lookup(request.At.BucketId, "")) as DirectoryProtocol.Found)?.Self;
 }
 
 internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity who, OperationFacts facts)

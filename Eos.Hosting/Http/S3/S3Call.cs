@@ -46,6 +46,12 @@ internal sealed record S3Parts(
 /// <summary>A directory as a bucket.</summary>
 internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
 {
+    /// <summary>Its path is a symbolic link to the directory.</summary>
+    public bool IsLink { get; init; }
+
+    /// <summary>It is among the <see cref="KnownBuckets"/>, and may have changed.</summary>
+    public bool IsGuess { get; init; }
+
     public Owner Owner => Record.Owner;
 
     public BucketVersioning Versioning => ObjectAttributes.VersioningOf(Record);
@@ -67,13 +73,14 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
         var path = $"{parts.Settings.Buckets}/{name}";
         try
         {
-            var found = await parts.Own.InfoAsync(path, cancel) switch
+            var entry = await parts.Own.InfoAsync(path, cancel);
+            var found = entry switch
             {
                 DirectoryInformation directory => directory.Directory,
                 FileInformation { File: { IsLink: true } link } => await FollowAsync(parts.Own, path, link, cancel),
                 _ => null,
             };
-            return found is null ? null : new(name, path, found);
+            return found is null ? null : new(name, path, found) { IsLink = entry is FileInformation };
         }
         catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.Loop)
         {

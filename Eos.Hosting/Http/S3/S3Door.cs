@@ -15,6 +15,7 @@ internal sealed class S3Door(S3Parts parts, HttpMeter meter, ILogger log)
     private const string RequestId = "x-amz-request-id";
 
     private readonly AccessKeys _keys = new(parts);
+    private readonly KnownBuckets _buckets = new(parts);
     private readonly OwnerNames _users = new();
 
     public async Task RunAsync(HttpContext http)
@@ -60,8 +61,25 @@ internal sealed class S3Door(S3Parts parts, HttpMeter meter, ILogger log)
             http.Request.Headers.Select(header => (header.Key, header.Value.ToString())),
             parts.Settings.Domains
         );
-        var bucket =
-            request.Bucket.Length == 0 ? null : await Bucket.FindAsync(parts, request.Bucket, http.RequestAborted);
+        if (_buckets.Guess(request) is { } guess)
+        {
+            try
+            {
+                await ServeAsync(http, request, guess);
+                return;
+            }
+            catch (StaleBucketException)
+            {
+                // nothing of the answer is written yet
+            }
+        }
+
+        var bucket = request.Bucket.Length == 0 ? null : await _buckets.FindAsync(request.Bucket, http.RequestAborted);
+        await ServeAsync(http, request, bucket);
+    }
+
+    private async Task ServeAsync(HttpContext http, S3Request request, Bucket? bucket)
+    {
         var call = new S3Call(http, request, parts, null, await _users.ReadAsync()) { Named = bucket };
         if (HttpMethods.IsOptions(request.Method))
         {

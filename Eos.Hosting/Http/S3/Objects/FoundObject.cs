@@ -15,8 +15,12 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
 
     public long Size => (long)File.Content.Size;
 
-    public static Task<FoundObject> FindAsync(S3Call call, S3Right right) =>
-        FindAsync(call, call.Bucket, call.Request.Key, call.Request.Version, right);
+    /// <summary>Where its path was opened with the search; null: it was not.</summary>
+    private Redirect? Opened { get; init; }
+
+    /// <param name="opens">Its bytes will be sent.</param>
+    public static Task<FoundObject> FindAsync(S3Call call, S3Right right, bool opens = false) =>
+        FindAsync(call, call.Bucket, call.Request.Key, call.Request.Version, right, opens);
 
     /// <exception cref="S3Error">There is none, or a delete marker.</exception>
     public static async Task<FoundObject> FindAsync(
@@ -24,10 +28,11 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         Bucket bucket,
         string key,
         string version,
-        S3Right right
+        S3Right right,
+        bool opens = false
     )
     {
-        var (client, found) = await LookAsync(call, bucket, bucket.At(key), version, right);
+        var (client, found) = await LookAsync(call, bucket, key, version, right, opens);
         if (found.File is not { } file)
         {
             throw version.Length > 0
@@ -39,7 +44,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         }
 
         if (!file.IsDeleteMarker())
-            return new(client, found.Path, file);
+            return new(client, found.Path, file) { Opened = found.Opened };
         var (status, code) = version.Length > 0 ? (405, "MethodNotAllowed") : (404, "NoSuchKey");
         throw new S3Error(status, code, "the key was deleted")
         {
@@ -53,7 +58,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         try
         {
             var place = await Client.OpenReadAsync(Path, excluded, cancel: cancel);
-            if (place.File == File.Id && place.Open == File.Open)
+            if (IsOfFile(place))
                 return place;
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.IsADirectory or Errno.NotADirectory)
@@ -68,10 +73,10 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
     /// <param name="part">Null: all.</param>
     public async Task SendAsync(S3Call call, ByteSpan? part)
     {
-        Redirect? known = null;
+        var known = Opened is not null && IsOfFile(Opened) ? Opened : null;
         if (call.Parts.Local() is { } here)
         {
-            known = await OpenAsync([], call.Cancel);
+            known ??= await OpenAsync([], call.Cancel);
             if (here.Serves(known, isRead: true) && await here.SendAsync(call.Http, known, part))
                 return;
         }
@@ -99,9 +104,10 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
     private static async Task<(EosClient, KeyProtocol.KeyFound)> LookAsync(
         S3Call call,
         Bucket bucket,
-        KeyAddress at,
+        string key,
         string version,
-        S3Right right
+        S3Right right,
+        bool opens
     )
     {
         if (!call.Owns(bucket.Owner))
@@ -109,7 +115,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
             var owner = call.Parts.ClientFor(call.Http, bucket.Owner);
             try
             {
-                var found = await owner.FindKeyAsync(at, version, call.Cancel);
+                var found = await AskAsync(owner, opens: false);
                 var isShared =
                     found.File is { } file && !file.IsDeleteMarker()
                         ? GrantList
@@ -126,6 +132,30 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         }
 
         var client = call.Client;
-        return (client, await client.FindKeyAsync(at, version, call.Cancel));
+        return (client, await AskAsync(client, opens));
+
+        async Task<KeyProtocol.KeyFound> AskAsync(EosClient asker, bool opens)
+        {
+            try
+            {
+                var found = await asker.AskAsync<KeyProtocol.KeyFound>(
+                    head => new KeyProtocol.FindKey(head, bucket.At(key), version)
+                    {
+                        WantsBucket = bucket.IsGuess,
+                        Opens = opens,
+                    },
+                    call.Cancel
+                );
+                return !bucket.IsGuess || KnownBuckets.Holds(bucket, found.Bucket)
+                    ? found
+                    : throw new StaleBucketException();
+            }
+            catch (EosException refused) when (bucket.IsGuess && refused.Why is not (Errno.NoNetwork or Errno.TimedOut))
+            {
+                throw new StaleBucketException();
+            }
+        }
     }
+
+    private bool IsOfFile(Redirect place) => place.File == File.Id && place.Open == File.Open;
 }

@@ -160,7 +160,8 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
         {
             try
             {
-                return await upload($"{await Client.PrepareKeyAsync(At, Call.Cancel)}/{name}");
+                var isAtTop = left == FoundObject.MostTries && name == At.Key && !Call.Bucket.IsLink;
+                return await upload($"{(isAtTop ? At.Bucket : await Client.PrepareKeyAsync(At, Call.Cancel))}/{name}");
             }
             catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.NotADirectory && left > 0)
             {

@@ -17,7 +17,7 @@ internal static class ObjectReads
         {
             try
             {
-                await AnswerAsync(call, await FoundObject.FindAsync(call, S3Right.READ));
+                await AnswerAsync(call, await FoundObject.FindAsync(call, S3Right.READ, SendsBytes(call)));
                 return;
             }
             catch (EosException replaced) when (left > 0 && !call.Response.HasStarted && IsPassing(replaced.Why, left))
@@ -56,6 +56,11 @@ internal static class ObjectReads
                 )
         );
     }
+
+    /// <summary>An open counts as a read, so it is made with the search only if no condition can spare it.</summary>
+    private static bool SendsBytes(S3Call call) =>
+        HttpMethods.IsGet(call.Request.Method)
+        && !call.Request.Headers.Keys.Any(name => name.StartsWith("if-", StringComparison.Ordinal));
 
     /// <summary>The replica of an object that was just replaced may be gone. A real fault of a disk stays.</summary>
     private static bool IsPassing(Errno why, int left) =>

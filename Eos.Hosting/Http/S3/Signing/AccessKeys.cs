@@ -9,7 +9,20 @@ namespace Eos.Host.Http;
 
 /// <param name="User">Whose key it is.</param>
 /// <param name="Uid">Whom the rules of `vid` make of that user.</param>
-internal sealed record AccessKey(string Secret, Owner User, uint Uid);
+internal sealed record AccessKey(string Secret, Owner User, uint Uid)
+{
+    private volatile Derived? _last;
+
+    /// <summary>What signs for the day and region of a signature. Those seldom change, so the last is kept.</summary>
+    public byte[] For(SignatureV4 signature) =>
+        (
+            _last is { } last && last.Scope == signature.Scope
+                ? last
+                : _last = new(signature.Scope, signature.KeyOf(Secret))
+        ).Key;
+
+    private sealed record Derived(string Scope, byte[] Key);
+}
 
 /// <summary>Finds keys by their ids. One that was removed counts for a second more.</summary>
 internal sealed class AccessKeys(S3Parts parts)

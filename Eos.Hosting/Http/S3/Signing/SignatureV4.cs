@@ -80,7 +80,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
             );
 
     /// <summary>Whoever holds a presigned URL must not be able to add a header that means something.</summary>
-    public void Check(S3Request request, string secret)
+    public void Check(S3Request request, byte[] key)
     {
         var covered = Covered.Split(';');
         var added = request
@@ -90,7 +90,6 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
             throw S3Error.Denied($"the header {header} is not signed");
 
         var rest = AfterPath(request, covered);
-        var key = KeyOf(secret);
         if (!IsOf(HttpUrl.Escape(request.Path)) && !IsOf(request.RawPath))
             throw S3Error.Mismatch();
 

@@ -32,7 +32,7 @@ internal sealed record Signer(AccessKey Key, SignatureV4? Seed)
                 ? SignatureV4.OfQuery(request, now)
                 : SignatureV4.OfHeader(request, header, now);
             var key = await find(signature.KeyId);
-            signature.Check(request, key.Secret);
+            signature.Check(request, key.For(signature));
             return new(key, signature);
         }
 
