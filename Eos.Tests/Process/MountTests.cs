@@ -88,6 +88,21 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
+    [FuseFact("pgrep")]
+    public Task The_lock_of_a_killed_mount_ends_by_itself_and_a_large_tree_leaves_nothing() =>
+        eos.RunAsync(
+            """
+            mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
+            exec 3> m/l; flock 3; kill -9 $server $(pgrep -P $server); killed=$SECONDS
+            exec 3>&-; eos umount m --lazy; fails '' flock -n $B/l true
+            { flock $B/l true; echo $((SECONDS - killed)) > waited; } & waiting=$!
+
+            for d in $(seq 20); do mkdir -p tree/$d; (cd tree/$d; seq 100 | split -l 1); done
+            tar -c tree | tar -x -C $A; tar -c tree | tar -d -C $A; rm -rf $A/tree
+            wait $waiting; test $(cat waited) -ge 20; is l "$(eos ls $E)"
+            """
+        );
+
     [FuseFact("getfattr")]
     public Task Names_and_attributes_are_those_of_the_instance() =>
         eos.RunAsync(
@@ -247,7 +262,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
-    [FuseFact("smbclient", "smbpasswd")]
+    [FuseFact("smbclient", "smbpasswd", "python3")]
     public Task Two_users_share_files_by_samba() =>
         eos.RunAsync(
             $$"""
@@ -266,6 +281,10 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             by bin 'rename f g; put second h; del h; get own/f back'
             fails ACCESS_DENIED by bin 'put second own/f'
             cmp first back; is "g own second 1" "$(ls $B | xargs) $(cat $B/g) $(stat -c %u $B/g)"
+
+            mkfifo hold; {{Calls}} hold_lock $B/g < hold > held & exec 3> hold; soon test -s held
+            fails FILE_LOCK_CONFLICT by bin 'get g locked'; fails FILE_LOCK_CONFLICT by daemon 'get g locked'
+            exec 3>&-; soon by bin 'get g free'; cmp second free
             """
         );
 

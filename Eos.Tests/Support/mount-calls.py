@@ -153,6 +153,14 @@ def directories():
     assert os.stat("small").st_mode & 0o777 == 0o600
 
 
+def hold_lock(path):
+    """Until standard input ends."""
+    with open(path, "r+b") as file:
+        fcntl.lockf(file, fcntl.LOCK_EX)
+        print("held", flush=True)
+        sys.stdin.read()
+
+
 def locks():
     write(f"{A}/f", b"0")
     a, b = os.open(f"{A}/f", os.O_RDWR), os.open(f"{B}/f", os.O_RDWR)
