@@ -19,4 +19,7 @@ public sealed record EosGroup(IActorRef Member, ImmutableArray<string> Members)
 
     /// <summary>This node's part in the roster; null: it takes no part.</summary>
     internal Roster.NodeRoster? Roster { get; init; }
+
+    /// <summary>Null: the node is a member of the cluster.</summary>
+    internal Uplinks.Uplink? Uplink { get; init; }
 }

@@ -10,6 +10,7 @@ using Eos.Namespace;
 using Eos.Operations;
 using Eos.Raft;
 using Eos.Traffic;
+using Eos.Uplinks;
 using Eos.Wire;
 
 namespace Eos;
@@ -53,6 +54,7 @@ public static class Manifests
         .. RunnerWire.Manifests,
         .. TrafficProtocol.Manifests,
         .. KeeperProtocol.Manifests,
+        .. UplinkWire.Manifests,
     ];
 
     public static ManifestTable Table { get; } = new(All) { ForHyperion = AdminMessages.All };

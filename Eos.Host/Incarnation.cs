@@ -17,18 +17,18 @@ using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Journal;
 using Eos.Kernel;
-using Eos.Master;
 using Eos.Raft;
 using Eos.Remoting;
 using Eos.Roster;
 using Eos.Services;
+using Eos.Uplinks;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
 /// <summary>
 /// One life of a node's actor system, in the order in which it comes up: doors, which refuse; the member of the group;
-/// the session and the cluster; keys, directories and gateway; the filesystems. It ends with the actor system.
+/// session and cluster, or the uplink; keys, directories and gateway; the filesystems. It ends with the actor system.
 /// </summary>
 internal sealed class Incarnation(
     ActorSystem system,
@@ -59,6 +59,7 @@ internal sealed class Incarnation(
     private volatile EosClient? _forFiles;
     private volatile bool _mayCommit;
     private volatile NodeRoster? _roster;
+    private volatile Uplink? _uplink;
     private volatile RaftNodeProtocol.MemberStatus? _member;
     private volatile EosHandles? _eos;
     private string _step = "starting";
@@ -86,8 +87,18 @@ internal sealed class Incarnation(
             await OpenDoorsAsync();
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
-            group = group with { Shards = await FormAsync() };
-            _roster = await NodeMembership.JoinAsync(system, options.Name, settings, folder, _doors!, _ended.Token);
+            group = await NodeEntry.EnterAsync(system, options, group, _ended.Token);
+            _uplink = group.Uplink;
+            Reach("starting");
+            _roster = await NodeMembership.JoinAsync(
+                system,
+                options.Name,
+                settings,
+                folder,
+                _doors!,
+                _uplink,
+                _ended.Token
+            );
             group = group with { Roster = _roster };
             var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
             NodeAdmin.Listen(system, _roster.Self.Place, admin.Task);
@@ -111,11 +122,14 @@ internal sealed class Incarnation(
                 _doors!.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
                 _socket = SocketDoor.Open(system, _doors.Clients, socket, folder.Socket);
             }
-            var root = _forFiles = DataServerLink.Connect(system, eos, Http.GatewayTimeout);
+            var root = _forFiles = DataServerLink.Connect(system, eos, Http.GatewayTimeout, _uplink);
             if (_roles.Contains(EosNode.Fst))
                 await StartDisksAsync(eos, root);
             if (eos.Gateway is not null)
+            {
                 await NodeFilesystems.ServingAsync(system, eos, Filesystems, _ended.Token);
+                await NodeEntry.HearUplinksAsync(system, _roster, _ended.Token);
+            }
             _mayCommit = true;
             if (Filesystems.Count > 0)
                 await _doors!.WaitForRecoveryAsync(_ended.Token);
@@ -146,26 +160,9 @@ internal sealed class Incarnation(
 
     public Health Health()
     {
-        List<KeyValuePair<string, string>> parts =
-        [
-            new("cluster", _cluster.SelfMember.Status.ToString().ToLowerInvariant()),
-            new("session", _group.Session.Holds ? "holds" : "does not hold"),
-        ];
+        var parts = _uplink is { } uplink ? HealthParts.Of(uplink) : HealthParts.Of(_cluster, Holds);
         if (_member is { } member)
-        {
-            var leader = member.Leadership.Leader;
-            var health = member.Health;
-            parts.Add(
-                new(
-                    "qdb",
-                    health.Stopped.Length > 0 ? $"stopped: {health.Stopped}"
-                        : health.Trouble.Length > 0 ? health.Trouble
-                        : member.Membership.Voters.IsEmpty ? "waits to be added"
-                        : leader is null ? "no leader"
-                        : $"{member.Leadership.Role}, leader {leader}".ToLowerInvariant()
-                )
-            );
-        }
+            parts.Add(new("qdb", HealthParts.Of(member)));
         if (_isMaster is { } isMaster)
             parts.Add(new("master", isMaster() ? "here" : "elsewhere"));
         parts.AddRange(
@@ -178,6 +175,9 @@ internal sealed class Incarnation(
             parts.Add(new("instance", eos.Health()));
         return new Health(options.Name, options.Roles, State == "up" && _roster!.IsDrained ? "drained" : State, parts);
     }
+
+    /// <summary>Whether the instance counts this node as alive.</summary>
+    private bool Holds => _uplink?.Now.Holds ?? (_group.HasSession && _group.Session.Holds);
 
     private HttpSettings Http => HttpSettings.From(new Settings(system.Settings.Config, "eos.http"));
 
@@ -303,26 +303,6 @@ internal sealed class Incarnation(
             Console.WriteLine($"the next node joins with:  eos server --data DIR --join {await admin.InviteAsync()}");
     }
 
-    /// <returns>The number of shards in the cluster.</returns>
-    private async Task<int> FormAsync()
-    {
-        var formed = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.ActorOf(
-            ClusterFormation.Props(
-                options.Name,
-                FormationSettings.From(
-                    new Settings(system.Settings.Config, "eos.formation"),
-                    new Settings(system.Settings.Config, "eos.namespace")
-                ),
-                shards => formed.TrySetResult(shards)
-            ),
-            ClusterFormation.Name
-        );
-        var agreed = await formed.Task.WaitAsync(_ended.Token);
-        Reach("starting");
-        return agreed;
-    }
-
     /// <summary>Looks at session and member, also while the node comes up: without space it may never be up.</summary>
     private async Task WatchAsync(IActorRef member)
     {
@@ -373,7 +353,7 @@ internal sealed class Incarnation(
     private string Standing =>
         HasTrouble ? Trouble
         : !_isServing ? _step
-        : _group.Session.Holds ? "up"
+        : Holds ? "up"
         : WaitingForGroup;
 
     private void Reach(string step)

@@ -85,15 +85,16 @@ internal sealed class NodeAdmin
     public Task<JoinToken> InviteAsync() => Invitations.InviteAsync(_settings.TokenLife);
 
     /// <summary>A node must find the group also when all members that it was told of at first are gone.</summary>
-    private async Task FollowMembersAsync()
+    private Task FollowMembersAsync()
     {
-        string[] members = [.. (await _members.ReadAsync()).Remove(Self.Place)];
+        string[] members = [.. _parts.Roster.Last.Members.Remove(Self.Place)];
         if (members.Length == 0 || members.SequenceEqual(_membersKnown))
-            return;
+            return Task.CompletedTask;
         if (_parts.Member is null)
             KvGroup.Get(_parts.System).Serve(null, members.Select(member => new MemberId(member)));
         NodeRecord.Change(_parts.Folder.Path, record => record with { Members = [.. members] });
         _membersKnown = members;
+        return Task.CompletedTask;
     }
 
     private async Task RepeatAsync(Func<Task> work)

@@ -92,6 +92,9 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
             Receive<ThisActorSystemQuarantinedEvent>(_ =>
             {
                 Akka.Cluster.Cluster.Get(Context.System).Down(Akka.Cluster.Cluster.Get(Context.System).SelfAddress);
+
+                // a node that is no member is not ended by that
+                CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
             });
 
         protected override void PreStart() =>

@@ -16,6 +16,7 @@ using Eos.Operations;
 using Eos.Raft;
 using Eos.Services;
 using Eos.Traffic;
+using Eos.Uplinks;
 using Eos.Views;
 using Eos.Workflows;
 using Settings = Eos.Kernel.Settings;
@@ -96,6 +97,7 @@ internal static class SettingsCheck
             ),
             ("eos.raft.log", RaftLogSettings.From),
             ("eos.formation", s => FormationSettings.From(s, other("eos.namespace"))),
+            ("eos.uplink", s => UplinkSettings.From(s, other("eos.formation"))),
             ("eos.master", s => MasterSettings.From(s, other("eos.raft"))),
             ("eos.qdb", QdbSettings.From),
             ("eos.qdb.state", StateSettings.From),

@@ -2,25 +2,33 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Eos.Client;
 using Eos.Gateway;
+using Eos.Uplinks;
 
 namespace Eos.Host;
 
-/// <summary>How a data server asks for its open files: at its own node's gateway, or at any of the cluster.</summary>
+/// <summary>How a data server asks for its open files: at its own node's gateway, by its uplink, or at any.</summary>
 internal static class DataServerLink
 {
     private static readonly GatewayProtocol.Claim Claim = new(0, 0, "root", "localhost", "fst");
 
-    public static EosClient Connect(ActorSystem system, EosHandles eos, TimeSpan timeout)
+    public static EosClient Connect(ActorSystem system, EosHandles eos, TimeSpan timeout, Uplink? uplink = null)
     {
         if (eos.Gateway is not null)
             return EosNode.Connect(system, eos, Claim, timeout);
-        var mediator = DistributedPubSub.Get(system).Mediator;
         var transport = new ActorTransport(
             system,
-            _ => (outgoing, sender) => mediator.Tell(new Send(GatewayProtocol.Path, outgoing.Message), sender),
+            _ => (outgoing, sender) => Send(outgoing.Message, sender),
             () => ValueTask.CompletedTask
         );
         var settings = ClientSettings.From(new Kernel.Settings(system.Settings.Config, "eos.client"));
         return new EosClient(new GatewayLink(transport, settings), Claim, timeout);
+
+        void Send(object message, IActorRef sender)
+        {
+            if (uplink is null)
+                DistributedPubSub.Get(system).Mediator.Tell(new Send(GatewayProtocol.Path, message), sender);
+            else if (uplink.Now.Best is { } gateway)
+                system.ActorSelection($"{gateway}{GatewayProtocol.Path}").Tell(message, sender);
+        }
     }
 }

@@ -7,6 +7,7 @@ using Eos.Journal;
 using Eos.Kernel;
 using Eos.Remoting;
 using Eos.Roster;
+using Eos.Uplinks;
 
 namespace Eos.Host;
 
@@ -21,6 +22,7 @@ internal static class NodeMembership
         HostSettings settings,
         DataFolder folder,
         HttpDoors doors,
+        Uplink? uplink,
         CancellationToken ended
     )
     {
@@ -32,6 +34,7 @@ internal static class NodeMembership
             ConsoleUrl = ConsoleUrlOf(settings.Host, doors),
             IsRedisOpen = cluster.SelfRoles.Contains(EosNode.Qdb) && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
             IsFolderOpen = !folder.IsPrivate,
+            HasUplink = uplink is not null,
         };
         var roster = new NodeRoster(
             KvGroup.Get(system).Client,
@@ -39,7 +42,10 @@ internal static class NodeMembership
             KeyRing.Find(system)!,
             new FormatFile(folder.Path),
             Logging.GetLogger(system, "roster")
-        );
+        )
+        {
+            Given = uplink is null ? null : () => uplink.Roster,
+        };
         await roster.JoinAsync(ended);
         KvGroup.Get(system).Format = () => roster.Format;
         _ = roster.KeepAsync(settings.KeysInterval, ended);

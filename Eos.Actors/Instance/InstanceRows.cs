@@ -74,6 +74,10 @@ public static class InstanceRows
             .Select(row => KeyValuePair.Create(row.Key[prefix.Length..], row.Value));
     }
 
+    /// <summary>Section and key of a row of the group; both empty if it holds no value of the configuration.</summary>
+    internal static (string Section, string Key) NameOf(string row) =>
+        row.StartsWith(Value, StringComparison.Ordinal) ? Split(row[Value.Length..]) : ("", "");
+
     /// <summary>Only what differs; null when nothing does.</summary>
     public static Revision? Effective(InstanceState state, Revision revision)
     {

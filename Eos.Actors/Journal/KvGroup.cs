@@ -60,6 +60,9 @@ public sealed class KvGroup : IExtension
     /// <summary>This node's session; begun with the first question for it.</summary>
     public NodeSession Session => _session.Value;
 
+    /// <summary>Whether anybody has asked for the <see cref="Session"/>.</summary>
+    internal bool HasSession => _session.IsValueCreated;
+
     /// <summary>The format in which this node stores; 0 on a node without a roster.</summary>
     internal Func<int> Format { get; set; } = () => 0;
 

@@ -27,7 +27,7 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     public const int OfPacks = 4;
 
     /// <summary>A release that adds a level keeps the highest one of the release before it as its lowest.</summary>
-    public static Levels OfThisBuild { get; } = Parse("messages 1..2, formats 3..4")!;
+    public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..4")!;
 
     /// <summary>The format from which on rows of indexes are short, and pages and snapshots are compressed.</summary>
     public const int CompactMetadata = 4;

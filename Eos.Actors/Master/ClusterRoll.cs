@@ -38,7 +38,7 @@ public sealed record Enrolment(Incarnation Node, ulong Cluster, string Roles, st
 public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDictionary<string, Enrolment> Members)
 {
     public const string Prefix = "cluster.";
-    private const string FoundedKey = Prefix + "founded";
+    internal const string FoundedKey = Prefix + "founded";
     private const string ShardsKey = Prefix + "shards";
     private const string MemberKey = Prefix + "member.";
     private const string CutKey = Prefix + "cut.";

@@ -56,6 +56,13 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
 
     private void Look()
     {
+        // a node with an uplink never joins, and must not begin a session
+        if (_cluster.State.Members.IsEmpty && !_group.HasSession)
+        {
+            LookAfter(_settings.LongestWatch);
+            return;
+        }
+
         var now = BootClock.Instance.Now - Instant.Epoch;
         if (_group.Session.Holds)
             _lastHeld = now;

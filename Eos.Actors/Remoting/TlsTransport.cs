@@ -301,8 +301,8 @@ public sealed class TlsTransport : Transport
         List<TlsLink> retired = [];
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
-            foreach (var link in retired)
-                link.Disassociate("its key is retired", _log);
+            // the engine must hear of the end, or it answers a client that returns with the new key on this connection
+            retired.ForEach(link => link.Break());
             retired = [.. _links.Keys.Where(link => !link.IsBetweenNodes && _credentials.IsRetired(link.Shown))];
         }
     }

@@ -36,6 +36,9 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
     /// <summary>Other users of its machine may enter its data folder.</summary>
     public bool IsFolderOpen { get; init; }
 
+    /// <summary>It is no member of the cluster, and holds no session: the gateways know whether it runs.</summary>
+    public bool HasUplink { get; init; }
+
     public string Place => Node.Place;
 
     /// <summary>Whether a word is the node's name, one of its addresses, or its host.</summary>
@@ -61,6 +64,7 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
             ("redis", IsRedisOpen ? "open" : ""),
             ("folder", IsFolderOpen ? "open" : ""),
             ("console", ConsoleUrl),
+            ("uplink", HasUplink ? "yes" : ""),
         ];
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
@@ -82,6 +86,7 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
             Problem = Text("problem"),
             IsRedisOpen = Text("redis") == "open",
             IsFolderOpen = Text("folder") == "open",
+            HasUplink = Text("uplink") == "yes",
         };
 
         string Text(string key) => Uri.UnescapeDataString(fields[key].FirstOrDefault(""));

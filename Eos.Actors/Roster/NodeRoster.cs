@@ -26,6 +26,12 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
 
     public NodeCard Self => self;
 
+    /// <summary>This node's part of the roster, as its uplink has it. Null: it asks the group.</summary>
+    public Func<RosterState>? Given { get; init; }
+
+    /// <summary>Kept by this node's gateway, if it has one.</summary>
+    public LinkedNodes Linked { get; } = new();
+
     /// <summary>The roster at the last look.</summary>
     public RosterState Last => _last ?? throw NotJoined();
 
@@ -64,17 +70,19 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
 
     /// <summary>The roster of now. Null: the group does not answer.</summary>
     public async Task<RosterState?> ReadAsync() =>
-        await _look.TakeAsync(Patience).ConfigureAwait(false) is { } picture ? RosterState.From(picture) : null;
+        await _look.TakeAsync(Patience).ConfigureAwait(false) is { } picture
+            ? Linked.AddTo(RosterState.From(picture))
+            : null;
 
     /// <summary>False: the group has another version by now, or does not answer.</summary>
-    private async Task<bool> WriteAsync(ulong version, Rows rows) =>
+    private async Task<bool> WriteAsync(ulong? version, Rows rows) =>
         await client.DoAsync(new SetConfiguration(version, rows, null), Patience).ConfigureAwait(false)
         is ConfigurationSet;
 
     /// <summary>True: the card in the group says how this node is.</summary>
     private async Task<bool> FollowAsync()
     {
-        if (await ReadAsync().ConfigureAwait(false) is not { } roster)
+        if ((Given?.Invoke() ?? await ReadAsync().ConfigureAwait(false)) is not { } roster)
             return false;
         if (roster.Format == 0)
         {
@@ -102,8 +110,10 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
             AlsoAccepts = signing.Previous?.Id ?? 0,
             Problem = _problem,
         };
-        return roster.Cards.Contains(card)
-            || await WriteAsync(roster.Version, RosterState.Write(card)).ConfigureAwait(false);
+
+        // Given rows are as old as their last change. Commands wait for a linked node until its card is as they want.
+        var version = Given is null ? roster.Version : default(ulong?);
+        return roster.Cards.Contains(card) || await WriteAsync(version, RosterState.Write(card)).ConfigureAwait(false);
     }
 
     /// <summary>What the disk refuses is said on the card, and tried again at the next look.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Master;
@@ -11,14 +12,24 @@ namespace Eos.Roster;
 /// <summary>The nodes of the instance, running or away, with its format and its keys, as the group has them.</summary>
 /// <param name="Version">Of the group's configuration. A change counts only on the version that it has seen.</param>
 /// <param name="Cards">Sorted by name.</param>
-/// <param name="Living">The runs of nodes whose sessions hold.</param>
+/// <param name="Living">The runs of nodes whose sessions hold, and on a gateway those whose uplinks do.</param>
 internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards, ImmutableHashSet<Incarnation> Living)
 {
+    /// <summary>The places of the group's members, with blanks between, as its leader has written them down.</summary>
+    public const string MembersRow = "qdb/members";
+
     private const string CardPrefix = "roster.node.";
     private const string FormatRow = Kv.SystemConfiguration.FormatKey;
     private const string RotationRow = "roster.rotation";
 
     private static readonly Rows NoRows = ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal);
+
+    /// <summary>Nodes look each second, and the rows stay the same object until they change.</summary>
+    private static readonly ConditionalWeakTable<object, NodeCard[]> Parsed = [];
+
+    /// <summary>The rows that every node follows.</summary>
+    public static ImmutableArray<string> CommonRows { get; } =
+    [FormatRow, RotationRow, CapabilityKeyBook.Key, MembersRow];
 
     /// <summary>The format that all nodes store in; 0 until the first node has said it.</summary>
     public int Format { get; init; }
@@ -38,6 +49,9 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
     /// <summary>The places of the running nodes that can be master.</summary>
     public ImmutableArray<string> Gateways { get; init; } = [];
 
+    /// <inheritdoc cref="MembersRow"/>
+    public ImmutableArray<string> Members { get; init; } = [];
+
     public IEnumerable<NodeCard> Running => Cards.Where(IsRunning);
 
     public IEnumerable<NodeCard> Away => Cards.Except(Running);
@@ -54,10 +68,7 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
     public static RosterState From(ClusterPicture picture)
     {
         var rows = picture.Values;
-        var cards = rows.Where(row => row.Key.StartsWith(CardPrefix, StringComparison.Ordinal))
-            .Select(row => NodeCard.Parse(row.Value))
-            .OfType<NodeCard>()
-            .OrderBy(card => card.Name, StringComparer.Ordinal);
+        var cards = Parsed.GetValue(rows, _ => CardsOf(rows));
         var living = picture.Living;
         return new RosterState(picture.Version, [.. cards], living)
         {
@@ -65,17 +76,28 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
             Rotation = KeyRotation.Parse(rows.GetValueOrDefault(RotationRow, "")),
             SigningKeys = CapabilityKeyText.Read(rows.GetValueOrDefault(CapabilityKeyBook.Key, "")),
             Drains = NodeDrain.ParseAll(InstanceRows.ReadSection(rows, NodeDrain.Section)),
+            Members = [.. rows.GetValueOrDefault(MembersRow, "").Split(' ', StringSplitOptions.RemoveEmptyEntries)],
             Master = Incarnation.Parse(picture.Role?.Holder ?? "")?.Place ?? "",
             Gateways = [.. picture.Roll.Living(living).Where(node => node.Has("mgm")).Select(node => node.Node.Place)],
         };
     }
 
-    public static Rows Write(NodeCard card) => NoRows.Add(CardPrefix + card.Place, card.ToString());
+    public static string CardRowOf(string place) => CardPrefix + place;
 
-    public static Rows Forget(NodeCard card) => NoRows.Add(CardPrefix + card.Place, null);
+    public static Rows Write(NodeCard card) => NoRows.Add(CardRowOf(card.Place), card.ToString());
+
+    public static Rows Forget(NodeCard card) => NoRows.Add(CardRowOf(card.Place), null);
 
     public static Rows WriteFormat(int format) => NoRows.Add(FormatRow, format.ToString(CultureInfo.InvariantCulture));
 
     public static Rows Write(KeyRotation rotation, CapabilityKeys signing) =>
         NoRows.Add(RotationRow, rotation.ToString()).Add(CapabilityKeyBook.Key, CapabilityKeyText.Write(signing));
+
+    private static NodeCard[] CardsOf(ImmutableSortedDictionary<string, string> rows) =>
+        [
+            .. rows.Where(row => row.Key.StartsWith(CardPrefix, StringComparison.Ordinal))
+                .Select(row => NodeCard.Parse(row.Value))
+                .OfType<NodeCard>()
+                .OrderBy(card => card.Name, StringComparer.Ordinal),
+        ];
 }

@@ -18,7 +18,6 @@ namespace Eos.Traffic;
 internal sealed class TrafficActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan DemandLife = 3 * Step;
     private static readonly TimeSpan SaveInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(6);
 

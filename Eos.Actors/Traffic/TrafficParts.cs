@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster.Tools.PublishSubscribe;
 using Eos.Kernel;
 
 namespace Eos.Traffic;
@@ -19,10 +18,15 @@ internal sealed record TrafficParts(
     private const string OwnThread = "akka.io.pinned-dispatcher";
 
     /// <summary>Starts the node's <see cref="TrafficActor"/>.</summary>
-    public static TrafficMeter Start(ActorSystem system, string node, IActorRef instance, IClock clock)
+    public static TrafficMeter Start(
+        ActorSystem system,
+        string node,
+        IActorRef instance,
+        IActorRef mediator,
+        IClock clock
+    )
     {
         var settings = TrafficSettings.From(new Kernel.Settings(system.Settings.Config, "eos.io"));
-        var mediator = DistributedPubSub.Get(system).Mediator;
         var parts = new TrafficParts(node, new TrafficMeter(clock), settings, instance, mediator, clock);
         system.ActorOf(Props.Create(() => new TrafficActor(parts)).WithDispatcher(OwnThread), TrafficProtocol.Name);
         return parts.Meter;

@@ -13,6 +13,9 @@ internal static class TrafficProtocol
     /// <summary>The actor's name below `/user` on every node, and the topic of <see cref="Demand"/>.</summary>
     public const string Name = "traffic";
 
+    /// <summary>A <see cref="Demand"/> comes each second, and counts for this time.</summary>
+    public static readonly TimeSpan DemandLife = TimeSpan.FromSeconds(3);
+
     /// <summary>The seconds that `io stat` looks back, before the total.</summary>
     public static readonly ImmutableArray<int> Windows = [60, 300, 3600, 86_400];
 
@@ -57,7 +60,7 @@ internal static class TrafficProtocol
 
     private static readonly Shape<string> Key = new("traffic-key", (text, w) => w.Text(1, text), r => r.Text(1));
 
-    private static readonly Shape<Row> RowShape = new(
+    public static readonly Shape<Row> RowShape = new(
         "traffic-row",
         (row, w) =>
         {

@@ -13,6 +13,10 @@ namespace Eos.Views;
 public sealed class ViewActor : ReceiveActor, IWithTimers
 {
     private readonly Dictionary<FsId, IActorRef> _servers = [];
+    private readonly Dictionary<string, (NodePulse Pulse, HashSet<FsId> Filesystems)> _linked = [];
+
+    /// <summary>Were marked as lost. Those of a linked node return with its next report, changed or not.</summary>
+    private readonly HashSet<FsId> _marked = [];
     private readonly HashSet<IActorRef> _readers = [];
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly TimeSpan _publishInterval;
@@ -41,6 +45,16 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
                 Context.GetLogger().Info("filesystem {0} is known from now on", report.Identity);
             if (known is null || known.IsLost != next.Reported[report.Identity.Id].IsLost)
                 PublishNow();
+        });
+        Receive<ViewProtocol.LinkReported>(reported => HandleLink(reported, clock.Now));
+        Receive<ViewProtocol.LinkLost>(lost =>
+        {
+            if (_linked.Remove(lost.Node, out var node))
+                Mark(
+                    node.Filesystems.Where(fs => _state.Reported[fs].Pulse?.Node == lost.Node),
+                    clock.Now,
+                    "its node is lost"
+                );
         });
         Receive<ViewProtocol.NodeLost>(lost => Mark(FilesystemsOf(lost.Node), clock.Now, "its node is lost"));
         Receive<ViewProtocol.NodeReached>(back => Mark(FilesystemsOf(back.Node), null, "its node is reached again"));
@@ -91,6 +105,42 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     /// </summary>
     private static bool IsOfCluster(IActorRef sender) => sender.Path.Elements is ["user", ..];
 
+    private void HandleLink(ViewProtocol.LinkReported reported, Instant now)
+    {
+        if (!_linked.TryGetValue(reported.Node, out var node))
+        {
+            var first = new NodePulse.Reading(now, reported.Ahead, reported.Ahead, reported.System);
+            node = _linked[reported.Node] = (new NodePulse(reported.Node, first), []);
+        }
+        node.Pulse.Renew(now, reported.Ahead, reported.System);
+
+        var isUrgent = false;
+        foreach (var report in reported.Changed)
+        {
+            var id = report.Identity.Id;
+            var known = _state.Reported.GetValueOrDefault(id);
+            _state = _state.Apply(report, node.Pulse);
+            var heard = _state.Reported[id];
+            if (heard.Pulse != node.Pulse)
+                continue;
+            _servers[id] = reported.Uplink;
+            node.Filesystems.Add(id);
+            isUrgent |= known?.IsLost != heard.IsLost;
+        }
+        foreach (var id in reported.Silent)
+            _state = _state.WithSilent(id, node.Pulse);
+        if (isUrgent)
+            Self.Tell(new ViewProtocol.Publish()); // behind the reports of other nodes that wait
+        if (_marked.Count > 0)
+            Mark(
+                node.Filesystems.Where(fs => _marked.Remove(fs) && Runs(_state.Reported[fs])),
+                null,
+                "its node has reported"
+            );
+
+        bool Runs(ViewState.Heard fs) => fs.Pulse == node.Pulse && fs.Report.Health.Boot != FstProtocol.BootStatus.Down;
+    }
+
     /// <summary>`fs rm` has taken it out.</summary>
     private bool IsOut(FsId fs) =>
         _state.Configuration.Filesystems.TryGetValue(fs, out var configured) && configured.IsUnregistered;
@@ -102,6 +152,8 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     private void Mark(IEnumerable<FsId> filesystems, Instant? lostAt, string why)
     {
         FsId[] marked = [.. filesystems];
+        if (lostAt is not null)
+            _marked.UnionWith(marked);
         var next = _state.WithLost(marked, lostAt);
         if (ReferenceEquals(next, _state))
             return;

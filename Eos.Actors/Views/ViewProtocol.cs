@@ -35,6 +35,26 @@ public static class ViewProtocol
     /// <summary>The data ports of these filesystems refuse connections: offline until they report again.</summary>
     public sealed record PortsRefuse(ImmutableArray<FsId> Filesystems);
 
+    /// <summary>A node with an uplink has reported. Its filesystems that are not named are as they were.</summary>
+    /// <param name="Node">Its run.</param>
+    /// <param name="Uplink">Takes the orders for its filesystems.</param>
+    /// <param name="Silent">It no longer speaks for these.</param>
+    internal sealed record LinkReported(
+        string Node,
+        IActorRef Uplink,
+        ImmutableArray<FstProtocol.FsReport> Changed,
+        ImmutableArray<FsId> Silent
+    )
+    {
+        public FstProtocol.FsSystem System { get; init; } = FstProtocol.FsSystem.None;
+
+        /// <summary>How far its clock is ahead of this node's.</summary>
+        public TimeSpan Ahead { get; init; }
+    }
+
+    /// <summary>No gateway hears that run of a node any more.</summary>
+    internal sealed record LinkLost(string Node);
+
     /// <summary>Time to publish.</summary>
     public sealed record Publish;
 }

@@ -230,7 +230,7 @@ public static class ViewRules
             s.Configuration.NodeKeys(name)
         )
         {
-            System = last?.Report.System ?? FstProtocol.FsSystem.None,
+            System = last?.System ?? FstProtocol.FsSystem.None,
             ClockOffset = last?.ClockOffset ?? TimeSpan.Zero,
         };
     }

@@ -42,6 +42,12 @@ public sealed record ViewState(
     /// <param name="At">Null: it has not reported.</param>
     public sealed record Heard(FstProtocol.FsReport Report, Instant? At)
     {
+        public Instant? At
+        {
+            get => Pulse?.Last.At ?? field;
+            init;
+        } = At;
+
         /// <summary>Its node is on, and its group not off.</summary>
         public bool IsOn { get; init; } = true;
 
@@ -56,7 +62,11 @@ public sealed record ViewState(
         public TimeSpan Ahead { get; init; }
 
         /// <summary>The better of the last two: one report may have waited somewhere.</summary>
-        public TimeSpan ClockOffset { get; init; }
+        public TimeSpan ClockOffset
+        {
+            get => Pulse?.Last.ClockOffset ?? field;
+            init;
+        }
 
         /// <summary>Since when it is known not to serve, whatever it said last. The next report ends that.</summary>
         public Instant? LostAt { get; init; }
@@ -65,6 +75,11 @@ public sealed record ViewState(
 
         /// <summary>It runs in this process.</summary>
         public bool IsHere { get; init; }
+
+        /// <summary>Null: its node has no uplink, and sends every report.</summary>
+        internal NodePulse? Pulse { get; init; }
+
+        internal FstProtocol.FsSystem System => Pulse?.Last.System ?? Report.System;
     }
 
     /// <summary>Takes a report unless a newer one of that filesystem is known.</summary>
@@ -73,10 +88,7 @@ public sealed record ViewState(
     {
         var id = report.Identity.Id;
         var last = Reported.GetValueOrDefault(id);
-        if (
-            last?.Report is { } known
-            && (known.Incarnation, known.Sequence).CompareTo((report.Incarnation, report.Sequence)) >= 0
-        )
+        if (Compare(last, report) >= 0)
             return this;
         var ahead = report.At - now;
         var heard = new Heard(report, now)
@@ -88,6 +100,23 @@ public sealed record ViewState(
         };
         return With(id, heard);
     }
+
+    /// <summary>The same for a node with an uplink. After a silence it sends its last reports again.</summary>
+    internal ViewState Apply(FstProtocol.FsReport report, NodePulse pulse)
+    {
+        var id = report.Identity.Id;
+        if (Compare(Reported.GetValueOrDefault(id), report) > 0)
+            return this;
+        var now = pulse.Last.At;
+        var lostAt = report.Health.Boot == FstProtocol.BootStatus.Down ? now : default(Instant?);
+        return With(id, new Heard(report, now) { Pulse = pulse, LostAt = lostAt });
+    }
+
+    /// <summary>The filesystem ages from now on, although its node is heard.</summary>
+    internal ViewState WithSilent(FsId id, NodePulse pulse) =>
+        Reported.TryGetValue(id, out var heard) && heard.Pulse == pulse
+            ? With(id, heard with { Pulse = pulse.Stopped() })
+            : this;
 
     /// <summary>These filesystems serve nobody since that moment; null: they may serve again.</summary>
     public ViewState WithLost(IEnumerable<FsId> filesystems, Instant? since)
@@ -117,6 +146,12 @@ public sealed record ViewState(
     /// <summary>With this configuration, unless it has a newer one.</summary>
     public ViewState AtLeast(ViewConfiguration configuration) =>
         Configuration.Version >= configuration.Version ? this : Apply(configuration);
+
+    /// <summary>Above 0: the known report is the newer one.</summary>
+    private static int Compare(Heard? known, FstProtocol.FsReport report) =>
+        known?.Report is { } last
+            ? (last.Incarnation, last.Sequence).CompareTo((report.Incarnation, report.Sequence))
+            : -1;
 
     private ViewState With(FsId id, Heard heard)
     {

@@ -10,7 +10,7 @@ namespace Eos.Host;
 /// <param name="member">This node's member; nobody where it has none.</param>
 internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVoters)
 {
-    private const string Members = "qdb/members",
+    private const string Members = Roster.RosterState.MembersRow,
         Candidates = "qdb/candidates/";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);

@@ -6,8 +6,8 @@ namespace Eos.Host;
 /// <summary>Which node an administrator means: by its name, one of its addresses, or its host.</summary>
 internal sealed class NodeNames(NodeRoster roster)
 {
-    /// <summary>Longer than a session outlives its node, by default.</summary>
-    private const int LooksForEnd = 20;
+    /// <summary>Longer than a session or an uplink outlives its node, by default.</summary>
+    private const int LooksForEnd = 28;
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
 
@@ -24,7 +24,7 @@ internal sealed class NodeNames(NodeRoster roster)
     public async Task<bool> IsSelfAsync(string word) =>
         Self.IsMeantBy(word) && Find(await ReadAsync(), word) is not null;
 
-    /// <summary>Waits for the session of a node that has just died to end.</summary>
+    /// <summary>Waits until a node that has just died is known to be away.</summary>
     public async Task<bool> KeepsRunningAsync(NodeCard node)
     {
         using var timer = new PeriodicTimer(Look);

@@ -33,6 +33,7 @@ public class FloorPlanTests
         "Eos.Actors/Namespace",
         "Eos.Actors/Master",
         "Eos.Actors/Roster",
+        "Eos.Actors/Uplinks",
         "Eos.Actors/Transfers",
         "Eos.Actors/Client",
         "Eos.Actors/Operations",

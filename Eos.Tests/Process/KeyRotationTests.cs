@@ -17,6 +17,8 @@ public sealed class KeyRotationTests
         var oldCopy = nodes[0].Scratch("old.keytab");
         File.Copy(nodes[0].Keytab, oldCopy);
         await using var stays = new CommandLineInProcess([nodes.Place(0)], oldCopy);
+        await using var follows = new CommandLineInProcess([nodes.Place(0)], nodes[0].Keytab);
+        (await follows.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
         await using var users = await SteadyUsers.StartAsync(nodes, alsoByHttp: false);
         var oldToken = await IssueTokenAsync(bySocket);
 
@@ -61,6 +63,7 @@ public sealed class KeyRotationTests
             outcome => outcome.Error.Contains("has another key", StringComparison.Ordinal),
             "a connection of the old key is closed"
         );
+        (await follows.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
     }
 
     private static async Task<string> IssueTokenAsync(CommandLineInProcess line) =>

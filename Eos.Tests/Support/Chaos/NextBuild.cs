@@ -12,8 +12,9 @@ internal static class NextBuild
     public static Levels Levels { get; } =
         new(Above(Levels.OfThisBuild.Messages.Highest), Above(Levels.OfThisBuild.Formats.Highest));
 
+    /// <param name="levels">Null: those of the next release.</param>
     /// <returns>The path of the program.</returns>
-    public static string Create(TemporaryFolder folder)
+    public static string Create(TemporaryFolder folder, Levels? levels = null)
     {
         foreach (var entry in new DirectoryInfo(AppContext.BaseDirectory).EnumerateFileSystemInfos())
         {
@@ -27,7 +28,7 @@ internal static class NextBuild
         var library = folder.Of(Path.GetFileName(typeof(Levels).Assembly.Location));
         var bytes = File.ReadAllBytes(library);
         var now = Encoding.Unicode.GetBytes($"{Levels.OfThisBuild}");
-        var next = Encoding.Unicode.GetBytes($"{Levels}");
+        var next = Encoding.Unicode.GetBytes($"{levels ?? Levels}");
         Assert.Equal(now.Length, next.Length);
         next.CopyTo(bytes, bytes.AsSpan().IndexOf(now));
         File.WriteAllBytes(library, bytes);

@@ -1,0 +1,77 @@
+using Eos.Kernel;
+using Eos.Master;
+using static Eos.Fst.FstProtocol;
+using static Eos.Uplinks.UplinkProtocol;
+
+namespace Eos.Uplinks;
+
+/// <summary>
+/// The last reports of one run of a node, each with the number of the change that has brought it. The node keeps one,
+/// and every gateway a copy.
+/// </summary>
+internal sealed class DiskLedger(Incarnation node)
+{
+    /// <summary>Without a report: the filesystem is silent.</summary>
+    private readonly Dictionary<FsId, (ulong Number, FsReport? Report)> _disks = [];
+    private ulong _lastOfDisks;
+    private ulong _lastOfSystem;
+
+    public Incarnation Node => node;
+
+    /// <summary>The number of the last change.</summary>
+    public ulong Last { get; private set; }
+
+    public FsSystem System { get; private set; } = FsSystem.None;
+
+    /// <summary>All that have ever reported.</summary>
+    public IReadOnlyCollection<FsId> Filesystems => _disks.Keys;
+
+    /// <summary>Null: it is silent, or not known.</summary>
+    public FsReport? Find(FsId fs) => _disks.GetValueOrDefault(fs).Report;
+
+    /// <param name="report">Null: it is silent.</param>
+    public void Set(FsId fs, FsReport? report) => Put(fs, report, ++Last);
+
+    public void Set(FsSystem system) => Put(system, ++Last);
+
+    /// <summary>What somebody lacks who knows the changes up to that number.</summary>
+    public NodeReport Since(ulong number, Instant clock)
+    {
+        var report = new NodeReport(node, number, Last, clock) { System = _lastOfSystem > number ? System : null };
+        if (_lastOfDisks <= number)
+            return report;
+        var newer = _disks.Where(disk => disk.Value.Number > number).ToList();
+        return report with
+        {
+            Changed = [.. newer.Select(disk => disk.Value.Report).OfType<FsReport>()],
+            Silent = [.. newer.Where(disk => disk.Value.Report is null).Select(disk => disk.Key)],
+        };
+    }
+
+    /// <summary>False: it has nothing new, or builds on changes that are not known here.</summary>
+    public bool Apply(NodeReport report)
+    {
+        if (report.From > Last || report.To <= Last)
+            return false;
+        Last = report.To;
+        foreach (var changed in report.Changed)
+            Put(changed.Identity.Id, changed, Last);
+        foreach (var fs in report.Silent)
+            Put(fs, null, Last);
+        if (report.System is { } system)
+            Put(system, Last);
+        return true;
+    }
+
+    private void Put(FsId fs, FsReport? report, ulong number)
+    {
+        _disks[fs] = (number, report);
+        _lastOfDisks = number;
+    }
+
+    private void Put(FsSystem system, ulong number)
+    {
+        System = system;
+        _lastOfSystem = number;
+    }
+}

@@ -1,0 +1,209 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Event;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Master;
+using Eos.Remoting;
+using Eos.Roster;
+using Eos.Traffic;
+using static Eos.Fst.FstProtocol;
+using static Eos.Uplinks.UplinkProtocol;
+using PubSub = Akka.Cluster.Tools.PublishSubscribe;
+
+namespace Eos.Uplinks;
+
+/// <summary>
+/// On a node with disks only: stands for the views, the directories, the configuration and publish/subscribe, which
+/// members have from the cluster. Path: `/user/uplink`.
+/// </summary>
+internal sealed class UplinkActor : ReceiveActor, IWithTimers
+{
+    /// <summary>Filesystems start and stop together; their reports share a heartbeat.</summary>
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(10);
+
+    private readonly UplinkParts _parts;
+    private readonly Uplink _uplink;
+    private readonly GatewayChoice _gateways;
+    private readonly OwnDisks _disks;
+    private readonly HashSet<IActorRef> _readers = [];
+    private readonly Dictionary<string, IActorRef> _hubs = [];
+    private IActorRef _traffic = ActorRefs.Nobody;
+    private ImmutableArray<TrafficProtocol.Row> _demand = [];
+    private NodeRows? _rows;
+    private InstanceState? _instance;
+    private ulong _heartbeats;
+    private bool _isDrained;
+    private bool _isSearching;
+    private bool _isEnding;
+
+    /// <summary>Heartbeats since any gateway has answered.</summary>
+    private int _unanswered;
+
+    public UplinkActor(UplinkParts parts, GatewayList first, Uplink uplink)
+    {
+        _parts = parts;
+        _uplink = uplink;
+        _disks = new OwnDisks(parts.Self, parts.ReportInterval);
+        _gateways = new GatewayChoice(parts.Self.Place);
+        _gateways.Know(first.Places);
+
+        Receive<Tick>(_ => Turn());
+        Receive<Urgent>(_ => SendAll(report => report with { IsUrgent = true }));
+        Receive<Receipt>(HandleReceipt);
+        Receive<GatewayList>(found =>
+        {
+            _isSearching = false;
+            Follow(found);
+        });
+        Receive<FsReport>(HandleReport);
+        Receive<IOrder>(order => _disks.ActorOf(order.Fs)?.Forward(order));
+        Receive<IForDirectory>(message => BestHub?.Forward(message));
+        Receive<InstanceProtocol.Subscribe>(_ => AddReader());
+        Receive<Terminated>(gone => _readers.Remove(gone.ActorRef));
+        Receive<PubSub.Subscribe>(subscription => _traffic = subscription.Ref);
+        Receive<PubSub.Publish>(published => _demand = ((TrafficProtocol.Demand)published.Message).Rows);
+        Receive<Leave>(_ =>
+        {
+            Timers.CancelAll();
+            SendAll(report => report with { IsUrgent = true, IsLast = true });
+            Become(() => ReceiveAny(_ => { }));
+            Sender.Tell(Akka.Done.Instance);
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private static Instant SteadyNow => BootClock.Instance.Now;
+
+    private IActorRef? BestHub => _gateways.Best is { } best ? HubAt(best.Place) : null;
+
+    protected override void PreStart() => Self.Tell(new Tick());
+
+    /// <summary>Gateways know the numbers of this run's changes, so another actor can't take its place.</summary>
+    protected override void PostRestart(Exception reason) => Restart($"its uplink has failed: {reason.Message}");
+
+    private void Turn()
+    {
+        Timers.StartSingleTimer(nameof(Tick), new Tick(), _parts.Settings.Interval);
+        _gateways.Tick();
+        _disks.NoteSilent(SteadyNow);
+        if (_unanswered > 1 && !_isSearching)
+        {
+            _isSearching = true;
+            _parts.FindGateways().PipeTo(Self);
+        }
+        if (_unanswered++ >= _parts.Settings.Isolation)
+            Restart("no gateway has answered for eos.formation.isolation");
+
+        SendAll(report => report);
+        _demand = [];
+        Show();
+    }
+
+    /// <summary>`node drain` waits for a report that was made after it, so a drained node sends them all.</summary>
+    private void HandleReport(FsReport report)
+    {
+        if (_disks.Hear(report, Sender, SteadyNow, isWanted: _isDrained) && !Timers.IsTimerActive(nameof(Urgent)))
+            Timers.StartSingleTimer(nameof(Urgent), new Urgent(), Gathering);
+    }
+
+    private void SendAll(Func<NodeReport, NodeReport> mark)
+    {
+        foreach (var gateway in _gateways.Chosen)
+            Send(gateway, mark);
+    }
+
+    /// <summary>A new gateway usually knows all from the others; if not, it says so.</summary>
+    private void Send(GatewayChoice.Gateway gateway, Func<NodeReport, NodeReport> mark)
+    {
+        var report = mark(_disks.Ledger.Since(gateway.Sent ?? _disks.Ledger.Last, _parts.Clock.Now));
+        gateway.Sent = report.To;
+        HubAt(gateway.Place).Tell(new Heartbeat(++_heartbeats, report, _rows?.Digest ?? 0, _demand));
+    }
+
+    private void HandleReceipt(Receipt receipt)
+    {
+        if (_gateways.Answered(DirectLanes.PlaceOf(Sender.Path.Address)) is not { } gateway)
+            return;
+        _unanswered = 0;
+        if (receipt.GapAt > gateway.FilledAt)
+        {
+            gateway.Sent = receipt.Has;
+            Send(gateway, report => report with { IsUrgent = true });
+            gateway.FilledAt = _heartbeats;
+        }
+        if (!receipt.Demand.IsEmpty)
+            _traffic.Tell(new TrafficProtocol.Demand("others", receipt.Demand));
+
+        // a gateway leaves out the rows of filesystems that it has not heard of yet
+        if (receipt.Rows is { } rows && receipt.Has >= _disks.CompleteSince)
+            Learn(rows);
+        Show();
+    }
+
+    /// <summary>A new cluster may stand on a restored group, whose past is not the one that the disks know.</summary>
+    private void Learn(NodeRows rows)
+    {
+        if (_rows is not null && ClusterOf(rows) != ClusterOf(_rows))
+        {
+            Restart("all gateways have stopped, and have formed a new cluster");
+            return;
+        }
+        if (rows.Version < _rows?.Version)
+            return;
+
+        _rows = rows;
+        var roster = RosterState.From(new ClusterPicture(rows.Version, rows.Values, [], null));
+        _isDrained = roster.Drains.ContainsKey(_parts.Self.Place);
+        _instance = InstanceRows.Read(rows.Version, rows.Values);
+        foreach (var reader in _readers)
+            reader.Tell(new InstanceProtocol.Published(_instance));
+        Follow(rows.Gateways);
+        Show();
+        _uplink.Roster = roster;
+
+        static string? ClusterOf(NodeRows rows) => rows.Values.GetValueOrDefault(ClusterRoll.FoundedKey);
+    }
+
+    private void Follow(GatewayList gateways)
+    {
+        if (gateways.HasOld)
+            Restart("a gateway of an earlier version has started, which sees only members of the cluster");
+        else if (!gateways.Places.IsEmpty)
+            _gateways.Know(gateways.Places);
+    }
+
+    private void AddReader()
+    {
+        if (_readers.Add(Sender))
+            Context.Watch(Sender);
+        if (_instance is not null)
+            Sender.Tell(new InstanceProtocol.Published(_instance));
+    }
+
+    private void Show()
+    {
+        var answering = _gateways.Chosen.Where(gateway => gateway.Answers).Select(gateway => gateway.Place);
+        _uplink.Now = new Uplink.Links(BestHub?.Path.Address, [.. answering], _unanswered <= _parts.Settings.Silence);
+    }
+
+    private IActorRef HubAt(string place) =>
+        _hubs.TryGetValue(place, out var hub) ? hub : _hubs[place] = ActorAt(Context.System, place, HubName);
+
+    private void Restart(string why)
+    {
+        if (_isEnding)
+            return;
+        _isEnding = true;
+        Context.GetLogger().Warning("this node begins anew: {0}", why);
+        _parts.Restart();
+    }
+
+    /// <summary>The node stops. Answered <see cref="Akka.Done"/>.</summary>
+    internal sealed record Leave;
+
+    private sealed record Tick;
+
+    private sealed record Urgent;
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Roster;
+using Eos.Uplinks;
+using static Eos.Kv.SystemProtocol;
+
+namespace Eos.Benchmarks;
+
+/// <summary>
+/// Two real gateways, and nodes with disks only that are made up in this process. Each of those is linked to both
+/// gateways, so each gateway has all heartbeats. Counted is the processor time of the gateway that spends more.
+/// </summary>
+public sealed class NodesBench : IBenchmark
+{
+    /// <summary>One report of each filesystem.</summary>
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(5);
+
+    /// <summary>The made-up nodes take the gateways' cores, so timeouts are long. All intervals are as usual.</summary>
+    private static readonly string[] Settings =
+    [
+        "eos.resp.port=0",
+        "eos.http.mgm-port=0",
+        "eos.root.port=0",
+        "eos.dav.port=0",
+        "eos.s3.port=0",
+        "eos.raft.timeouts=relaxed",
+        "eos.journal.session.duration=30s",
+        "eos.formation.isolation=60s",
+        "eos.formation.cut-looks=30",
+        "eos.uplink.silence=30s",
+    ];
+
+    public string Name => "nodes";
+
+    public string Purpose =>
+        "what nodes with disks only cost a gateway: [nodes, default 1000] [disks each, default 50]";
+
+    public async Task Run(string[] args)
+    {
+        var count = Number(args, 0, usual: 1000, most: 5000);
+        var disks = Number(args, 1, usual: 50, most: 1000);
+        var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
+        List<MadeUpNode> nodes = [];
+        try
+        {
+            await using var gateways = await HostNodes.StartAsync(folder, 2, "qdb,mgm", _ => Settings);
+            await using var client = gateways.Connect();
+            await client.StatAsync("/eos", CancellationToken.None);
+            await MeasureAsync("no such nodes", gateways);
+
+            var config = MadeUpNode.Configuration(gateways.Keytab);
+            var list = new GatewayList([.. gateways.Places], HasOld: false);
+            for (var number = 1; number <= count; number++)
+            {
+                nodes.Add(new MadeUpNode(config, number, disks, list));
+                if (number % 20 == 0)
+                    await Task.WhenAll(nodes.Select(node => node.Ready)).WaitAsync(TimeSpan.FromMinutes(1));
+            }
+            await WriteCardsAsync(gateways, nodes);
+
+            foreach (var busy in new[] { 0, disks / 10, disks }.Distinct())
+            {
+                nodes.ForEach(node => node.Busy = busy);
+                await MeasureAsync($"{count:N0} nodes with {disks} disks, {busy} of them written to", gateways);
+                var online = (await client.NodesAsync(CancellationToken.None)).Rows.Count(row =>
+                    row.Active == Api.Activity.Online
+                );
+                if (online != count)
+                    throw new InvalidOperationException($"only {online} of {count} nodes are online");
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static int Number(string[] args, int index, int usual, int most)
+    {
+        if (index >= args.Length)
+            return usual;
+        return int.TryParse(args[index], out var number) && number >= 1 && number <= most
+            ? number
+            : throw new EosException(Errno.Invalid, $"'{args[index]}': a number from 1 to {most} is wanted");
+    }
+
+    private static Task<double> MeasureAsync(string what, HostNodes gateways) =>
+        Report.Median(what, "ms a second", async () =>
+        {
+            var before = gateways.All.Select(gateway => gateway.Spent).ToList();
+            var clock = Stopwatch.StartNew();
+            await Task.Delay(Round);
+            return gateways.All.Select((gateway, i) => gateway.Spent - before[i]).Max() / clock.Elapsed * 1000;
+        });
+
+    /// <summary>Gateways read the roster each second, so the nodes are in it as real ones are.</summary>
+    private static async Task WriteCardsAsync(HostNodes gateways, List<MadeUpNode> nodes)
+    {
+        using var system = MadeUpNode.ToGroup(gateways.Keytab, gateways.Places);
+        var group = KvGroup.Get(system);
+        foreach (var some in nodes.Chunk(100))
+        {
+            var rows = some.SelectMany(node => RosterState.Write(node.Card))
+                .ToImmutableSortedDictionary(StringComparer.Ordinal);
+            var answer = await group.Client.DoAsync(new SetConfiguration(null, rows, null), TimeSpan.FromMinutes(1));
+            if (answer is not ConfigurationSet)
+                throw new InvalidOperationException($"the cards are not written: {answer}");
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Eos.Fst;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Master;
+using Eos.Roster;
+using Eos.Uplinks;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>Takes a node into its instance: by an uplink if it has disks only, else into the cluster.</summary>
+internal static class NodeEntry
+{
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>A node with disks only is a member too while a gateway runs that knows no uplinks.</summary>
+    public static async Task<EosGroup> EnterAsync(
+        ActorSystem system,
+        HostOptions options,
+        EosGroup group,
+        CancellationToken ended
+    )
+    {
+        if (options.Roles.All(role => role == EosNode.Fst) && await LinkAsync(system, ended) is { } uplink)
+            return group with { Uplink = uplink };
+
+        var formed = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var settings = FormationSettings.From(SectionOf(system, "eos.formation"), SectionOf(system, "eos.namespace"));
+        system.ActorOf(
+            ClusterFormation.Props(options.Name, settings, shards => formed.TrySetResult(shards)),
+            ClusterFormation.Name
+        );
+        return group with { Shards = await formed.Task.WaitAsync(ended) };
+    }
+
+    /// <summary>Returns when a gateway has heard of all nodes with uplinks, or has waited two heartbeats.</summary>
+    public static async Task HearUplinksAsync(ActorSystem system, NodeRoster roster, CancellationToken ended)
+    {
+        using var timer = new PeriodicTimer(Look);
+        var end = BootClock.Instance.Now + (2 * UplinkSettingsOf(system).Interval);
+        while (!roster.Linked.HasAllOf(roster.Last) && BootClock.Instance.Now < end)
+            await timer.WaitForNextTickAsync(ended);
+    }
+
+    /// <returns>Null: a gateway is too old.</returns>
+    private static async Task<Uplink?> LinkAsync(ActorSystem system, CancellationToken ended)
+    {
+        var settings = UplinkSettingsOf(system);
+        var look = new ClusterLook(KvGroup.Get(system).Client);
+        using var timer = new PeriodicTimer(settings.Interval / 2);
+        GatewayList gateways;
+        while ((gateways = await GatewayList.ReadAsync(look)).Places.IsEmpty)
+            await timer.WaitForNextTickAsync(ended);
+        if (gateways.HasOld)
+        {
+            system.Log.Info(
+                "a gateway runs an earlier version: this node is a member of the cluster until it restarts"
+            );
+            return null;
+        }
+
+        var parts = new UplinkParts(
+            Master.Incarnation.FromAddress(Cluster.Get(system).SelfUniqueAddress),
+            settings,
+            FilesystemSettings.From(SectionOf(system, "eos.fst")).ReportInterval,
+            () => GatewayList.ReadAsync(look),
+            () => CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance),
+            SystemClock.Instance
+        );
+        var uplink = new Uplink(system, parts, gateways);
+        await uplink.Ready.WaitAsync(ended);
+        return uplink;
+    }
+
+    private static UplinkSettings UplinkSettingsOf(ActorSystem system) =>
+        UplinkSettings.From(SectionOf(system, "eos.uplink"), SectionOf(system, "eos.formation"));
+
+    private static Settings SectionOf(ActorSystem system, string path) => new(system.Settings.Config, path);
+}

@@ -1,0 +1,250 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Eos.Benchmarks;
+using Eos.Client;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Master;
+using Eos.Tests.Support;
+using Eos.Tests.Support.Chaos;
+using Eos.Uplinks;
+using Xunit.Abstractions;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Real nodes with only the role fst, and real gateways, of which the first holds the group.</summary>
+[Collection(AloneCollection.Name)]
+public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
+{
+    private static readonly HttpClient Http = new(DirectHttp.Handler(Eventually.Patience));
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly int[] _ports = FreePort.Take(5);
+    private readonly List<(EosProcess Process, string Roles)> _nodes = [];
+
+    private EosProcess First => _nodes[0].Process;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        foreach (var (node, _) in _nodes)
+        {
+            output.WriteLine($"{node.Name}:\n{node.Log}");
+            await node.DisposeAsync();
+        }
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Nodes_with_disks_only_serve_through_two_gateways_whichever_node_is_killed()
+    {
+        EosProcess[] gateways = [Add("qdb,mgm"), Add("mgm"), Add("mgm")];
+        EosProcess[] disks = [Add("fst"), Add("fst")];
+        await Task.WhenAll(gateways.Concat(disks).Select(StartAsync));
+        await SeeOnlineAsync(gateways, 2);
+
+        await AreNoMembersAsync(disks);
+        await TrafficDoesNotGrowAsync(disks[0], gateways);
+        await AreAdministeredAsync(disks[0]);
+        await ServeWhileAGatewayIsKilledAsync(disks[0], gateways);
+
+        await disks[0].KillAsync();
+        await SeeOnlineAsync(gateways, 1);
+        Assert.Matches("node4 .* away", await SucceedsAsync("upgrade status"));
+        Assert.Single((await SucceedsAsync("node ls -m")).Split('\n'), line => line.Contains("status=online"));
+        await StartAsync(disks[0]);
+        await SeeOnlineAsync(gateways, 2);
+        await disks[1].StopAsync();
+        await SeeOnlineAsync(gateways, 1);
+        Assert.Equal("bytes of before", await SucceedsAsync("cat /eos/dev/before"));
+    }
+
+    [Fact]
+    public async Task A_node_with_disks_only_is_a_member_while_a_gateway_knows_no_uplinks()
+    {
+        using var programs = new TemporaryFolder();
+        var (_, disk, old) = (Add("qdb,mgm"), Add("fst"), Add("mgm"));
+        var earlier = Levels.OfThisBuild with { Messages = new LevelRange(1, UplinkProtocol.Level - 1) };
+        old.Program = NextBuild.Create(programs, earlier);
+        await Task.WhenAll(StartAsync(First), StartAsync(disk));
+        Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
+
+        await StartAsync(old);
+        await Eventually.Is(() => HealthAsync(disk, "session"), session => session == "holds", "it is a member");
+        await SeeOnlineAsync([First, old], 1);
+
+        await old.StopAsync();
+        await disk.StopAsync();
+        await StartAsync(disk);
+        Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
+        await SeeOnlineAsync([First], 1);
+    }
+
+    private async Task AreNoMembersAsync(EosProcess[] disks)
+    {
+        using var system = MadeUpNode.ToGroup(First.Keytab, [First.Status.Remoting]);
+        var picture = (await new ClusterLook(KvGroup.Get(system).Client).TakeAsync(Eventually.Patience))!;
+        Assert.Equal(3, picture.Sessions.Length);
+        Assert.Equal(["node1", "node2", "node3"], picture.Roll.Members.Values.Select(member => member.Name).Order());
+        foreach (var disk in disks)
+            Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
+    }
+
+    /// <summary>Among 3 and among 12 nodes with disks, of which two are real.</summary>
+    private async Task TrafficDoesNotGrowAsync(EosProcess disk, EosProcess[] gateways)
+    {
+        var config = MadeUpNode.Configuration(First.Keytab);
+        var list = new GatewayList([.. gateways.Select(gateway => gateway.Status.Remoting)], HasOld: false);
+        List<MadeUpNode> others = [];
+        foreach (var count in (int[])[3, 12])
+        {
+            while (others.Count < count - 2)
+                others.Add(new MadeUpNode(config, others.Count + 1, 1, list));
+            await SeeOnlineAsync(gateways, count);
+
+            // a heartbeat to two gateways and their receipts; one more of each may fall into the time
+            await Eventually.Is(
+                () => MessagesAsync(disk),
+                rate => rate is > 2 and < 5.5,
+                $"four a second among {count}"
+            );
+        }
+        await Task.WhenAll(others.Select(other => other.DisposeAsync().AsTask()));
+        await SeeOnlineAsync(gateways, 2);
+    }
+
+    private async Task AreAdministeredAsync(EosProcess disk)
+    {
+        await SucceedsAsync("fs config 4 headroom=123M");
+        await SucceedsAsync("key rotate");
+        await SucceedsAsync("key retire");
+        Assert.Equal(KeyIn(First), KeyIn(disk));
+        Assert.Matches("node4 .* up .*version", await SucceedsAsync("upgrade status"));
+        Assert.Matches($"on .*(node4|{disk.Status.Remoting})", await SucceedsAsync("debug info node4"));
+        Assert.Equal((int)Errno.Busy, (await RunAsync(First, "node forget node4")).Code);
+        await SucceedsAsync("node drain node4 --force");
+        await SucceedsAsync("node resume node4");
+
+        await WriteAsync("gone");
+        await Eventually.Is(() => SucceedsAsync("fs ls -m 4"), text => text.Contains("usedfiles=1 "), "it is counted");
+        await SucceedsAsync("rm /eos/dev/gone");
+        await Eventually.Is(() => SucceedsAsync("fs ls -m 4"), text => text.Contains("usedfiles=0 "), "it is deleted");
+
+        static string KeyIn(EosProcess node) => Keytab.ReadForClient(node.Keytab).GetString(Remoting.KeyFile.ClientKey);
+    }
+
+    private async Task ServeWhileAGatewayIsKilledAsync(EosProcess disk, EosProcess[] gateways)
+    {
+        await WriteAsync("before");
+        var linked = await Eventually.Is(LinkedAsync, places => places.Length == 2, "two gateways answer");
+        var victim = linked.Select(place => gateways.Single(g => g.Status.Remoting == place)).First(g => g != First);
+        var killed = victim.KillAsync();
+        for (var i = 0; i < 10; i++)
+        {
+            await WriteAsync($"during{i}");
+            Assert.Equal($"bytes of during{i}", await SucceedsAsync($"cat /eos/dev/during{i}"));
+            Assert.Contains("nrep=2", await SucceedsAsync($"fileinfo -m /eos/dev/during{i}"), StringComparison.Ordinal);
+        }
+        await killed;
+
+        var places = gateways.Except([victim]).Select(gateway => gateway.Status.Remoting).Order();
+        await Eventually.Is(LinkedAsync, now => now.Order().SequenceEqual(places), "it has found the third gateway");
+        await StartAsync(victim);
+        await SeeOnlineAsync(gateways, 2);
+
+        async Task<string[]> LinkedAsync() => (await HealthAsync(disk, "gateways")).Split(' ');
+    }
+
+    private EosProcess Add(string roles)
+    {
+        var node = new EosProcess(new TemporaryFolder(), $"node{_nodes.Count + 1}");
+        Directory.CreateDirectory(node.Data);
+        if (_nodes.Count == 0)
+            Keytab.OpenOrCreate(node.Keytab);
+        else
+            File.Copy(First.Keytab, node.Keytab);
+        _nodes.Add((node, roles));
+        return node;
+    }
+
+    private Task StartAsync(EosProcess node)
+    {
+        var i = _nodes.FindIndex(known => known.Process == node);
+        string[] settings =
+        [
+            $"akka.remote.dot-netty.tcp.port={_ports[i]}",
+            "eos.gateway.replicas=2",
+            "eos.fst.report-interval=500ms",
+            "eos.journal.session.duration=5s",
+        ];
+        return node.StartAsync([
+            "--roles",
+            _nodes[i].Roles,
+            "--member",
+            $"127.0.0.1:{_ports[0]}",
+            .. settings.SelectMany(setting => new[] { "--set", setting }),
+        ]);
+    }
+
+    private async Task WriteAsync(string name)
+    {
+        await File.WriteAllTextAsync(_folder.Of(name), $"bytes of {name}");
+        await SucceedsAsync($"cp {_folder.Of(name)} /eos/dev/{name}");
+    }
+
+    private async Task<string> SucceedsAsync(string command)
+    {
+        var outcome = await RunAsync(First, command);
+        Assert.True(outcome.Code == 0, $"{command}: {outcome}");
+        return outcome.Output;
+    }
+
+    /// <summary>By its socket, so that this gateway answers and no other.</summary>
+    private static async Task<Outcome> RunAsync(EosProcess gateway, string command)
+    {
+        await using var line = new CommandLineInProcess(SocketLink.To(Path.Combine(gateway.Data, "socket")));
+        return await line.RunAsync(command.Split(' '));
+    }
+
+    /// <summary>Far sooner than a filesystem that only does not report is offline.</summary>
+    private static async Task SeeOnlineAsync(EosProcess[] gateways, int count)
+    {
+        foreach (var gateway in gateways)
+        {
+            await Eventually
+                .Is(
+                    () => RunAsync(gateway, "fs ls -m"),
+                    listed => listed.Output.Split("stat.active=online").Length == count + 1,
+                    $"{gateway.Name} sees {count} filesystems"
+                )
+                .WaitAsync(TimeSpan.FromSeconds(40));
+        }
+    }
+
+    private static async Task<string> HealthAsync(EosProcess node, string part)
+    {
+        using var answer = await Http.GetAsync($"http://{node.Status.Fst}/health");
+        var health = JsonNode.Parse(await answer.Content.ReadAsStringAsync())!;
+        return $"{health["parts"]![part]}";
+    }
+
+    /// <summary>Sent and received in a second.</summary>
+    private async Task<double> MessagesAsync(EosProcess node)
+    {
+        var before = await CountAsync();
+        var clock = Stopwatch.StartNew();
+        using var window = new PeriodicTimer(TimeSpan.FromSeconds(3));
+        await window.WaitForNextTickAsync();
+        var rate = (await CountAsync() - before) / clock.Elapsed.TotalSeconds;
+        output.WriteLine($"{rate:0.0} messages a second");
+        return rate;
+
+        async Task<double> CountAsync() =>
+            (await Http.GetStringAsync($"http://{node.Status.Fst}/metrics"))
+                .Split('\n')
+                .Where(line => line.StartsWith("akka_remote_messages_", StringComparison.Ordinal))
+                .Sum(line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
+    }
+}

@@ -1,0 +1,210 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Eos.Kernel;
+using Eos.Master;
+using Eos.Roster;
+using Eos.Traffic;
+using Eos.Uplinks;
+using static Eos.Fst.FstProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>What a node with disks only sends, whom it chooses, and what it gets.</summary>
+public sealed class UplinkTests
+{
+    private static readonly Incarnation Node = new("host:2552", 7);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private readonly OwnDisks _disks = new(Node, Interval);
+    private Instant _now = Instant.Epoch;
+    private ulong _sequence;
+
+    internal static FsReport ReportOf(uint fs, ulong sequence, ulong free = 100, BootStatus boot = BootStatus.Booted) =>
+        new(
+            new FsIdentity(new FsId(fs), "uuid", "host", 8001, "/", "default", "default.0", ""),
+            ConfigStatus.ReadWrite,
+            new FsHealth(boot, Errno.None, ""),
+            new FsUsage(1000, free, 0, 100, 100, 1),
+            FsLoad.Idle,
+            1,
+            sequence,
+            Instant.Epoch
+        )
+        {
+            System = FsSystem.None with { Threads = 30 },
+        };
+
+    [Fact]
+    public void Only_filesystems_that_have_changed_are_sent_and_only_their_health_is_urgent()
+    {
+        Assert.True(Hear(1) & Hear(2) & Hear(3));
+        var known = _disks.Ledger.Last;
+        _now += Interval;
+
+        Assert.False(Hear(1) | Hear(2, free: 99));
+        Assert.True(Hear(3, boot: BootStatus.OperationError));
+
+        var report = _disks.Ledger.Since(known, _now);
+        Assert.Equal([2u, 3u], report.Changed.Select(fs => fs.Identity.Id.Value));
+        Assert.NotNull(report.System);
+        Assert.Null(_disks.Ledger.Since(report.To, _now).System);
+    }
+
+    [Fact]
+    public void A_drained_node_sends_every_report()
+    {
+        Hear(1);
+        var known = _disks.Ledger.Last;
+
+        _disks.Hear(ReportOf(1, 9), ActorRefs.Nobody, _now, isWanted: true);
+
+        Assert.Equal(9ul, Assert.Single(_disks.Ledger.Since(known, _now).Changed).Sequence);
+    }
+
+    [Fact]
+    public void A_filesystem_that_hangs_is_named_silent_until_it_reports()
+    {
+        Hear(1);
+        _now += 4 * Interval;
+        Hear(2);
+
+        _disks.NoteSilent(_now);
+
+        Assert.Equal([new FsId(1)], _disks.Ledger.Since(0, _now).Silent.ToArray());
+        Assert.True(Hear(1));
+        Assert.Empty(_disks.Ledger.Since(0, _now).Silent);
+    }
+
+    [Fact]
+    public void A_copy_that_is_up_to_date_has_all_reports_whatever_was_lost_repeated_or_overtaken()
+    {
+        var random = new Random(1);
+        DiskLedger[] all = [new(Node), new(Node), new(Node), new(Node)];
+        List<UplinkProtocol.NodeReport> sent = [];
+        var compared = 0;
+        for (var step = 1ul; step < 5000; step++)
+        {
+            var fs = (uint)random.Next(8);
+            if (random.Next(5) == 0)
+                all[0].Set(new FsId(fs), random.Next(6) == 0 ? null : ReportOf(fs, step));
+            sent.Add(all[random.Next(4)].Since(all[random.Next(4)].Last, _now));
+
+            var copy = all[random.Next(1, 4)];
+            if (!copy.Apply(sent[^random.Next(1, Math.Min(sent.Count, 4) + 1)]) || copy.Last != all[0].Last)
+                continue;
+            compared++;
+            Assert.All(all[0].Filesystems, id => Assert.Same(all[0].Find(id), copy.Find(id)));
+        }
+        Assert.InRange(compared, 100, 5000);
+    }
+
+    [Fact]
+    public void Nodes_spread_over_the_gateways()
+    {
+        var chosen = Enumerable.Range(0, 1000).SelectMany(node => ChoiceOf($"disks{node}:2552").Chosen);
+
+        Assert.All(chosen.CountBy(gateway => gateway.Place), share => Assert.InRange(share.Value, 430, 570));
+    }
+
+    [Fact]
+    public void Requests_leave_a_silent_gateway_after_one_heartbeat_and_the_node_after_two()
+    {
+        var choice = ChoiceOf(Node.Place);
+        var (first, second) = (choice.Chosen[0], choice.Chosen[1]);
+        Beat(first, second);
+        Beat(second);
+        Assert.Same(first, choice.Best);
+
+        Beat(second);
+        Assert.Same(second, choice.Best);
+        Assert.Contains(first, choice.Chosen);
+
+        Beat(second);
+        Assert.Equal(2, choice.Chosen.Length);
+        Assert.DoesNotContain(first.Place, choice.Chosen.Select(gateway => gateway.Place));
+
+        void Beat(params GatewayChoice.Gateway[] answering)
+        {
+            choice.Tick();
+            Array.ForEach(answering, gateway => choice.Answered(gateway.Place));
+        }
+    }
+
+    [Fact]
+    public void A_node_gets_the_common_rows_and_its_own_and_nothing_again_for_those_of_others()
+    {
+        Hear(1);
+        string[] wanted =
+        [
+            "capability.keys",
+            "cluster.founded",
+            "instance/v/drain:other:2552",
+            "instance/v/fs:1#headroom",
+            "instance/v/global:/config/eosdev/space/default#scaninterval",
+            "instance/v/io:shaping",
+            "qdb/members",
+            "roster.format",
+            "roster.node.host:2552",
+            "roster.rotation",
+        ];
+        string[] others = ["instance/v/fs:11#headroom", "instance/v/password:alice", "roster.node.other:2552"];
+
+        var rows = SharesOf([.. wanted, .. others]).For(_disks.Ledger);
+
+        Assert.Equal(wanted, rows.Values.Keys);
+        Assert.Equal(rows.Digest, SharesOf(wanted).DigestFor(_disks.Ledger));
+        Assert.All(wanted, key =>
+            Assert.NotEqual(rows.Digest, SharesOf(wanted.Except([key])).DigestFor(_disks.Ledger))
+        );
+
+        static RowShares SharesOf(IEnumerable<string> keys) =>
+            new(
+                new ClusterPicture(1, keys.ToImmutableSortedDictionary(key => key, _ => "1"), [], null),
+                new GatewayList(["a:1"], HasOld: false)
+            );
+    }
+
+    [Fact]
+    public void A_node_is_told_the_sum_of_the_demands_of_the_others_while_they_last()
+    {
+        var sums = new DemandSums();
+        sums.Hear(DemandOf("a", 1), _now);
+        sums.Hear(DemandOf("b", 9), _now);
+        _now += TimeSpan.FromSeconds(2);
+        sums.Hear(DemandOf("b", 2), _now);
+        sums.Hear(DemandOf("c", 4), _now);
+        Assert.Equal(3ul, Assert.Single(sums.Without("c")).Values[0]);
+
+        sums.ForgetSilent(_now + TimeSpan.FromSeconds(2));
+
+        Assert.Equal(6ul, Assert.Single(sums.Without("a")).Values[0]);
+
+        static TrafficProtocol.Demand DemandOf(string node, ulong transfers) =>
+            new(node, [new(["app", "slow", "read"], [transfers])]);
+    }
+
+    [Fact]
+    public void A_gateway_that_has_just_started_calls_no_linked_node_away()
+    {
+        var card = NodeCard.Parse($"{new NodeCard(Node, "disks", "", Levels.OfThisBuild) { HasUplink = true }}")!;
+        var roster = new RosterState(1, [card], []);
+        var linked = new LinkedNodes();
+        Assert.Empty(linked.AddTo(roster).Away);
+
+        linked.Complete();
+        Assert.Single(linked.AddTo(roster).Away);
+
+        linked.Add(Node, Address.AllSystems);
+        Assert.Empty(linked.AddTo(roster).Away);
+    }
+
+    private static GatewayChoice ChoiceOf(string node)
+    {
+        var choice = new GatewayChoice(node);
+        choice.Know(["a:2552", "b:2552", "c:2552", "d:2552"]);
+        return choice;
+    }
+
+    private bool Hear(uint fs, ulong free = 100, BootStatus boot = BootStatus.Booted) =>
+        _disks.Hear(ReportOf(fs, ++_sequence, free, boot), ActorRefs.Nobody, _now, isWanted: false);
+}
