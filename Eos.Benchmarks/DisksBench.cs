@@ -7,11 +7,13 @@ namespace Eos.Benchmarks;
 
 /// <summary>
 /// The part of an open that looks at filesystems, among made-up ones in groups of 25. A report comes before each open,
-/// so none finds what the one before has computed; the first line is its share. Times are the processor's.
+/// so none finds what the one before has computed; the first line is its share. Times are the processor's. Where only
+/// 500 of many are used, they stay in the processor's cache as 500 alone do.
 /// </summary>
 public sealed class DisksBench : IBenchmark
 {
     private const int Opens = 50_000;
+    private const uint GroupSize = 25;
     private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
     private ulong _reports;
 
@@ -21,7 +23,7 @@ public sealed class DisksBench : IBenchmark
 
     public async Task Run(string[] args)
     {
-        foreach (var disks in new uint[] { 500, 50_000 })
+        foreach (var (disks, used) in new (uint, uint)[] { (500, 500), (50_000, 500), (50_000, 50_000) })
         {
             var facts = new PlacementFacts(Silence);
             var view = ViewState.Empty;
@@ -30,25 +32,25 @@ public sealed class DisksBench : IBenchmark
 
             await MeasureAsync("a report", (_, _) => 2);
             await MeasureAsync("that and an open for reading", (fs, _) =>
-                ViewRules.Holders(view, [new FsId(fs), new FsId((fs % disks) + 1)], Instant.Epoch, Silence).Length
+                ViewRules.Holders(view, [new FsId(fs), new FsId((fs % used) + 1)], Instant.Epoch, Silence).Length
             );
             await MeasureAsync("that and an open for writing", (_, turn) =>
             {
                 facts.Spaces(view, Instant.Epoch);
-                var request = new PlacementRequest("default", 2, 4096, turn);
+                var request = new PlacementRequest("default", 2, 4096, turn % (used / GroupSize));
                 return facts.ChooseForUpload(view, Instant.Epoch, request, []).Chosen.Length;
             });
 
             async Task MeasureAsync(string what, Func<uint, ulong, int> open)
             {
                 var bytes = 0L;
-                await Report.Median($"{disks:N0} filesystems: {what}", "ns", () =>
+                await Report.Median($"{used:N0} of {disks:N0} filesystems: {what}", "ns", () =>
                 {
                     var before = Environment.CpuUsage.TotalTime;
                     bytes = -GC.GetAllocatedBytesForCurrentThread();
                     for (var turn = 0u; turn < Opens; turn++)
                     {
-                        var fs = (turn * 7919 % disks) + 1;
+                        var fs = (turn * 7919 % used) + 1;
                         view = view.Apply(ReportOf(fs), Instant.Epoch);
                         if (open(fs, turn) != 2)
                             throw new InvalidOperationException($"{what}: there are no two filesystems");
@@ -66,11 +68,11 @@ public sealed class DisksBench : IBenchmark
             new FsIdentity(
                 new FsId(fs),
                 "uuid",
-                $"node{fs % 25}",
+                $"node{fs % GroupSize}",
                 8001,
                 "/",
                 "default",
-                $"default.{(fs - 1) / 25}",
+                $"default.{(fs - 1) / GroupSize}",
                 ""
             ),
             ConfigStatus.ReadWrite,
