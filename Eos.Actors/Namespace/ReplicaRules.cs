@@ -31,10 +31,12 @@ public static class ReplicaRules
 
         var done = new FstProtocol.Committed(c.Op, c.Replica.File);
         var replaced = c.Replaces is { } lost && lost != c.Fs && content.Locations.Contains(lost) ? c.Replaces : null;
-        if (content.Locations.Contains(c.Fs) && replaced is null)
+        var isPlace = content.Locations.Contains(c.Fs);
+        if (isPlace && replaced is null)
             return Decision.Answer(done);
-        if (!content.Locations.Contains(c.Fs) && Against(c.Condition, s, entry, facts) is { } unmet)
-            return No(unmet.Why, unmet.Text);
+        // a late move to a place of the file: its replica has the right bytes, but its stripe would replace another
+        if (Against(c.Condition, s, entry, facts) is { } unmet)
+            return isPlace && !content.Layout.IsCoded ? Decision.Answer(done) : No(unmet.Why, unmet.Text);
         if (content.Layout.IsCoded && replaced is null && content.Locations.Length >= content.Layout.Stripes)
             return No(Errno.Exists, "the file has all its stripes");
         if (c.Drops is { } heard && heard != content.Drops)

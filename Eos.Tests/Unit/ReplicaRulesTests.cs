@@ -71,6 +71,26 @@ public class ReplicaRulesTests
         Assert.Equal([Two], File().Content.Locations.ToArray());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_late_move_to_where_another_has_gone_drops_nothing(bool isCoded)
+    {
+        _directory.Ask<FstProtocol.Committed>(Attachment(Two));
+        var raid5 = LayoutId.CreateCoded(LayoutType.Raid5, 3, 1, ChecksumType.Adler32, 4);
+        if (isCoded)
+            _directory.Tell(new SetLayout(DirectoryModel.Id, _directory.Call(), "f", File().Id, raid5));
+        var condition = new PlaceCondition([One, Two], TimeSpan.Zero);
+        _directory.Ask<FstProtocol.Committed>(Attachment(Three, replaces: One) with { Condition = condition });
+
+        var late = Attachment(Three, replaces: Two) with { Condition = condition };
+        if (isCoded)
+            Assert.Equal(Errno.TryAgain, Refused(late));
+        else
+            _directory.Ask<FstProtocol.Committed>(late);
+        Assert.Equal([Two, Three], File().Content.Locations.ToArray());
+    }
+
     [Fact]
     public void A_late_repetition_does_not_attach_bytes_that_were_deleted_since()
     {
