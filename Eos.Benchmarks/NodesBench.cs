@@ -10,7 +10,7 @@ namespace Eos.Benchmarks;
 
 /// <summary>
 /// Two real gateways, and nodes with disks only that are made up in this process. Each of those is linked to both
-/// gateways, so each gateway has all heartbeats. Counted is the processor time of the gateway that spends more.
+/// gateways, so each gateway has all heartbeats. Counted is the gateways' processor time; the master spends more.
 /// </summary>
 public sealed class NodesBench : IBenchmark
 {
@@ -35,12 +35,12 @@ public sealed class NodesBench : IBenchmark
     public string Name => "nodes";
 
     public string Purpose =>
-        "what nodes with disks only cost a gateway: [nodes, default 1000] [disks each, default 50]";
+        "what nodes with disks only cost a gateway: [nodes, default 1000] [disks each, default 10]";
 
     public async Task Run(string[] args)
     {
         var count = Number(args, 0, usual: 1000, most: 5000);
-        var disks = Number(args, 1, usual: 50, most: 1000);
+        var disks = Number(args, 1, usual: 10, most: 1000);
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         List<MadeUpNode> nodes = [];
         try
@@ -48,7 +48,7 @@ public sealed class NodesBench : IBenchmark
             await using var gateways = await HostNodes.StartAsync(folder, 2, "qdb,mgm", _ => Settings);
             await using var client = gateways.Connect();
             await client.StatAsync("/eos", CancellationToken.None);
-            await MeasureAsync("no such nodes", gateways);
+            var without = await MeasureAsync("no such nodes", gateways);
 
             var config = MadeUpNode.Configuration(gateways.Keytab);
             var list = new GatewayList([.. gateways.Places], HasOld: false);
@@ -60,10 +60,14 @@ public sealed class NodesBench : IBenchmark
             }
             await WriteCardsAsync(gateways, nodes);
 
-            foreach (var busy in new[] { 0, disks / 10, disks }.Distinct())
+            foreach (var busy in (int[])[0, disks])
             {
                 nodes.ForEach(node => node.Busy = busy);
-                await MeasureAsync($"{count:N0} nodes with {disks} disks, {busy} of them written to", gateways);
+                await MeasureAsync(
+                    $"{count:N0} nodes with {disks} disks, {busy} of them written to",
+                    gateways,
+                    without
+                );
                 var online = (await client.NodesAsync(CancellationToken.None)).Rows.Count(row =>
                     row.Active == Api.Activity.Online
                 );
@@ -87,14 +91,28 @@ public sealed class NodesBench : IBenchmark
             : throw new EosException(Errno.Invalid, $"'{args[index]}': a number from 1 to {most} is wanted");
     }
 
-    private static Task<double> MeasureAsync(string what, HostNodes gateways) =>
-        Report.Median(what, "ms a second", async () =>
+    /// <summary>Prints the medians after one round to warm up.</summary>
+    /// <returns>Milliseconds a second of each gateway, the busier one first.</returns>
+    private static async Task<double[]> MeasureAsync(string what, HostNodes gateways, double[]? without = null)
+    {
+        List<double[]> rounds = [];
+        while (rounds.Count <= Report.Rounds)
         {
             var before = gateways.All.Select(gateway => gateway.Spent).ToList();
             var clock = Stopwatch.StartNew();
             await Task.Delay(Round);
-            return gateways.All.Select((gateway, i) => gateway.Spent - before[i]).Max() / clock.Elapsed * 1000;
-        });
+            var shares = gateways.All.Select((gateway, i) => (gateway.Spent - before[i]) / clock.Elapsed * 1000);
+            rounds.Add([.. shares.OrderDescending()]);
+        }
+
+        double[] medians = [Median(0), Median(1)];
+        var more = without is null ? "" : $"; more: {medians[0] - without[0]:N0} and {medians[1] - without[1]:N0}";
+        Console.WriteLine($"{what, -56} {medians[0], 4:N0} and {medians[1], 4:N0} ms a second{more}");
+        return medians;
+
+        double Median(int gateway) =>
+            rounds.Skip(1).Select(round => round[gateway]).Order().ElementAt(Report.Rounds / 2);
+    }
 
     /// <summary>Gateways read the roster each second, so the nodes are in it as real ones are.</summary>
     private static async Task WriteCardsAsync(HostNodes gateways, List<MadeUpNode> nodes)
