@@ -22,6 +22,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private readonly int[] _ports = FreePort.Take(5);
     private readonly List<(EosProcess Process, string Roles)> _nodes = [];
+    private string[] _more = [];
 
     private EosProcess First => _nodes[0].Process;
 
@@ -80,6 +81,28 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
         await StartAsync(disk);
         Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
         await SeeOnlineAsync([First], 1);
+    }
+
+    [Fact]
+    public async Task Stripes_on_a_node_with_disks_only_are_repaired_and_outlive_its_only_gateway()
+    {
+        var (_, disk) = (Add("qdb,mgm"), Add("fst"));
+        _more = ["eos.fst.filesystems=6", "eos.namespace.stripe-interval=1s"];
+        await Task.WhenAll(StartAsync(First), StartAsync(disk));
+        await SeeOnlineAsync([First], 6);
+        await SucceedsAsync("mkdir /eos/dev/e");
+        await SucceedsAsync("attr set default=raid6 /eos/dev/e");
+        await File.WriteAllTextAsync(_folder.Of("f"), "in stripes");
+        await SucceedsAsync($"cp {_folder.Of("f")} /eos/dev/e/f");
+
+        await SucceedsAsync("file drop /eos/dev/e/f 2");
+        await Eventually.Is(() => SucceedsAsync("ls -y /eos/dev/e/f"), line => line.Contains("d3::"), "it is repaired");
+        await SucceedsAsync("file verify /eos/dev/e/f");
+
+        await First.StopAsync();
+        await StartAsync(First);
+        await Eventually.True(() => disk.LastLines(500).Contains("this node begins anew"), "it restarts");
+        await Eventually.Is(() => SucceedsAsync("cat /eos/dev/e/f"), text => text == "in stripes", "it is read");
     }
 
     private async Task AreNoMembersAsync(EosProcess[] disks)
@@ -178,6 +201,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
             "eos.gateway.replicas=2",
             "eos.fst.report-interval=500ms",
             "eos.journal.session.duration=5s",
+            .. _more,
         ];
         return node.StartAsync([
             "--roles",
