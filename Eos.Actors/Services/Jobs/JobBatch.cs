@@ -13,6 +13,9 @@ internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> lanes)
     /// <summary>So many small files take the room of a large one at a filesystem too.</summary>
     public const int MostJobs = 16;
 
+    /// <summary>No batch begins beside so many jobs, unless the service is wider: the master runs them all.</summary>
+    public const int MostOfService = 256;
+
     public ImmutableArray<(string Name, int Most)> Lanes => lanes;
 
     /// <summary>Jobs that have not ended.</summary>

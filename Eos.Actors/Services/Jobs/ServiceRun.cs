@@ -255,7 +255,10 @@ internal sealed class ServiceRun(
         }
     }
 
-    private bool HasRoom(Pass pass) => _batches < _width && pass.Running < pass.Source.Width;
+    private bool HasRoom(Pass pass) =>
+        _batches < _width
+        && _running.Count < Math.Max(_width, JobBatch.MostOfService)
+        && pass.Running < pass.Source.Width;
 
     private bool HasLanesFor(Job job) => job.Lanes.All(lane => _lanes.GetValueOrDefault(lane.Name) < lane.Most);
 
