@@ -17,8 +17,6 @@ public sealed class KeyRotationTests
         var oldCopy = nodes[0].Scratch("old.keytab");
         File.Copy(nodes[0].Keytab, oldCopy);
         await using var stays = new CommandLineInProcess([nodes.Place(0)], oldCopy);
-        await using var follows = new CommandLineInProcess([nodes.Place(0)], nodes[0].Keytab);
-        (await follows.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
         await using var users = await SteadyUsers.StartAsync(nodes, alsoByHttp: false);
         var oldToken = await IssueTokenAsync(bySocket);
 
@@ -63,7 +61,21 @@ public sealed class KeyRotationTests
             outcome => outcome.Error.Contains("has another key", StringComparison.Ordinal),
             "a connection of the old key is closed"
         );
-        (await follows.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
+    }
+
+    [Fact]
+    public async Task A_client_that_has_the_new_key_goes_on_when_its_connection_of_the_old_one_is_closed()
+    {
+        await using var node = await EosProcess.StartedAsync();
+        File.Copy(node.Keytab, node.Scratch("old.keytab"));
+        await using var stays = new CommandLineInProcess([node.Status.Remoting], node.Scratch("old.keytab"));
+        (await stays.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
+        (await node.CliAsync("key", "rotate")).MustBe(Errno.None, "success");
+        (await node.CliAsync("key", "retire")).MustBe(Errno.None, "success");
+
+        await Eventually.Is(() => stays.RunAsync(["whoami"]), outcome => outcome.Code != 0, "connections are closed");
+
+        (await node.CliAsync("whoami")).MustBe(Errno.None, "uid=0");
     }
 
     private static async Task<string> IssueTokenAsync(CommandLineInProcess line) =>
