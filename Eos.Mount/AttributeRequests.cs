@@ -159,7 +159,8 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     {
         if (!node.IsRemoved)
             await StoreAsync(node, client, wanted);
-        parts.Nodes.Learn(node, wanted.Over(node.Stored), parts.Nodes.Tick());
+        if (wanted.Over(node.Stored) is var changed && changed != node.Stored)
+            parts.Nodes.Learn(node, changed, parts.Nodes.Tick());
     }
 
     private async Task StoreAsync(Node node, EosClient client, Wanted wanted)
