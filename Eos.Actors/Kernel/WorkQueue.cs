@@ -62,6 +62,13 @@ public sealed class WorkQueue
     /// </summary>
     public Awaitable LendThread() => new(this, lendsThread: true);
 
+    /// <summary>This thread serves, no other does, and little waits here or in the pool.</summary>
+    internal bool IsServedAlone =>
+        _served == this
+        && Volatile.Read(ref _threads) == 1
+        && Volatile.Read(ref _added) - Volatile.Read(ref _taken) < MostKept
+        && ThreadPool.PendingWorkItemCount == 0;
+
     private bool IsIdle => Volatile.Read(ref _threads) == 0 && ThreadPool.PendingWorkItemCount == 0;
 
     private void StartThreadOrWatch()

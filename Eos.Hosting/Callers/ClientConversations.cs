@@ -46,6 +46,7 @@ internal sealed class ClientConversations(
         {
             while (await SocketFrames.ReadAsync(stream, most, end.Token).ConfigureAwait(false) is { } message)
             {
+                await WorkQueue.Shared.LendThread();
                 if (message is string)
                     await frames.Writer.WriteAsync(TicketFor(caller), end.Token).ConfigureAwait(false);
                 else if (message is GatewayProtocol.IRequest refused && tooMany is not null)

@@ -3,6 +3,7 @@ using Eos.Host.Callers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -56,7 +57,18 @@ internal sealed class KestrelServers(
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
         server.Use(HttpConnections.RefuseOrServeAsync);
+        server.Use(ReadOnOneThread);
         return server;
+    }
+
+    /// <summary>Not writes: the thread that syncs for many uploads would hold up the actors.</summary>
+    private static RequestDelegate ReadOnOneThread(RequestDelegate next)
+    {
+        Func<HttpContext, Task> serve = next.Invoke;
+        return http =>
+            http.Request is { Method: "GET" or "HEAD", Headers.Upgrade.Count: 0 }
+                ? Kernel.OneThreadContext.Shared.RunAsync(serve, http)
+                : next(http);
     }
 
     private void Limit(KestrelServerOptions kestrel)

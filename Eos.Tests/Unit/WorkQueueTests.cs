@@ -30,6 +30,26 @@ public class WorkQueueTests
     }
 
     [Fact]
+    public async Task Requests_on_one_thread_all_end_and_leave_no_context_to_other_work()
+    {
+        var queue = new WorkQueue(mostThreads: 2);
+        var context = new OneThreadContext(queue);
+        var requests = Enumerable.Range(0, 8).Select(_ => Task.Run(() => context.RunAsync(AskAsync, 2000)));
+        await Task.WhenAll(requests).WaitAsync(Eventually.Patience);
+
+        async Task AskAsync(int questions)
+        {
+            for (var i = 0; i < questions; i++)
+            {
+                var turn = new Turn();
+                queue.Add(turn);
+                Assert.Null(await turn.Task);
+                Assert.Same(context, SynchronizationContext.Current);
+            }
+        }
+    }
+
+    [Fact]
     public async Task Work_that_blocks_until_its_own_successor_is_done_goes_on()
     {
         var queue = new WorkQueue(mostThreads: 1);
@@ -43,5 +63,13 @@ public class WorkQueueTests
             var successor = BlockAsync(depth - 1);
             return ((IAsyncResult)successor).AsyncWaitHandle.WaitOne(Eventually.Patience) && await successor;
         }
+    }
+
+    /// <summary>Tells the context that it has run in.</summary>
+    private sealed class Turn()
+        : TaskCompletionSource<SynchronizationContext?>(TaskCreationOptions.RunContinuationsAsynchronously),
+            IThreadPoolWorkItem
+    {
+        public void Execute() => SetResult(SynchronizationContext.Current);
     }
 }

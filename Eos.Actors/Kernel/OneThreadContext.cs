@@ -1,0 +1,64 @@
+namespace Eos.Kernel;
+
+/// <summary>
+/// Keeps a short request on one thread, through all the actors that it asks, while the process is otherwise idle.
+/// Waking a thread for each step would cost more than the steps. In a busy process it uses the pool as usual.
+/// </summary>
+internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
+{
+    public static OneThreadContext Shared { get; } = new(WorkQueue.Shared);
+
+    private WorkQueue Queue => queue;
+
+    /// <summary>For readers of connections, which hold no lock.</summary>
+    public async Task RunAsync<T>(Func<T, Task> serve, T request)
+    {
+        await queue.LendThread();
+        await Begin(serve, request);
+    }
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        var step = new Step(this, d, state);
+        if (queue.IsServedAlone)
+            queue.Add(step);
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(static step => step.Lend(), step, preferLocal: false);
+    }
+
+    public override SynchronizationContext CreateCopy() => this;
+
+    private Task Begin<T>(Func<T, Task> serve, T request)
+    {
+        var before = Current;
+        SetSynchronizationContext(this);
+        try
+        {
+            return serve(request);
+        }
+        finally
+        {
+            SetSynchronizationContext(before);
+        }
+    }
+
+    private sealed class Step(OneThreadContext context, SendOrPostCallback act, object? state) : IThreadPoolWorkItem
+    {
+        public void Lend()
+        {
+            var lent = context.Queue.LendThread();
+            if (lent.IsCompleted)
+                Execute();
+            else
+                lent.OnCompleted(Execute);
+        }
+
+        /// <summary>Actors that run next on this thread must not find the context.</summary>
+        public void Execute()
+        {
+            SetSynchronizationContext(context);
+            act(state);
+            SetSynchronizationContext(null);
+        }
+    }
+}
