@@ -129,6 +129,11 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             .ToArray();
 
         await Eventually.True(() => _written.Count >= 12, "some files are written");
+        await Eventually.Is(
+            OnVictimAsync,
+            there => there.Exists(IsLarge) && !there.TrueForAll(IsLarge),
+            "the victim has a file of its own and an item of a pack"
+        );
         await _nodes[Victim].KillAsync();
         Volatile.Write(ref last, Volatile.Read(ref next) + FilesAfterKill);
         await Task.WhenAll(writers).WaitAsync(TimeSpan.FromMinutes(4));
@@ -157,15 +162,23 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await EverythingIsReadAsync();
     }
 
-    private async Task LoseAndRestoreAsync()
+    private static bool IsLarge(GatewayProtocol.FileInformation info) => info.File.Content.Size > Capability.SmallBytes;
+
+    private async Task<List<GatewayProtocol.FileInformation>> OnVictimAsync()
     {
         var there = new List<GatewayProtocol.FileInformation>();
         foreach (var path in _written.Keys.Order(StringComparer.Ordinal))
             if (await InfoAsync(path) is var info && info.File.Content.Locations.Contains(VictimFs))
                 there.Add(info);
+        return there;
+    }
+
+    private async Task LoseAndRestoreAsync()
+    {
+        var there = await OnVictimAsync();
         var disk = new FolderDisk(Mount(VictimFs));
-        var missing = there.First(t => t.File.Content.Size > Capability.SmallBytes);
-        var flipped = there.First(t => t.File.Content.Size is > 10 and <= Capability.SmallBytes);
+        var missing = there.First(IsLarge);
+        var flipped = there.First(info => !IsLarge(info));
         File.Delete(disk.PathOf(missing.File.Id));
         DiskInspector.Damage(DiskInspector.Of(disk.Root), flipped.File.Id, 5);
 
