@@ -106,9 +106,15 @@ public sealed class ActorGate(
 
     private async Task<object> AskAsync(object question, TimeSpan timeout, CancellationToken cancel)
     {
+        var end = meter.Life.End;
         try
         {
-            return await actor.Ask<object>(question, timeout, cancel);
+            end.ThrowIfCancellationRequested();
+            return await actor.Ask<object>(question, timeout, cancel).WaitAsync(end);
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested && !cancel.IsCancellationRequested)
+        {
+            throw new EosException(Errno.TryAgain, $"filesystem {id} has stopped; the outcome is not known");
         }
         catch (AskTimeoutException)
         {

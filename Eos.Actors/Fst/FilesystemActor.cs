@@ -131,6 +131,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 
     protected override void PreStart()
     {
+        _parts.Meter.Life.NoteStart();
         Timers.StartPeriodicTimer("report", new ReportTick(), _settings.ReportInterval);
         Timers.StartPeriodicTimer("retry", new RetryTick(), _settings.RetryInterval);
         Timers.StartSingleTimer("tend", new TendTick(), TendInterval);
@@ -149,6 +150,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             door.Tell(
                 new NotStored(transfer, new Refusal(Errno.TryAgain, "the filesystem stopped; the outcome is not known"))
             );
+        _parts.Meter.Life.NoteStop();
         if (MountRules.EndsClean(_state))
             _parts.Disk.NoteCleanStop(_state.Replicas);
         base.PostStop();

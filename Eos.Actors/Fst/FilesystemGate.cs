@@ -80,6 +80,9 @@ public sealed class FilesystemMeter
     private long _read;
     private long _written;
 
+    /// <summary>Of the actor that shares this meter with its gate.</summary>
+    internal ActorLife Life { get; } = new();
+
     /// <summary>Holds background work back while users have transfers here.</summary>
     internal Throttle Throttle { get; init; } = new();
 

@@ -105,6 +105,25 @@ public sealed class FilesystemActorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_transfer_does_not_wait_for_an_actor_that_has_failed()
+    {
+        await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
+        var child = await _system.ActorSelection(_actor.Path / "fs").ResolveOne(Eventually.Patience);
+        child.Tell(Kill.Instance);
+
+        var refusal = await Assert.ThrowsAsync<EosException>(() =>
+            _gate.BeginAsync(FilesystemCase.Capability(1), CancellationToken.None)
+        );
+        Assert.Equal(Errno.TryAgain, refusal.Why);
+        Assert.DoesNotContain("in time", refusal.Message);
+        await Eventually.Is(
+            () => Record.ExceptionAsync(() => _gate.BeginAsync(FilesystemCase.Capability(2), CancellationToken.None)),
+            failure => failure is null,
+            "the next actor takes transfers"
+        );
+    }
+
+    [Fact]
     public async Task An_order_to_delete_survives_a_restart_until_it_is_noted()
     {
         await KeptAsync(5);
