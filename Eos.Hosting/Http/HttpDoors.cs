@@ -310,8 +310,9 @@ public sealed class HttpDoors : IAsyncDisposable
             }
         );
         await StartAsync(server, cancel);
-        _local = new LocalContents(door, files, handles.Server, data);
-        data.Carried?.ServeBy(files, handles.Server, TaskScheduler.Default);
+        var transfers = new LocalTransfers(files, handles.Server);
+        _local = new LocalContents(door, transfers, data);
+        data.Carried?.ServeBy(transfers, TaskScheduler.Default);
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),

@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 /// This node's data server, as the ports of WebDAV and S3 use it: bytes that lie here, or go here first, pass no second
 /// connection. The capability counts as at the data port.
 /// </summary>
-internal sealed class LocalContents(DataDoor door, DataServer server, HandleServer handles, DataParts node)
+internal sealed class LocalContents(DataDoor door, LocalTransfers transfers, DataParts node)
 {
     private const int BufferSize = 1 << 20;
 
@@ -31,24 +31,17 @@ internal sealed class LocalContents(DataDoor door, DataServer server, HandleServ
 
     /// <summary>Writes the bytes to the body of the answer. False: none is written, and others may serve.</summary>
     /// <param name="part">Null: all.</param>
-    public async Task<bool> SendAsync(HttpContext http, Redirect from, ByteSpan? part)
+    public Task<bool> SendAsync(HttpContext http, Redirect from, ByteSpan? part)
     {
-        if (server.Admit(from.Capability, CapabilityOperation.Read, null).Value is not { } admission)
-            return false;
-        using var share = door.TakeShare(http, admission.Grant);
-        admission = admission.Counted(hearsCalls: false);
-        try
+        var (to, cancel) = (http.Response.BodyWriter, http.RequestAborted);
+        return transfers.ReadAsync(from.Capability, grant => door.TakeShare(http, grant), SendAllAsync, cancel);
+
+        async Task<bool> SendAllAsync(FileReader file)
         {
-            var (to, cancel) = (http.Response.BodyWriter, http.RequestAborted);
-            await using var file = (await server.OpenReadAsync(admission, alone: false, cancel)).Value;
-            if (file is null || (!file.ChecksBlocks && (await file.VerifyAsync([], cancel)).Refusal is not null))
+            if (!file.ChecksBlocks && (await file.VerifyAsync([], cancel)).Refusal is not null)
                 return false;
             var refusal = await (part is { } some ? file.SendAsync(some, to, cancel) : file.SendAsync(to, cancel));
             return refusal is null ? true : throw new EosException(refusal.Why, refusal.Text);
-        }
-        finally
-        {
-            handles.EndRead(admission);
         }
     }
 
@@ -64,26 +57,17 @@ internal sealed class LocalContents(DataDoor door, DataServer server, HandleServ
 
     private async Task<Stored> StoreAsync(HttpContext http, Redirect to, Stream source)
     {
-        var (admission, refusal) = server.Admit(to.Capability, CapabilityOperation.Write, null);
+        var (admission, refusal) = transfers.AdmitWrite(to.Capability);
         Check(refusal, to);
-        using var share = door.TakeShare(http, admission!.Grant);
-        var open = new HandleRequest(to.Capability)
-        {
-            Checks = grant => UploadChecks.Read(grant.Capability, _ => "", [], null),
-        };
-        (var file, refusal) = await handles.OpenAsync(open, http.RequestAborted);
+        var size = (int)Math.Clamp(admission!.Grant.Capability.Content.Size ?? BufferSize, 1, BufferSize);
+        (var file, refusal) = await transfers.WriteAsync(
+            admission,
+            grant => door.TakeShare(http, grant),
+            open => CopyAsync(source, open, size, http.RequestAborted),
+            http.RequestAborted
+        );
         Check(refusal, to);
-        try
-        {
-            var size = (int)Math.Clamp(admission.Grant.Capability.Content.Size ?? BufferSize, 1, BufferSize);
-            Check(await CopyAsync(source, file!, size, http.RequestAborted), to);
-            Check(await file!.CloseAsync(http.RequestAborted), to);
-            return new Stored(file.File, (ulong)file.Length, file.Stored?.Checksum ?? Checksum.None);
-        }
-        finally
-        {
-            await file!.AbandonAsync();
-        }
+        return new Stored(file!.File, (ulong)file.Length, file.Stored?.Checksum ?? Checksum.None);
     }
 
     /// <summary>The source sums its bytes, so the next ones are read while the last are written.</summary>

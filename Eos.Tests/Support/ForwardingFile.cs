@@ -9,9 +9,9 @@ internal abstract class ForwardingFile(IVolumeFile real) : IVolumeFile
 
     public virtual int Read(Span<byte> into, long at) => real.Read(into, at);
 
-    public void Write(ReadOnlySpan<byte> bytes, long at) => real.Write(bytes, at);
+    public virtual void Write(ReadOnlySpan<byte> bytes, long at) => real.Write(bytes, at);
 
-    public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at) => real.Write(pieces, at);
+    public virtual void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at) => real.Write(pieces, at);
 
     public void SetLength(long length) => real.SetLength(length);
 

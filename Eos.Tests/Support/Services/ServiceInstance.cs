@@ -184,6 +184,7 @@ public sealed class ServiceInstance : IAsyncLifetime
             )
             {
                 Gateway = () => Client,
+                Carried = number == 0 ? Transfers.CarriedFiles.Of(System) : null,
             };
             _servers.Add(
                 await HttpDoors.StartAsync(

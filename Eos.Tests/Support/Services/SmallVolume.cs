@@ -1,4 +1,5 @@
 using Eos.Fst;
+using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
@@ -9,8 +10,16 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
     private int _waiting;
     private int _syncsOfPacks;
+    private int _readsOfPacks;
 
     public int SyncsOfPacks => _syncsOfPacks;
+
+    public int ReadsOfPacks => _readsOfPacks;
+
+    /// <summary>Writes fail with ENOSPC, although the disk says that it has room.</summary>
+    public bool IsFull { get; set; }
+
+    public bool FailsSyncs { get; set; }
 
     /// <summary>Opens that are held up.</summary>
     public int Waiting => _waiting;
@@ -47,7 +56,8 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
         }
 
         var file = base.Open(path, mode, access, isExclusive, options);
-        return path.Contains(PackFiles.FolderName, StringComparison.Ordinal) ? new CountedPack(file, this) : file;
+        var isPack = path.Contains(PackFiles.FolderName, StringComparison.Ordinal);
+        return isPack || IsFull || FailsSyncs ? new WatchedFile(file, this, isPack) : file;
     }
 
     private static long LengthOf(FileInfo file)
@@ -62,12 +72,37 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
         }
     }
 
-    private sealed class CountedPack(IVolumeFile real, SmallVolume volume) : ForwardingFile(real)
+    private sealed class WatchedFile(IVolumeFile real, SmallVolume volume, bool isPack) : ForwardingFile(real)
     {
+        public override int Read(Span<byte> into, long at)
+        {
+            Interlocked.Add(ref volume._readsOfPacks, isPack ? 1 : 0);
+            return base.Read(into, at);
+        }
+
+        public override void Write(ReadOnlySpan<byte> bytes, long at)
+        {
+            FailIf(volume.IsFull, Errno.NoSpace);
+            base.Write(bytes, at);
+        }
+
+        public override void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
+        {
+            FailIf(volume.IsFull, Errno.NoSpace);
+            base.Write(pieces, at);
+        }
+
         public override void Sync()
         {
-            Interlocked.Increment(ref volume._syncsOfPacks);
+            FailIf(volume.FailsSyncs, Errno.InputOutput);
+            Interlocked.Add(ref volume._syncsOfPacks, isPack ? 1 : 0);
             base.Sync();
+        }
+
+        private static void FailIf(bool fails, Errno why)
+        {
+            if (fails)
+                throw new IOException(why.ToString(), (int)why);
         }
     }
 }

@@ -1,0 +1,45 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>Bytes that come with their open, as a mount sends them, meet a disk that fails.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class CarriedUploadTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Theory]
+    [InlineData(Errno.NoSpace, true)]
+    [InlineData(Errno.NoSpace, false)]
+    [InlineData(Errno.InputOutput, true)]
+    [InlineData(Errno.InputOutput, false)]
+    public async Task A_full_disk_or_a_failed_sync_refuses_it_and_the_name_keeps_its_file(Errno why, bool hasPacks)
+    {
+        var space = await (hasPacks ? NewPackedSpaceAsync("plain", 0) : NewSpaceAsync("plain", 0));
+        var old = await space.PutAsync("f");
+        var (volume, disk) = (Instance.VolumeOf(space.Filesystems[0]), Instance.DiskOf(space.Filesystems[0]));
+        var bytes = HttpFiles.Bytes(9, 3000);
+
+        volume.IsFull = why == Errno.NoSpace;
+        volume.FailsSyncs = why == Errno.InputOutput;
+        var refusal = await Assert.ThrowsAsync<EosException>(CarryAsync);
+        volume.IsFull = volume.FailsSyncs = false;
+
+        Assert.Equal(why, refusal.Why);
+        await space.ReadsRightAsync();
+        var found = disk.Survey().ToList();
+        Assert.Equal([old.Id], found.SelectMany(folder => folder.Kept.Concat(folder.Complete)).Select(r => r.File));
+        Assert.Empty(found.SelectMany(folder => folder.Partial));
+
+        Assert.Equal(3000ul, (await CarryAsync()).Entry.Size);
+        var read = new MemoryStream();
+        await Instance.Client.GetAsync(space.PathOf("f"), read);
+        Assert.Equal(bytes, read.ToArray());
+
+        Task<Status> CarryAsync() =>
+            Instance.Client.AskAsync<Status>(
+                head => new OpenWrite(head, space.PathOf("f"), (ulong)bytes.Length, true, null) { Bytes = bytes },
+                default
+            );
+    }
+}
