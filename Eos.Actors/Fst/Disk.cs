@@ -108,6 +108,9 @@ public interface IDisk
     /// <returns>Null: the file has no kept item here.</returns>
     internal string? DescribeItem(FileId file) => null;
 
+    /// <inheritdoc cref="ItemRun.Find"/>
+    internal List<ItemRun> FindItems(IEnumerable<FileId> files) => [];
+
     /// <summary>Gives kept bytes another record, durably; ENOENT if the file is not kept as that open.</summary>
     void Rewrite(ReplicaRecord record);
 

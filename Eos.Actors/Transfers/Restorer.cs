@@ -102,6 +102,10 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             new(capability.Content.Layout.IsCoded && fault > CopyFault.Missing ? CopyFault.Stripe : fault, stripe);
     }
 
+    /// <summary>Whether all bytes are what their own record says.</summary>
+    public async Task<bool> IsIntactAsync(IStoredBytes stored, CancellationToken cancel) =>
+        (ulong)stored.Length == stored.Head.Size && await FaultOfBytesAsync(stored, 0, cancel) == CopyFault.None;
+
     /// <summary>
     /// Reads what is there, writes its record anew, and says what the directory is to be told; null: nothing.
     /// </summary>

@@ -11,11 +11,14 @@ internal static class StoredBytesRules
     /// Why the bytes are broken, whatever their record says; null: they may be right. A capability says what the file
     /// is; of a stripe follows from that how long it must be.
     /// </summary>
-    public static string? WhyBroken(IStoredBytes stored, CapabilityContent content)
+    public static string? WhyBroken(IStoredBytes stored, CapabilityContent content) =>
+        (ulong)stored.Length != stored.Head.Size
+            ? $"{stored.Length} bytes are on disk, {stored.Head.Size} were stored"
+            : WhyBroken(stored.Head, content);
+
+    /// <summary>The same of bytes that are what their record says.</summary>
+    public static string? WhyBroken(ReplicaRecord record, CapabilityContent content)
     {
-        var record = stored.Head;
-        if ((ulong)stored.Length != record.Size)
-            return $"{stored.Length} bytes are on disk, {record.Size} were stored";
         if (content.Layout.IsCoded)
             return WhyNoStripe(record, content);
         if (record.Stripe is not null)

@@ -113,11 +113,13 @@ internal sealed class PackLog
         });
 
     /// <summary>The item at the place is the file's from now on, instead of any other.</summary>
-    public void Keep(PackIndex index, FileId file, ItemPlace place)
+    /// <returns>The place of that other one.</returns>
+    public ItemPlace? Keep(PackIndex index, FileId file, ItemPlace place)
     {
         var earlier = index.Find(file);
         index.Keep(file, place);
         Note(PackFrame.ToKeep(file, place, earlier));
+        return earlier;
     }
 
     public void Drop(PackIndex index, FileId file, ItemPlace place)

@@ -28,6 +28,12 @@ internal sealed class PackReader(PackLog log)
     /// <summary>Of the file's kept item.</summary>
     public ReplicaRecord? FindRecord(FileId file) => Follow(file, place => ReadRecord(file, place));
 
+    public ReplicaRecord? ReadRecord(FileId file, ItemPlace place)
+    {
+        using var item = Read(file, place, place.Length - place.Size);
+        return item?.Record;
+    }
+
     /// <summary>The bytes of the file's kept item, whatever its head says.</summary>
     public byte[]? FindBare(FileId file) => Follow(file, place =>
         {
@@ -66,12 +72,6 @@ internal sealed class PackReader(PackLog log)
                 return found;
         }
         return null;
-    }
-
-    private ReplicaRecord? ReadRecord(FileId file, ItemPlace place)
-    {
-        using var item = Read(file, place, place.Length - place.Size);
-        return item?.Record;
     }
 
     private PackedItem? Read(FileId file, ItemPlace place, int length)

@@ -168,6 +168,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
                 : null
         );
 
+    List<ItemRun> IDisk.FindItems(IEnumerable<FileId> files) => FolderDisk.Guarded(() => ItemRun.Find(_log, files));
+
     public void Rewrite(ReplicaRecord record)
     {
         Guarded(() => Unpack(record.File));
@@ -260,8 +262,11 @@ internal sealed class PackedDisk : IDisk, IDisposable
             var unsettled = _items.FindUnsettled(file, open);
             if (unsettled is not null && !_folder.Knows(file, open))
             {
-                _log.Use(index => _log.Keep(index, file, unsettled.Place));
-                SyncDrops([file]); // else a power cut brings back what was broken
+                // A power cut may bring the earlier item back. Readers and the sweep tell versions apart, but of two
+                // items of one open they would take the broken one.
+                var earlier = _log.Use(index => _log.Keep(index, file, unsettled.Place));
+                if (earlier is null || (_items.ReadRecord(file, earlier.Value)?.Open ?? open) == open)
+                    SyncDrops([file]);
                 return true;
             }
             if (unsettled is not null && !_folder.IsUnsettled(file, open))

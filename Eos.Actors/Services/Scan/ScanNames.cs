@@ -12,9 +12,9 @@ namespace Eos.Services;
 internal interface IScanNames
 {
     /// <summary>The next files that the index has on the filesystem, in order; none: there are no more.</summary>
-    Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after);
+    Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int most);
 
-    /// <summary>Those of the files that the directory has.</summary>
+    /// <summary>Those of at most <see cref="LookupFiles.Most"/> files that the directory has.</summary>
     Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files);
 }
 
@@ -24,10 +24,10 @@ internal sealed class ScanNames(KvClient rows, IActorRef directories, FsId fs) :
 
     private readonly OpSource _ops = OpSource.Fresh();
 
-    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after)
+    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int most)
     {
         var from = NamespaceIndex.Key(fs, after);
-        var scan = new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), from, LookupFiles.Most);
+        var scan = new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), from, most);
         return await rows.LookAsync(scan, Patience) is IndexRows page
             ? [.. page.Rows.Select(r => (NamespaceIndex.FileOf(r.Key.Span), NamespaceIndex.DirectoryOf(r.Value.Span)))]
             : throw new EosException(Errno.TryAgain, "the group does not answer");

@@ -2,7 +2,9 @@ using System.Text;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Transfers;
+using Row = (Eos.Kernel.FileId File, Eos.Kernel.DirectoryId Directory);
 
 namespace Eos.Services;
 
@@ -10,6 +12,7 @@ namespace Eos.Services;
 /// Compares one filesystem with the namespace, a page of files at a time. Its position lies on the disk, in
 /// <c>.eosscan</c>. Failures are <see cref="EosException"/> and <see cref="DiskFault"/>. Not thread-safe.
 /// </summary>
+/// <remarks>Items of packs are read together. Those that are not plainly right are then judged as files are.</remarks>
 /// <param name="judge">Reads a replica; it is never asked to make one.</param>
 /// <param name="found">Is told of each replica or stripe that is bad.</param>
 internal sealed class Scanner(
@@ -23,13 +26,20 @@ internal sealed class Scanner(
     /// <summary>A page ends after so many bytes, so that the other passes get their turns.</summary>
     private const ulong PageBytes = 1 << 30;
 
-    /// <summary>A small file counts as this part of a second's bytes: it takes a seek.</summary>
-    private const ulong MostFilesASecond = 1000;
+    /// <summary>A page has so many ordinary files at most.</summary>
+    private const int PageFiles = LookupFiles.Most;
+
+    /// <summary>With items, a page of a pass that reads bytes has so many.</summary>
+    private const int PageItems = 2048;
+
+    /// <summary>A short read counts as this part of a second's bytes: it takes a seek.</summary>
+    private const ulong MostReadsASecond = 1000;
 
     private static readonly TimeSpan StoreEvery = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<(bool, ulong), Pacer> _pacers = [];
+    private readonly Dictionary<ScanKind, int> _lastPages = [];
     private ScanPlan? _plan;
     private Instant _stored;
     private int _doubts;
@@ -91,75 +101,146 @@ internal sealed class Scanner(
     /// <returns>The last file that it has looked at; null: there are no more.</returns>
     private async Task<FileId?> ScanPageAsync(ScanKind kind, FileId after, ulong rate, CancellationToken cancel)
     {
-        var page = await names.ListAsync(after);
+        // a disk of ordinary files would leave most rows of a long page
+        var most = Math.Clamp(2 * _lastPages.GetValueOrDefault(kind, PageItems), PageFiles, PageItems);
+        var page = await names.ListAsync(after, kind >= ScanKind.Replicas ? most : PageFiles);
         if (page.IsEmpty)
             return null;
-        var wanted = page.Where(row => IsFor(kind, row.File)).ToList();
-        var files = new Dictionary<FileId, FileRecord>();
-        foreach (var ofDirectory in wanted.GroupBy(row => row.Directory, row => row.File))
-        foreach (var file in await names.LookUpAsync(ofDirectory.Key, [.. ofDirectory]))
-            files[file.Id] = file;
 
-        var (read, bad) = (0ul, 0);
-        foreach (var (id, directory) in wanted.Where(row => files.ContainsKey(row.File)))
-        {
-            bad += await ExamineAsync(kind, directory, files[id], rate, cancel) ? 0 : 1;
-            read += kind >= ScanKind.Replicas ? SizeOf(files[id]) : 0;
-            if (read >= PageBytes)
-                return id;
-        }
+        var packed = gate.Disk.FindItems(page.Select(row => row.File)).SelectMany(run => run.Files).ToHashSet();
+        var ordinary = page.Where(row => !packed.Contains(row.File)).ToList();
+        var (end, bad) = await ScanFilesAsync(kind, ordinary.Take(PageFiles), rate, cancel);
+        end ??= ordinary.Count > PageFiles ? ordinary[PageFiles - 1].File : page[^1].File;
+
+        var done = page.TakeWhile(row => row.File.Value <= end.Value.Value).ToList();
+        var doubtful = await SiftItemsAsync(kind, [.. done.Where(row => packed.Contains(row.File))], rate, cancel);
+        bad += (await ScanFilesAsync(kind, doubtful, rate, cancel)).Bad;
+        _lastPages[kind] = done.Count;
+
         if (kind < ScanKind.Replicas) // what is found bad is not held back
-            await PacerOf(kind, rate).WentAsync(page.Length - bad, cancel);
+            await PacerOf(kind, rate).WentAsync(done.Count - bad, cancel);
         if (kind == ScanKind.Names && bad > 0 && !_plan!.IsRunning(ScanKind.Versions))
             _plan = _plan.Begin(ScanKind.Versions, clock.Now);
-        return page[^1].File;
+        return end;
     }
+
+    /// <summary>Reads items in the order of their bytes, with one pause for each read.</summary>
+    /// <returns>Those that may be bad.</returns>
+    private async Task<List<Row>> SiftItemsAsync(ScanKind kind, List<Row> rows, ulong rate, CancellationToken cancel)
+    {
+        var records = new Dictionary<FileId, ReplicaRecord>();
+        foreach (var run in gate.Disk.FindItems(rows.Select(row => row.File)))
+        {
+            var began = Throttle.Now;
+            foreach (var item in run.Read())
+                if (kind < ScanKind.Replicas || !IsFor(kind, item.Head) || await judge.IsIntactAsync(item, cancel))
+                    records[item.Head.File] = item.Head;
+            await PauseAsync(kind, began, (ulong)run.Length, rate, cancel);
+        }
+
+        var wanted = rows.FindAll(row => IsFor(kind, records.GetValueOrDefault(row.File)) || IsUnread(row));
+        var files = await LookUpAsync(wanted.Where(row => !IsUnread(row)));
+        return wanted.FindAll(row =>
+            IsUnread(row) || (files.TryGetValue(row.File, out var file) && !Fits(records[row.File], file))
+        );
+
+        bool IsUnread(Row row) => !records.ContainsKey(row.File);
+    }
+
+    private static bool Fits(ReplicaRecord record, FileRecord file) =>
+        record.Open == file.Open && StoredBytesRules.WhyBroken(record, ContentOf(file)) is null;
+
+    /// <summary>Judges one file after the other.</summary>
+    /// <returns>The file after which the page is full, if there is one, and how many are bad.</returns>
+    private async Task<(FileId? End, int Bad)> ScanFilesAsync(
+        ScanKind kind,
+        IEnumerable<Row> rows,
+        ulong rate,
+        CancellationToken cancel
+    )
+    {
+        var wanted = rows.Where(row => IsFor(kind, row.File)).ToList();
+        var files = await LookUpAsync(wanted);
+        var suspects = new List<Suspect>();
+        var isWhole = kind >= ScanKind.Replicas;
+        var (read, bad) = (0ul, 0);
+        foreach (var row in wanted.Where(row => files.ContainsKey(row.File)))
+        {
+            var file = files[row.File];
+            var size = isWhole ? SizeOf(file) : 0;
+            if (size > Capability.SmallBytes) // no finding waits for a long read
+                bad += await ReportAsync(suspects);
+
+            var began = Throttle.Now;
+            var capability = CapabilityOf(row.Directory, file);
+            if ((await judge.JudgeAsync(capability, isWhole, isWhole ? rate : 0, cancel)).Kind is { } fault)
+                suspects.Add(new Suspect(row, file, fault));
+            // the judge has waited for all but the first second's bytes
+            await PauseAsync(kind, began, Math.Min(size, rate), rate, cancel);
+            read += size;
+            if (read >= PageBytes)
+                return (row.File, bad + await ReportAsync(suspects));
+        }
+        return (null, bad + await ReportAsync(suspects));
+    }
+
+    /// <summary>Takes all from the list. Returns how many are bad: a file that has changed meanwhile is not.</summary>
+    private async Task<int> ReportAsync(List<Suspect> suspects)
+    {
+        var files = await LookUpAsync(suspects.Select(suspect => suspect.Row));
+        var bad = suspects.FindAll(suspect =>
+            files.TryGetValue(suspect.File.Id, out var now)
+            && now.Open == suspect.File.Open
+            && now.Content.Locations.Contains(gate.Id)
+        );
+        suspects.Clear();
+        foreach (var (row, file, fault) in bad)
+        {
+            if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file)) // it is mended without others
+                gate.FoundBad(new ChainGrant(CapabilityOf(row.Directory, file), "", 0), fault);
+            else
+                found(file.Id, fault);
+        }
+        return bad.Count;
+    }
+
+    private async Task<Dictionary<FileId, FileRecord>> LookUpAsync(IEnumerable<Row> rows)
+    {
+        var files = new Dictionary<FileId, FileRecord>();
+        foreach (var ofDirectory in rows.GroupBy(row => row.Directory, row => row.File))
+        foreach (var some in ofDirectory.Chunk(LookupFiles.Most))
+        foreach (var file in await names.LookUpAsync(ofDirectory.Key, [.. some]))
+            files[file.Id] = file;
+        return files;
+    }
+
+    /// <summary>After a read: for users, and for the rate of bytes.</summary>
+    private async Task PauseAsync(ScanKind kind, long began, ulong bytes, ulong rate, CancellationToken cancel)
+    {
+        await gate.Meter.Throttle.YieldAsync(began, cancel);
+        if (kind >= ScanKind.Replicas)
+            await PacerOf(kind, rate).WentAsync((long)Math.Max(bytes, rate / MostReadsASecond), cancel);
+    }
+
+    /// <param name="record">Null: the file has none here.</param>
+    private static bool IsFor(ScanKind kind, ReplicaRecord? record) =>
+        kind switch
+        {
+            ScanKind.Names => record is null,
+            ScanKind.Versions => true,
+            _ => record?.Stripe is null == (kind == ScanKind.Replicas),
+        };
 
     private bool IsFor(ScanKind kind, FileId file)
     {
         try
         {
-            return kind switch
-            {
-                ScanKind.Names => gate.Disk.FindRecord(file) is null,
-                ScanKind.Versions => true,
-                _ => gate.Disk.FindRecord(file)?.Stripe is null == (kind == ScanKind.Replicas),
-            };
+            return kind == ScanKind.Versions || IsFor(kind, gate.Disk.FindRecord(file));
         }
         catch (DiskFault fault) when (fault.Why != Errno.TryAgain)
         {
             return true; // the judge says what that means
         }
-    }
-
-    /// <summary>False: it is bad. A file that has changed meanwhile is not.</summary>
-    private async Task<bool> ExamineAsync(
-        ScanKind kind,
-        DirectoryId directory,
-        FileRecord file,
-        ulong rate,
-        CancellationToken cancel
-    )
-    {
-        var began = Throttle.Now;
-        var isWhole = kind >= ScanKind.Replicas;
-        var verdict = await judge.JudgeAsync(CapabilityOf(directory, file), isWhole, isWhole ? rate : 0, cancel);
-        await gate.Meter.Throttle.YieldAsync(began, cancel);
-        if (isWhole) // the judge has waited for all but the first second's bytes
-            await PacerOf(kind, rate).WentAsync((long)Math.Clamp(SizeOf(file), rate / MostFilesASecond, rate), cancel);
-        if (verdict.Kind is not { } fault)
-            return true;
-        if (
-            await names.LookUpAsync(directory, [file.Id]) is not [var now]
-            || now.Open != file.Open
-            || !now.Content.Locations.Contains(gate.Id)
-        )
-            return true;
-        if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file))
-            gate.FoundBad(new ChainGrant(CapabilityOf(directory, file), "", 0), fault); // mended without others
-        else
-            found(file.Id, fault);
-        return false;
     }
 
     private bool HasOnlyLostItsRecord(FileRecord file)
@@ -184,7 +265,13 @@ internal sealed class Scanner(
             directory,
             "",
             [new ReplicaPlace(gate.Id, "", 0)],
-            new CapabilityContent(file.Content.Layout, file.Content.Checksum, file.Content.Size, 0, 0, 0),
+            ContentOf(file),
             new CapabilityGrant(0, 0, Instant.Epoch)
         );
+
+    private static CapabilityContent ContentOf(FileRecord file) =>
+        new(file.Content.Layout, file.Content.Checksum, file.Content.Size, 0, 0, 0);
+
+    /// <param name="File">As it was looked up before its bytes were judged.</param>
+    private sealed record Suspect(Row Row, FileRecord File, ReplicaFault Fault);
 }

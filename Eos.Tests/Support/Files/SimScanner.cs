@@ -31,17 +31,16 @@ internal sealed class SimScanner : IScanNames
 
     public void Start() => _world.Loop.After(Tick, () => _world.Loop.Start(StepAsync));
 
-    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after)
+    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int most)
     {
         var rows = _world.ReadRows(NamespaceIndex.Replicas, NamespaceIndex.Key(_fs.Id));
         await CrossAsync();
-        return
-        [
-            .. from row in rows
+        var later =
+            from row in rows
             let file = NamespaceIndex.FileOf(row.Key.Span)
             where file.Value > after.Value
-            select (file, NamespaceIndex.DirectoryOf(row.Value.Span)),
-        ];
+            select (file, NamespaceIndex.DirectoryOf(row.Value.Span));
+        return [.. later.Take(most)];
     }
 
     public async Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)

@@ -1,0 +1,87 @@
+using System.Buffers;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>Kept items that lie near each other in one pack, so that one read has them all.</summary>
+internal sealed class ItemRun
+{
+    private const int MostBytes = 1 << 20;
+
+    /// <summary>To read over so many bytes takes less time than a seek.</summary>
+    private const int LongestGap = 128 << 10;
+
+    private readonly PackFiles _packs;
+    private readonly List<(FileId File, ItemPlace Place)> _items = [];
+
+    private ItemRun(PackFiles packs) => _packs = packs;
+
+    public IEnumerable<FileId> Files => _items.Select(item => item.File);
+
+    /// <summary>Bytes that are read, with the gaps.</summary>
+    public int Length => End - First.Offset;
+
+    private ItemPlace First => _items[0].Place;
+
+    private int End => _items[^1].Place.Offset + _items[^1].Place.Length;
+
+    /// <summary>Of those files that have items, in the order of their bytes. It reads only the index.</summary>
+    public static List<ItemRun> Find(PackLog log, IEnumerable<FileId> files)
+    {
+        var items =
+            from file in files
+            let place = log.Use(index => index.Find(file))
+            where place is not null
+            orderby place.Value.Pack, place.Value.Offset
+            select (file, place.Value);
+        var runs = new List<ItemRun>();
+        foreach (var (file, place) in items)
+        {
+            if (runs is not [.., var last] || !last.Reaches(place))
+                runs.Add(new ItemRun(log.Files));
+            runs[^1]._items.Add((file, place));
+        }
+        return runs;
+    }
+
+    /// <summary>
+    /// The bytes of each item last until the next. It leaves out what has a damaged head or was moved meanwhile, and
+    /// all if the read fails. Lazy.
+    /// </summary>
+    public IEnumerable<IStoredBytes> Read()
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(Length);
+        try
+        {
+            var bytes = buffer.AsMemory(0, Fill(buffer));
+            foreach (var (file, place) in _items)
+            {
+                var frame = PackFrame.Read(bytes[Math.Min(place.Offset - First.Offset, bytes.Length)..], place.Offset);
+                using var item = frame?.File == file ? PackedItem.From(frame) : null;
+                if (item is not null)
+                    yield return item;
+            }
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    private bool Reaches(ItemPlace next) =>
+        next.Pack == First.Pack
+        && next.Offset - End <= LongestGap
+        && next.Offset + next.Length - First.Offset <= MostBytes;
+
+    private int Fill(byte[] buffer)
+    {
+        try
+        {
+            return _packs.Read(First.Pack, buffer.AsSpan(0, Length), First.Offset);
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            return 0; // a read of each item shows which ones it is about
+        }
+    }
+}

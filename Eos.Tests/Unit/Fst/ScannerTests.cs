@@ -1,0 +1,137 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Eos.Api;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Scheduling;
+using Eos.Services;
+using Eos.Tests.Support;
+using Eos.Transfers;
+
+namespace Eos.Tests.Unit.Fst;
+
+/// <summary>What a scan of real packs finds, and what it takes for that. The test is the namespace.</summary>
+public sealed class ScannerTests : IScanNames, IDisposable
+{
+    private const int Files = 2048;
+
+    private static readonly FsId Fs = new(1);
+    private static readonly DirectoryId Parent = new(7);
+    private static readonly LayoutId Layout = LayoutId.Create(LayoutType.Replica, 1, ChecksumType.Adler32);
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly SmallVolume _volume = new();
+    private readonly PeerPort _peers = new(Eventually.Patience);
+    private readonly SortedDictionary<ulong, FileRecord> _files = [];
+    private readonly SortedDictionary<ulong, ReplicaFault> _found = [];
+    private readonly PackedDisk _disk;
+    private int _messages;
+
+    public ScannerTests()
+    {
+        var folder = new FolderDisk(_folder.Path) { Volume = _volume };
+        _disk = new PackedDisk(folder, () => Capability.SmallBytes, new PackLimits(1 << 20));
+        _disk.Attach(Fs, "uuid", labelled: false);
+    }
+
+    public void Dispose()
+    {
+        _peers.Dispose();
+        _disk.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Items_share_reads_and_messages_in_whatever_order_they_lie()
+    {
+        await StoreAsync(Enumerable.Range(1, Files).OrderBy(number => Lots.Mix((ulong)number)));
+        var (reads, syncs) = (_volume.ReadsOfPacks, _volume.SyncsOfPacks);
+
+        await ScanAsync();
+
+        Assert.Empty(_found);
+        // file by file it takes two reads for each, and a message for 16
+        Assert.InRange(_volume.ReadsOfPacks - reads, 1, Files / 100);
+        Assert.InRange(_messages, 1, Files / 25);
+        Assert.Equal(syncs, _volume.SyncsOfPacks);
+    }
+
+    [Fact]
+    public async Task Each_kind_of_fault_is_found_among_good_items_and_ordinary_files()
+    {
+        await StoreAsync(Enumerable.Range(1, 200));
+        await StoreAsync(Enumerable.Range(201, 70), Capability.SmallBytes + 1);
+        await StoreAsync(Enumerable.Range(271, 200));
+        DiskInspector.Damage(_disk, new FileId(5), 100);
+        DiskInspector.Damage(_disk, new FileId(6), -1); // only its record: that goes to the filesystem itself
+        _disk.Delete([new FileId(7), new FileId(260)]);
+        _files[8] = _files[8] with { Open = OpenOf(9999) };
+        _files[470] = _files[470] with { Content = _files[470].Content with { Size = 1 } };
+
+        await ScanAsync();
+
+        Assert.Equal(
+            "5 Broken, 7 Missing, 8 Missing, 260 Missing, 470 Broken",
+            string.Join(", ", _found.Select(bad => $"{bad.Key} {bad.Value}"))
+        );
+    }
+
+    [Fact]
+    public async Task Bad_items_are_looked_up_again_together()
+    {
+        await StoreAsync(Enumerable.Range(1, 320));
+        foreach (var file in _files.Values)
+            DiskInspector.Damage(_disk, file.Id, 0);
+
+        await ScanAsync();
+
+        Assert.Equal(320, _found.Count);
+        Assert.InRange(_messages, 1, 40);
+    }
+
+    public Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int most)
+    {
+        _messages++;
+        var rows = _files.Keys.Where(file => file > after.Value).Take(most);
+        return Task.FromResult(rows.Select(file => (new FileId(file), Parent)).ToImmutableArray());
+    }
+
+    public Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)
+    {
+        _messages++;
+        var found = files.Take(Eos.Namespace.LookupFiles.Most).Select(file => _files[file.Value]);
+        return Task.FromResult(found.ToImmutableArray());
+    }
+
+    private static OpenId OpenOf(int number) => new(new OpId(Guid.Empty, (ulong)number));
+
+    /// <summary>One pass over all bytes of replicas.</summary>
+    private async Task ScanAsync()
+    {
+        var gate = new ActorGate(Fs, _disk, new FilesystemMeter(), ActorRefs.Nobody, default, default);
+        var scanner = new Scanner(gate, new Restorer(gate, _peers), this, SystemClock.Instance, (file, fault) =>
+            _found[file.Value] = fault
+        );
+        while (await scanner.StepAsync(key => key == "scaninterval" ? 1000ul : 0, doubts: 0, default)) { }
+    }
+
+    private async Task StoreAsync(IEnumerable<int> numbers, int size = 1000)
+    {
+        foreach (var some in numbers.Chunk(64))
+            await Task.WhenAll(some.Select(number => StoreAsync(number, size)).ToList());
+    }
+
+    private async Task StoreAsync(int number, int size)
+    {
+        var (file, open) = (new FileId((ulong)number), OpenOf(number));
+        using var upload = _disk.Begin(file, open, (ulong)size, ChecksumType.Adler32);
+        upload.Write(HttpFiles.Bytes(number, size), 0);
+        var sum = upload.Sum();
+        var content = new Content((ulong)size, sum, Layout, [Fs]);
+        var attributes = ImmutableSortedDictionary<string, string>.Empty;
+        _files[file.Value] = new FileRecord(file, open, default!, 0, default!, content, attributes);
+        await upload.CompleteAsync(new(file, Parent, open, (ulong)size, sum, Layout, default, 0));
+        _disk.Keep(file, open);
+    }
+}
