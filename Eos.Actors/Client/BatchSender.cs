@@ -13,7 +13,7 @@ internal sealed class BatchSender(
     Func<ChainGrant, ImmutableArray<ReplicaBatch.Entry>, Task<ImmutableArray<ReplicaBatch.Outcome>>> send
 )
 {
-    /// <summary>So long a "keep" waits for bytes that it can travel with. Nobody waits for it.</summary>
+    /// <summary>So long a "keep", or the bytes of a service, wait for others to travel with. No user waits.</summary>
     private static readonly TimeSpan Company = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _lock = new();
@@ -113,6 +113,6 @@ internal sealed class BatchSender(
         public TaskCompletionSource<ReplicaBatch.Outcome> Done { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool IsUrgent => Entry.Settlement != Settlement.Keep;
+        public bool IsUrgent => Entry.Settlement is { } word ? word != Settlement.Keep : !To.Capability.IsBackground;
     }
 }

@@ -169,6 +169,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         {
             Modified = file.Times.Modified,
             IsConversion = true,
+            IsSmall = content.Size <= Fst.Capability.SmallBytes && Facts.Format >= Levels.OfPacks,
             Converts = file.Open,
             IsBackground = IsBackground,
             Generation = content.Generation,

@@ -11,11 +11,12 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, TransferSettings settings)
 {
-    /// <param name="from">A capability to read the file; this filesystem may have it or not.</param>
+    /// <param name="job">With a capability to read the file; this filesystem may have it or not.</param>
     /// <param name="to">A capability to write; this filesystem is the head.</param>
     /// <exception cref="EosException">Nothing has changed.</exception>
-    public async Task ConvertAsync(ChainGrant from, ChainGrant to, CancellationToken cancel)
+    public async Task ConvertAsync(RestoreJob job, ChainGrant to)
     {
+        var from = job.Grant;
         var elsewhere = new EosException(Errno.NoDevice, "the bytes of the file are on other filesystems");
         await using var source = await FileReader.OpenBytesAsync(
             peers,
@@ -38,12 +39,14 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
             null,
             CancellationToken.None
         );
-        await CopyAsync(source, target, from.Capability.IsBackground, cancel);
+        await CopyAsync(source, target, from.Capability.IsBackground && job.IsLarge, job.Cancel);
+        if (job.Gather is { } gather)
+            await gather();
         var stored = await target.CloseAsync(CancellationToken.None);
         ThrowIfRefused(stored.Refusal);
     }
 
-    private async Task CopyAsync(IFileBytes source, FileWriter target, bool isBackground, CancellationToken cancel)
+    private async Task CopyAsync(IFileBytes source, FileWriter target, bool yields, CancellationToken cancel)
     {
         var since = Throttle.Now;
         var buffer = ArrayPool<byte>.Shared.Rent(settings.BlockSize);
@@ -57,7 +60,7 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
                 ThrowIfRefused(await target.WriteAsync(at, bytes, CancellationToken.None));
                 at += read;
                 cancel.ThrowIfCancellationRequested();
-                if (isBackground)
+                if (yields)
                     since = await gate.Meter.Throttle.YieldAsync(since, cancel);
             }
         }

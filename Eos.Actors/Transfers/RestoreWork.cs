@@ -48,11 +48,8 @@ internal sealed class RestoreWork(
         try
         {
             job.Cancel.ThrowIfCancellationRequested();
-            if (job.Target is { } target)
-            {
-                await _converter.ConvertAsync(job.Grant, target, job.Cancel);
-                return new RestoreEnd(job, RestoreOutcome.Made);
-            }
+            if (job.Target is not null)
+                return new RestoreEnd(job, await MendAndYieldAsync(job, null));
 
             if (job.Task == RestoreTask.Correct)
                 return new RestoreEnd(job, RestoreOutcome.Corrected)
@@ -130,6 +127,9 @@ internal sealed class RestoreWork(
         {
             case RestoreTask.Look or RestoreTask.Verify:
                 return RestoreOutcome.Seen;
+            case RestoreTask.Convert:
+                await _converter.ConvertAsync(job, job.Target!);
+                return RestoreOutcome.Made;
             case RestoreTask.Heal when fault is null:
                 return RestoreOutcome.Good;
             case RestoreTask.Attach when fault is null && !job.IsStripe:

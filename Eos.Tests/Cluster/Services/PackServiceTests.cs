@@ -83,6 +83,43 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Theory]
+    [InlineData("replica:2", 2)]
+    [InlineData("rs:2+1", 3)]
+    public async Task Small_files_are_converted_in_batches_that_share_commits_and_syncs(string layout, int copies)
+    {
+        const int Files = 160;
+        var space = await NewPackedSpaceAsync("plain", [.. Enumerable.Range(0, copies)]);
+        await space.FillAsync(Files);
+        await space.PutAsync("large", 70_000);
+        await SetAsync("convert config set status=", "on", "off");
+        await SetAsync("convert config set max-thread-pool-size=", "1", "100");
+
+        // the large file holds the converter up until all are queued
+        var volumes = space.Filesystems.ConvertAll(Instance.VolumeOf);
+        volumes.ForEach(volume => volume.Writable.Reset());
+        await ConvertAsync("large");
+        await Eventually.True(() => volumes.Any(volume => volume.Waiting > 0), "its conversion waits");
+        await Task.WhenAll(Enumerable.Range(0, Files).Select(i => ConvertAsync($"f{i}")));
+        var (entries, syncs) = (await Instance.CountEntriesAsync(), Syncs());
+        volumes.ForEach(volume => volume.Writable.Set());
+        await Eventually.Is(
+            space.RecordsAsync,
+            files => files.All(file => file.Content.Locations.Length == copies),
+            "all are converted"
+        );
+        await space.WholeAsync();
+        (entries, syncs) = (await Instance.CountEntriesAsync() - entries, Syncs() - syncs);
+
+        // Without waiting for each other, 0.7 to 0.9 of the copies take a sync; with it, 0.3.
+        Assert.InRange(syncs, 1, Files * copies / 2);
+        Assert.InRange(entries, 1, 2 * Files);
+
+        int Syncs() => volumes.Sum(volume => volume.SyncsOfPacks);
+
+        Task ConvertAsync(string file) => MustAsync($"file convert {space.PathOf(file)} {layout}");
+    }
+
+    [Theory]
     [InlineData("replica", 2)]
     [InlineData("rs:2+1", 3)]
     public async Task The_full_path_of_an_item_is_where_its_bytes_lie(string layout, int copies)
