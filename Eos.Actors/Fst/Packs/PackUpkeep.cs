@@ -10,7 +10,10 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
     private const int IdleTurns = 5;
     private const int RetryTurns = 20;
 
-    /// <summary>Packs whose compaction has failed, and in which turn. Others go first meanwhile.</summary>
+    /// <summary>
+    /// Packs whose compaction has failed, and in which turn. Others go first meanwhile, and then each
+    /// wakes a disk that rests.
+    /// </summary>
     private readonly Dictionary<uint, long> _tried = [];
 
     /// <summary>Packs with so many damaged items. They stay until those are repaired or deleted.</summary>
@@ -25,11 +28,10 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
     public void Run()
     {
         using var alone = _running.EnterScope();
-        if (log.IsAtRest)
-            return;
-        foreach (var (pack, _) in _tried.Where(tried => _turn - tried.Value >= RetryTurns))
-            _tried.Remove(pack);
         _turn++;
+        var due = _tried.Where(tried => _turn - tried.Value > RetryTurns).Select(tried => tried.Key).ToList();
+        if (log.IsAtRest && due.Count == 0)
+            return;
         _idle = log.Uses == _uses ? _idle + 1 : 0;
         try
         {
@@ -37,6 +39,7 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
             if (++_unstored >= IndexTurns || log.Use(IsFarAhead))
                 StoreIndex();
             log.HoldBallast();
+            due.ForEach(number => _tried.Remove(number));
             if (FindSparse() is { } pack)
             {
                 _tried[pack.Number] = _turn;

@@ -302,6 +302,26 @@ public sealed class PackedDiskTests : IDisposable
 
     private static OpenId OpenOf(int number) => new(new OpId(default, (ulong)number));
 
+    [Fact]
+    public async Task A_compaction_that_has_failed_is_tried_again_although_nobody_uses_the_disk()
+    {
+        var volume = new SmallVolume();
+        _disk.Dispose();
+        _disk = Start(_limits, volume);
+        await StoreManyAsync(300);
+        Disk.Tend();
+        Disk.Delete([.. Enumerable.Range(11, 280).Select(IdOf)]);
+        var sparse = Packs().Select(pack => pack.Name).ToList();
+
+        volume.IsFull = true;
+        Assert.Throws<DiskFault>(Disk.Tend);
+        volume.IsFull = false;
+        Settle();
+
+        Assert.Empty(Packs().Select(pack => pack.Name).Intersect(sparse));
+        Assert.Equal(HttpFiles.Bytes(5, 4000), Read(5));
+    }
+
     private PackedDisk Start(PackLimits limits, IVolume? volume = null)
     {
         var disk = new PackedDisk(
