@@ -54,21 +54,23 @@ public sealed class ActorGate(
     /// <summary>Null: the directory has accepted the correction.</summary>
     internal async Task<Refusal?> CorrectAsync(FstProtocol.CorrectFile correction)
     {
-        var unknown = new Refusal(Errno.TryAgain, "it is not known whether the directory has taken the correction");
         try
         {
-            return await actor.Ask<object>(new Correct(correction), commitTimeout) switch
+            return await AskAsync(new Correct(correction), commitTimeout, CancellationToken.None) switch
             {
                 FstProtocol.Committed => null,
                 FstProtocol.CommitRefused refused => new Refusal(refused.Why, refused.Text),
-                _ => unknown,
+                _ => new Refusal(Errno.TryAgain, "it is not known whether the directory has taken the correction"),
             };
         }
-        catch (AskTimeoutException)
+        catch (EosException unanswered)
         {
-            return unknown;
+            return new Refusal(unanswered.Why, unanswered.Message);
         }
     }
+
+    async Task<FstProtocol.Owned?> IFilesystemGate.AskDirectoryAsync(FstProtocol.WhoOwns question) =>
+        await AskAsync(question, answerTimeout, CancellationToken.None) as FstProtocol.Owned;
 
     public async Task HoldAsync(TransferId transfer, ReplicaRecord record)
     {
@@ -81,44 +83,38 @@ public sealed class ActorGate(
 
     public void FoundBad(ChainGrant replica, ReplicaFault fault) => actor.Tell(new FoundBad(replica, fault));
 
-    async Task IFilesystemGate.RepairAsync(
+    Task IFilesystemGate.RepairAsync(
         ChainGrant replica,
         ReplicaFault fault,
         TimeSpan patience,
         CancellationToken cancel
-    )
-    {
-        try
-        {
-            await actor.Ask<RepairEnded>(
-                new Repair(new FoundBad(replica, fault) { IsAwaited = true }),
-                patience,
-                cancel
-            );
-        }
-        catch (AskTimeoutException)
-        {
-            throw new EosException(Errno.TryAgain, $"filesystem {id} is repairing file {replica.Capability.File}");
-        }
-    }
+    ) => AskAsync(new Repair(new FoundBad(replica, fault) { IsAwaited = true }), patience, cancel);
 
     public void End(TransferId transfer) => actor.Tell(new End(transfer));
 
+    /// <summary>EAGAIN without an answer. Only what may have changed a directory is in doubt then.</summary>
     private async Task<object> AskAsync(object question, TimeSpan timeout, CancellationToken cancel)
     {
         var end = meter.Life.End;
+        if (end.IsCancellationRequested)
+            throw new EosException(Errno.TryAgain, $"filesystem {id} has stopped; try again");
+
+        var advice = question is Finish or Correct ? "the outcome is not known" : "try again";
         try
         {
-            end.ThrowIfCancellationRequested();
             return await actor.Ask<object>(question, timeout, cancel).WaitAsync(end);
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
-            throw new EosException(Errno.TryAgain, $"filesystem {id} has stopped; the outcome is not known");
+            throw new EosException(Errno.TryAgain, $"filesystem {id} has stopped; {advice}");
+        }
+        catch (AskTimeoutException) when (question is Repair { Found.Replica.Capability.File: var file })
+        {
+            throw new EosException(Errno.TryAgain, $"filesystem {id} is repairing file {file}");
         }
         catch (AskTimeoutException)
         {
-            throw new EosException(Errno.TryAgain, $"filesystem {id} did not answer in time; the outcome is not known");
+            throw new EosException(Errno.TryAgain, $"filesystem {id} did not answer in time; {advice}");
         }
     }
 }

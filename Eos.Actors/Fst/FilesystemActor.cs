@@ -71,6 +71,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 _restorer.Forward(x);
         });
         Command<Correct>(x => _parts.Directories.Tell(x.Correction, Sender));
+        Command<FstProtocol.WhoOwns>(question => _parts.Directories.Tell(question, Sender));
         Command<Leave>(x =>
         {
             Handle(x);

@@ -60,6 +60,10 @@ public interface IFilesystemGate
         return Task.CompletedTask;
     }
 
+    /// <summary>Null: there is no answer.</summary>
+    internal Task<FstProtocol.Owned?> AskDirectoryAsync(FstProtocol.WhoOwns question) =>
+        Task.FromResult<FstProtocol.Owned?>(null);
+
     /// <summary>The transfer is over: a read, or a write that left nothing.</summary>
     void End(TransferId transfer);
 }

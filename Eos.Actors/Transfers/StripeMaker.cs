@@ -34,8 +34,10 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
                 IsOwnUnread = isUnread,
             }
         );
-        if (hasLeftover && ownIndex == index)
+        if (hasLeftover && ownIndex == index && gate.Disk.FindRecord(capability.File)?.Open != capability.Open)
             return own!;
+        if (own is not null && !capability.Locations.Contains(gate.Id) && (hasLeftover || ownIndex != index))
+            await CheckOwnIsStrayAsync(capability);
         if (hasLeftover)
             gate.Disk.Discard(capability.File, capability.Open);
 
@@ -43,6 +45,17 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         using var set = new StripeSet(peers, gate, sources, capability.Content.Layout, peers.Patience, (_, _) => { });
         var isCopy = found.Any(place => place.Index == index);
         return await StoreAsync(job, set, index, isCopy);
+    }
+
+    /// <summary>
+    /// The order may be older than the stripe that lies here. Both stripes would have the same open, so nobody could
+    /// tell later which of them the directory counts: it is asked before anything is written.
+    /// </summary>
+    private async Task CheckOwnIsStrayAsync(Capability c)
+    {
+        var question = new FstProtocol.WhoOwns(c.Directory, OpSource.Fresh().Next(), gate.Id, [new(c.File, c.Open)]);
+        if (await gate.AskDirectoryAsync(question) is not { Verdicts: [FstProtocol.Ownership.Unknown] })
+            throw new EosException(Errno.TryAgain, "it has another stripe, which the file may count by now");
     }
 
     private async Task<ReplicaRecord> StoreAsync(RestoreJob job, StripeSet set, int index, bool isCopy)

@@ -102,6 +102,22 @@ public sealed class StripedFileTests : IAsyncLifetime
         Assert.Equal(right, await File.ReadAllBytesAsync(_eos.DiskOf(spare).PathOf(file.Id)));
     }
 
+    [Fact]
+    public async Task A_late_move_whose_commit_is_repeated_leaves_its_target_the_stripe_that_it_has()
+    {
+        var seen = await InfoAsync();
+        var (file, places) = (seen.File.Id, seen.File.Content.Locations);
+        var spare = SpareBeside(places);
+        await Client.CopyReplicaAsync(Path, places[0], spare, moves: true);
+        await WholeAsync(file, [.. places.Remove(places[0]), spare]);
+
+        _eos.LoseAttachment();
+        Assert.Equal(Errno.TryAgain, (await _eos.MoveAsync(seen, places[1], spare)).Why);
+
+        await Eventually.True(() => !_eos.DiskOf(spare).IsUnsettled(file, seen.File.Open), "nothing waits there");
+        await WholeAsync(file, [.. places.Remove(places[0]), spare]);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

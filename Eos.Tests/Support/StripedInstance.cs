@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Actor;
 using Eos.Api;
 using Eos.Client;
 using Eos.Fst;
@@ -17,7 +18,9 @@ public sealed class StripedInstance : IAsyncDisposable
     private static readonly CapabilityKeys Keys = new(new CapabilityKey(1, [.. new byte[32]]), null);
     private readonly TemporaryFolder _folder = new();
     private readonly Dictionary<FsId, HttpDoors> _doors = [];
+    private readonly Dictionary<FsId, IActorRef> _actors = [];
     private LoopbackCluster _cluster = null!;
+    private volatile bool _losesAttachment;
 
     public EosClient Client { get; private set; } = null!;
 
@@ -40,8 +43,9 @@ public sealed class StripedInstance : IAsyncDisposable
         };
         var system = instance._cluster[0];
         var eos = EosNode.Start(system, [EosNode.Mgm, EosNode.Fst], () => Keys.Current);
+        var way = system.ActorOf(Props.Create(() => new LossyWay(instance, eos.Directories)));
         for (var id = 1; id <= filesystems; id++)
-            await instance.AddAsync(eos, new FsId((uint)id));
+            await instance.AddAsync(eos with { Directories = way }, new FsId((uint)id));
         instance.Client = EosNode.Connect(
             system,
             eos,
@@ -57,6 +61,33 @@ public sealed class StripedInstance : IAsyncDisposable
     }
 
     public FolderDisk DiskOf(FsId fs) => new(_folder.Of($"mount{fs}"));
+
+    /// <summary>The next commit of a copy does not reach its directory, so it is repeated.</summary>
+    public void LoseAttachment() => _losesAttachment = true;
+
+    /// <summary>The order of a service that has seen the file like this, whatever it is by now.</summary>
+    internal Task<OrderResult> MoveAsync(GatewayProtocol.FileInformation seen, FsId from, FsId to)
+    {
+        var (file, content) = (seen.File, seen.File.Content);
+        var capability = new Capability(
+            CapabilityOperation.Read,
+            file.Open,
+            file.Id,
+            seen.Parent,
+            seen.Path,
+            [.. content.Locations.Select(fs => new ReplicaPlace(fs, "127.0.0.1", _doors[fs].FstPort))],
+            new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, 0, 0),
+            new CapabilityGrant(0, 0, SystemClock.Instance.Now + CapabilityGrant.UsualLife)
+        );
+        var text = SignedCapability.Sign(capability, Keys.Current);
+        var order = new ReplicaOrder(to, OpSource.Fresh().Next(), OrderKind.Copy, file.Id, text)
+        {
+            Replaces = from,
+            Condition = new PlaceCondition(content.Locations, TimeSpan.Zero),
+            Lease = Eventually.Patience,
+        };
+        return _actors[to].Ask<OrderResult>(order, Eventually.Patience);
+    }
 
     /// <summary>Its data port answers nobody any more.</summary>
     public async Task StopAsync(FsId fs)
@@ -118,5 +149,18 @@ public sealed class StripedInstance : IAsyncDisposable
         );
         var status = FstProtocol.ConfigStatus.ReadWrite;
         filesystem = EosNode.StartFilesystem(_cluster[0], eos.WithoutPacks(), identity, status, new FolderDisk(mount));
+        _actors[id] = filesystem.Actor;
+    }
+
+    /// <summary>From filesystems to directories.</summary>
+    private sealed class LossyWay(StripedInstance instance, IActorRef directories) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is FstProtocol.AttachReplica && instance._losesAttachment)
+                instance._losesAttachment = false;
+            else
+                directories.Forward(message);
+        }
     }
 }

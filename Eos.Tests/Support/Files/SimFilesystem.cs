@@ -86,6 +86,14 @@ internal sealed class SimFilesystem : IFilesystemGate
         return _restorer.WhenHealedAsync(replica.Capability.File, patience);
     }
 
+    Task<FstProtocol.Owned?> IFilesystemGate.AskDirectoryAsync(FstProtocol.WhoOwns question)
+    {
+        var answer = new TaskCompletionSource<FstProtocol.Owned?>();
+        _world.Loop.After(CommitTimeout, () => answer.TrySetResult(null));
+        _world.TellDirectory(question, said => answer.TrySetResult(said as FstProtocol.Owned));
+        return answer.Task;
+    }
+
     public void End(TransferId transfer) => Handle(new End(transfer));
 
     /// <summary>An order of a job, which waits for the result.</summary>

@@ -1,0 +1,65 @@
+using Akka.Actor;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>What the callers of a gate hear when its actor fails. No timeout ends within a test.</summary>
+public sealed class ActorGateTests : IAsyncLifetime
+{
+    private static readonly TimeSpan Never = TimeSpan.FromDays(1);
+    private static readonly Capability Upload = FilesystemCase.Capability(1);
+
+    private readonly ActorSystem _system = ActorSystem.Create("gate", "akka.loglevel = OFF");
+    private readonly ActorGate _gate;
+
+    public ActorGateTests()
+    {
+        var silent = _system.ActorOf(Props.Empty);
+        _gate = new ActorGate(new FsId(1), new FolderDisk("unused"), new FilesystemMeter(), silent, Never, Never);
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _system.Terminate();
+
+    [Theory]
+    [InlineData("begin", false)]
+    [InlineData("hold", false)]
+    [InlineData("repair", false)]
+    [InlineData("commit", true)]
+    [InlineData("correct", true)]
+    public async Task A_call_ends_with_its_actor_and_is_in_doubt_only_if_it_may_have_reached_a_directory(
+        string call,
+        bool asksDirectory
+    )
+    {
+        var waiting = RefusalOfAsync(call);
+        _gate.Meter.Life.NoteStop();
+        var during = await waiting.WaitAsync(TimeSpan.FromSeconds(20));
+        var after = await RefusalOfAsync(call).WaitAsync(TimeSpan.FromSeconds(20));
+
+        Assert.Equal((Errno.TryAgain, asksDirectory), (during.Why, during.Text.Contains("not known")));
+        Assert.Equal((Errno.TryAgain, false), (after.Why, after.Text.Contains("not known")));
+    }
+
+    private async Task<Refusal> RefusalOfAsync(string call)
+    {
+        var record = FilesystemCase.Record(Upload);
+        var held = new FstProtocol.Held(record.File, record.Open);
+        if (call == "correct")
+            return (await _gate.CorrectAsync(new(record.Directory, default, held, _gate.Id, "x", 1, null)))!;
+
+        var failure = await Assert.ThrowsAsync<EosException>(() =>
+            call switch
+            {
+                "begin" => _gate.BeginAsync(Upload, default),
+                "hold" => _gate.HoldAsync(default, record),
+                "commit" => _gate.CommitAsync(new FilesystemProtocol.Finish(default, record)),
+                _ => ((IFilesystemGate)_gate).RepairAsync(new(Upload, "", 0), ReplicaFault.Broken, Never, default),
+            }
+        );
+        return new Refusal(failure.Why, failure.Message);
+    }
+}
