@@ -29,6 +29,7 @@ public static class Manifests
         .. OwnershipWire.Manifests,
         .. EntryWire.Manifests,
         .. PosixProtocol.Manifests,
+        .. HardLinkProtocol.Manifests,
         .. GhostWire.Manifests,
         ChangeTape.Manifest,
         TakeVersion.Manifest,

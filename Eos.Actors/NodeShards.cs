@@ -41,6 +41,10 @@ internal static class NodeShards
             KeepsRows = KeepsRows(system),
             Awake = awake,
             Changed = changed,
+            FindHome = hidden =>
+                KeepsRows(system)
+                    ? FileIndex.HomeOf(KvGroup.Get(system).Client, hidden, stores.Patience)
+                    : Task.FromResult<DirectoryId?>(null),
             Pages = stores.Pages,
             MostClean = budget / 8,
             Memory = (system.ActorOf(DirectoryMemory.Props(budget), "directory-memory"), memory.ReportInterval),

@@ -56,19 +56,23 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     public async Task LinkAsync(FuseRequest request)
     {
         var file = Nodes[request.U64()];
-        var parent = Nodes[request.Node];
         var name = request.Name();
+        if (file.Stored is { Kind: EntryKind.Link, Target: var target }) // it never changes, so a copy will do
+        {
+            await MakeAsync(request, name, (head, path) => new MakeLink(head, path, target, Replace: false));
+            return;
+        }
+
         var client = request.Caller;
         await files.UseAsync(file, client, async open =>
         {
             await open.CommitAsync();
             await parts.Finder.LocateAsync(file, client);
-            var source = NodeTable.PathOf(file) ?? throw NodeTable.Gone();
-            if (NodeTable.Join(NodeTable.PathOf(parent) ?? "", System.IO.Path.GetFileName(source)) != source)
-                throw new EosException(Errno.CrossDevice, "the names of a file lie in one directory");
-            await ChangeAsync(request, System.IO.Path.GetFileName(source), (head, path) =>
-                new MakeHardLink(head, path, name)
-            );
+            await parts.Leases.ChangingAsync(file, ChangeAsync(request, name, (head, path) =>
+                {
+                    var source = Address.Of(file);
+                    return new MakeHardLink(source.On(head), source.Path, path);
+                }));
         });
         await AnswerEntryAsync(request, name);
     }

@@ -328,6 +328,9 @@ public static partial class GatewayProtocol
         /// <summary>Of a file: its names beside this one. Of a directory: its sub-directories.</summary>
         internal ulong OtherLinks { get; init; }
 
+        /// <summary>It has names in several directories, so it may change while this one does not.</summary>
+        internal bool IsSpread { get; init; }
+
         /// <inheritdoc cref="FileRecord.Accessed"/>
         internal Instant Accessed { get; init; }
 

@@ -78,6 +78,7 @@ public static partial class GatewayWire
             w.UInt(33, v.Special.Type);
             w.UInt(34, v.Special.Device);
             w.UInt(40, v.SetIds);
+            w.Flag(41, v.IsSpread);
         },
         r => new Entry(
             r.Text(1),
@@ -97,6 +98,7 @@ public static partial class GatewayWire
             Accessed = r.At(32),
             Special = new SpecialFile(r.UInt32(33), r.UInt32(34)),
             SetIds = r.UInt32(40),
+            IsSpread = r.Flag(41),
         }
     );
 

@@ -38,8 +38,8 @@ internal static class MountProtocol
         string IRequest.Command => "Utimes";
     }
 
-    /// <summary>Gives a file another name in its directory. Answered <see cref="Done"/>.</summary>
-    public sealed record MakeHardLink(Head Head, string Path, string Name) : IPathRequest
+    /// <summary>Gives a file another name. Answered <see cref="Done"/>.</summary>
+    public sealed record MakeHardLink(Head Head, string Path, string To) : IPathRequest
     {
         string IRequest.Command => "Link";
     }
@@ -129,7 +129,7 @@ internal static class MountProtocol
                 (m, w) =>
                 {
                     w.Text(2, m.Path);
-                    w.Text(3, m.Name);
+                    w.Text(3, m.To);
                 },
                 r => new MakeHardLink(GatewayWire.HeadOf(r), r.Text(2), r.Text(3))
             ),

@@ -68,7 +68,7 @@ internal sealed class AuditTrail(IActorRef? log)
             Rename rename => Of("RENAME") with { Path = rename.From, Target = rename.To },
             RenameWithLink rename => Of("RENAME") with { Path = rename.Path, Target = rename.Target },
             MakeLink link => Of("SYMLINK") with { Path = link.Path, Target = link.Target },
-            MountProtocol.MakeHardLink link => Of("CREATE", ("link", link.Name)),
+            MountProtocol.MakeHardLink link => Of("CREATE", ("link", link.To)),
             TouchFile touch => Of(touch.Truncate ? "TRUNCATE" : "CREATE"),
             OpenWrite => Of("CREATE"),
             OpenUpdate => Of("UPDATE"),

@@ -20,6 +20,7 @@ namespace Eos.Gateway;
 internal sealed partial class RequestWorker : IOperationContext
 {
     private readonly Dictionary<(DirectoryId, OpId), DirectoryQuestion> _open = [];
+    private readonly HashSet<TaskCompletionSource<SystemProtocol.IndexRows?>> _rowReads = [];
     private readonly Queue<TreePart> _unacknowledged = new();
     private OpenOrders? _orders;
     private TaskCompletionSource? _nextAnswer;
@@ -69,7 +70,7 @@ internal sealed partial class RequestWorker : IOperationContext
         return reply;
     }
 
-    public async Task<SystemProtocol.IndexRows?> ReadRowsAsync(
+    public Task<SystemProtocol.IndexRows?> ReadRowsAsync(
         string index,
         ReadOnlyMemory<byte> prefix,
         ReadOnlyMemory<byte> after,
@@ -77,13 +78,14 @@ internal sealed partial class RequestWorker : IOperationContext
     )
     {
         if (_parts.Rows is not { } rows)
-            return null;
+            return Task.FromResult<SystemProtocol.IndexRows?>(null);
         var self = Self;
+        var read = new TaskCompletionSource<SystemProtocol.IndexRows?>();
+        _rowReads.Add(read);
         rows.Look(new SystemProtocol.ScanIndex(index, prefix, after, limit), _settings.RequestDeadline, answer =>
-            self.Tell(new GatewaySignals.RowsRead(answer as SystemProtocol.IndexRows), ActorRefs.NoSender)
+            self.Tell(new GatewaySignals.RowsRead(read, answer as SystemProtocol.IndexRows), ActorRefs.NoSender)
         );
-        var read = await ReceiveAsync<GatewaySignals.RowsRead>(read => read.Rows is not null); // null: too late for all
-        return read.Rows;
+        return read.Task;
     }
 
     public Task<ImmutableArray<INodeReply>> AskNodesAsync(
@@ -231,7 +233,7 @@ internal sealed partial class RequestWorker : IOperationContext
         return ReceiveAsync<T>();
     }
 
-    /// <summary>The next message of this type. Beside directories an operation asks one after the other.</summary>
+    /// <summary>The next message of this type. Only directories and rows are asked side by side.</summary>
     private Task<T> ReceiveAsync<T>(Func<T, bool>? isMeant = null)
     {
         if (_complete is not null)
@@ -261,6 +263,13 @@ internal sealed partial class RequestWorker : IOperationContext
         var next = _nextAnswer;
         _nextAnswer = null;
         next?.SetResult();
+    }
+
+    /// <summary>Without rows it is too late for all.</summary>
+    private void Complete(GatewaySignals.RowsRead read)
+    {
+        if (read.Rows is not null && _rowReads.Remove(read.Question))
+            read.Question.SetResult(read.Rows);
     }
 
     private void StopWaiting((DirectoryId, OpId) key)

@@ -100,6 +100,9 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             case Abandon:
                 Context.Stop(Self);
                 break;
+            case GatewaySignals.RowsRead read:
+                Complete(read);
+                break;
             default:
                 if (_complete?.Invoke(message) != true)
                     Unhandled(message);
@@ -138,6 +141,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         foreach (var key in _open.Keys)
             Timers.Cancel(key);
         _open.Clear();
+        _rowReads.Clear();
         _unacknowledged.Clear();
         _nextAnswer = null;
         _clientIsReady = null;

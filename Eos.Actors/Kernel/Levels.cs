@@ -26,6 +26,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with packs, and with opens that are stored together with their commits.</summary>
     public const int OfPacks = 4;
 
+    /// <summary>The first format in which the hard links of a file may lie in several directories.</summary>
+    public const int OfSpreadLinks = 4;
+
     /// <summary>A release that adds a level keeps the highest one of the release before it as its lowest.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..4")!;
 

@@ -18,6 +18,12 @@ public abstract record Effect
     /// <summary>Tell another directory. May be lost: repeated when the question comes up again.</summary>
     public sealed record SendCommand(DirectoryProtocol.ICommand Command) : Effect;
 
+    /// <summary>
+    /// Tell the directory that has the hidden file now; if none has, that counts as its answer. May be lost: repeated
+    /// until it is answered.
+    /// </summary>
+    internal sealed record TellHome(HardLinkProtocol.ForgetLink Command) : Effect;
+
     /// <summary>Tell another directory about amounts. May be lost: repeated until it is answered.</summary>
     public sealed record SendTotals(IForDirectory Message) : Effect;
 

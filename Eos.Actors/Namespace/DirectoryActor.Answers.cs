@@ -56,11 +56,29 @@ public sealed partial class DirectoryActor
             case Effect.SendCommand tell:
                 _parts.Directories().Tell(tell.Command);
                 break;
+            case Effect.TellHome tell:
+                _ = TellHomeAsync(_parts, tell.Command, Self);
+                break;
             case Effect.FileArrived settled:
                 HandleArrived(settled.Handover);
                 break;
             default:
                 throw new InvalidOperationException($"no way to carry out {effect.GetType().Name}");
+        }
+    }
+
+    private static async Task TellHomeAsync(DirectoryParts parts, HardLinkProtocol.ForgetLink command, IActorRef self)
+    {
+        try
+        {
+            if (await parts.FindHome(command.Name).ConfigureAwait(false) is { } home)
+                parts.Directories().Tell(command with { Directory = home }, self);
+            else
+                self.Tell(command.Done(), self);
+        }
+        catch (Kernel.EosException)
+        {
+            // the index was not read: the outbox repeats its orders
         }
     }
 

@@ -28,6 +28,9 @@ public sealed record DirectoryParts(
     /// <summary>Is told of each change of a directory or its entries, before that is answered.</summary>
     internal Action<DirectoryId> Changed { get; init; } = _ => { };
 
+    /// <summary>The directory that has a hidden file with links in others; null: there is no such file.</summary>
+    internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);
+
     public AwakeDirectories Awake { get; init; } = new();
 
     /// <summary>Who is told what a directory uses, and how often at most.</summary>

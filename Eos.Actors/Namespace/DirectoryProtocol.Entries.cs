@@ -56,6 +56,9 @@ public static partial class DirectoryProtocol
 
         internal SpecialFile Special { get; init; }
 
+        /// <inheritdoc cref="OpenFile.MustExist"/>
+        internal bool MustExist { get; init; }
+
         /// <inheritdoc cref="Api.SetIds"/>
         internal uint SetIds { get; init; }
 
@@ -94,7 +97,13 @@ public static partial class DirectoryProtocol
     // replies
 
     /// <summary>The name is a symbolic link: nothing happened, look where it points.</summary>
-    public sealed record LinkMet(DirectoryId Directory, OpId Op, string Target) : IReply;
+    public sealed record LinkMet(DirectoryId Directory, OpId Op, string Target) : IReply
+    {
+        internal bool IsHard { get; init; }
+
+        internal static LinkMet Of(ICommand c, FileRecord link) =>
+            new(c.Directory, c.Call.Op, link.Link) { IsHard = link.IsHardLink };
+    }
 
     // events
 
@@ -173,6 +182,7 @@ public static class EntryWire
                     w.UInt(31, m.Special.Type);
                     w.UInt(32, m.Special.Device);
                     w.UInt(40, m.SetIds);
+                    w.Flag(41, m.MustExist);
                 },
                 r => new TouchFile(
                     To(r),
@@ -187,6 +197,7 @@ public static class EntryWire
                     NewMode = (uint?)r.Optional(30),
                     Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
                     SetIds = r.UInt32(40),
+                    MustExist = r.Flag(41),
                 }
             ),
             Command<TagPlace>(
@@ -221,7 +232,15 @@ public static class EntryWire
                 },
                 r => new NoteAccess(To(r), OpOf(r), r.Text(3), new FileId(r.UInt(4)), r.Span(5))
             ),
-            Reply<LinkMet>("dir.link-met", (m, w) => w.Text(3, m.Target), r => new LinkMet(To(r), OpOf(r), r.Text(3))),
+            Reply<LinkMet>(
+                "dir.link-met",
+                (m, w) =>
+                {
+                    w.Text(3, m.Target);
+                    w.Flag(4, m.IsHard);
+                },
+                r => new LinkMet(To(r), OpOf(r), r.Text(3)) { IsHard = r.Flag(4) }
+            ),
             Event<FileMade>(
                 "dir.e.file-made",
                 (m, w) =>

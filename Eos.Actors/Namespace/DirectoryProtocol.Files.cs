@@ -19,6 +19,9 @@ public static partial class DirectoryProtocol
         /// <summary>Its commit is about to follow, and is stored together with it.</summary>
         internal bool IsSmall { get; init; }
 
+        /// <summary>A hard link has led here: ENOENT if its file has gone elsewhere.</summary>
+        internal bool MustExist { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenRules.OpenFile(directory, this, facts);

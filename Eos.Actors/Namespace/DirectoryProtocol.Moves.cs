@@ -34,6 +34,12 @@ public static partial class DirectoryProtocol
         /// <summary>What becomes of the file that is replaced; null: it is removed.</summary>
         public Displacement? Displaces { get; init; }
 
+        /// <summary>
+        /// For a new hard link. A repetition may find its file in another source, which does not know the first try:
+        /// so it is refused with ESTALE once that has ended.
+        /// </summary>
+        internal bool IsLink { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             MoveRules.PrepareMove(directory, this, facts);
     }
@@ -117,7 +123,8 @@ public static partial class DirectoryProtocol
 
     public sealed record EntryMoved(Stamp Stamp, string Name, DirectoryId Target, string NewName) : IDoneEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithMovedOut(this).ModifiedAt(Stamp.At);
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory.WithMovedOut(this).WithNameChanged(Name, Stamp.At);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name) with { Moves = [Stamp.Op] };
     }
@@ -136,7 +143,8 @@ public static partial class DirectoryProtocol
         /// <summary>Where the file goes that is replaced; null: it is removed.</summary>
         public Handover? Leaves { get; init; }
 
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithMovedIn(this).ModifiedAt(Stamp.At);
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory.WithMovedIn(this).WithNameChanged(Name, Stamp.At);
 
         Touched IEvent.TouchedIn(DirectoryState before) =>
             Touched.Entry(Name, Leaves) with

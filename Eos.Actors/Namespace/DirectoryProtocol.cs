@@ -132,7 +132,11 @@ public static partial class DirectoryProtocol
     public interface IRememberedReply : IReply;
 
     /// <summary>Happened, now or at an earlier try.</summary>
-    public sealed record Done(DirectoryId Directory, OpId Op) : IRememberedReply;
+    public sealed record Done(DirectoryId Directory, OpId Op) : IRememberedReply
+    {
+        /// <summary>A hidden file whose names all lie elsewhere now; empty: none, or a repetition.</summary>
+        internal string Stranded { get; init; } = "";
+    }
 
     /// <summary>The rules said no; nothing changed.</summary>
     public sealed record Refused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IReply;

@@ -14,10 +14,10 @@ public static class DirectoryRules
     public static Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
         message switch
         {
-            ICommand c => HardLinkRules.Count(s, DecideCommand(s, c, facts)),
+            ICommand c => LinkCounts.Add(s, DecideCommand(s, c, facts)),
             IQuery q => AnswerQuery(s, q, facts),
             NoteAccess m => AccessTimeRules.NoteAccess(s, m, facts),
-            FstProtocol.CommitFile c => HardLinkRules.Count(s, OpenRules.CommitFile(s, c, facts)),
+            FstProtocol.CommitFile c => LinkCounts.Add(s, OpenRules.CommitFile(s, c, facts)),
             FstProtocol.AbandonOpen c => OpenRules.AbandonOpen(s, c, facts),
             FstProtocol.ReplicaDropped c => DeletionRules.ReplicaDropped(s, c, facts),
             FstProtocol.AttachReplica c => ReplicaRules.AttachReplica(s, c, facts),

@@ -36,13 +36,17 @@ public sealed partial record DirectoryState
             return this;
         var next = WithDeparted(entry.File.Id, at)
             .WithoutName(entry)
-            .WithoutDeletionsOf(entry.File.Id, leaves.Unlinked) with
+            .WithoutDeletionsOf(entry.File.Id, leaves.Unlinked)
+            .WithLeaving(leaves);
+        return leaves.Begins is { } seed ? next.WithEntry(new ChildEntry(HiddenNames.VersionsOf(name), seed)) : next;
+    }
+
+    internal DirectoryState WithLeaving(Handover leaves) =>
+        this with
         {
             Outbox = Outbox.SetItem(leaves.Number, leaves),
             Handed = Math.Max(Handed, leaves.Number),
         };
-        return leaves.Begins is { } seed ? next.WithEntry(new ChildEntry(HiddenNames.VersionsOf(name), seed)) : next;
-    }
 
     /// <summary>The file has left; those that left long ago are forgotten.</summary>
     private DirectoryState WithDeparted(FileId file, Instant at)

@@ -45,7 +45,11 @@ public sealed partial record DirectoryState
 
     internal DirectoryState WithoutMove(OpId op) => this with { Moves = Moves.Remove(op) };
 
-    private DirectoryState WithMove(MoveOutcome outcome) => this with { Moves = Moves.SetItem(outcome.Op, outcome) };
+    /// <summary>Programs don't see where the hidden file of hard links lies.</summary>
+    internal DirectoryState WithNameChanged(string name, Instant at) =>
+        Api.HiddenNames.IsShared(name) ? this : ModifiedAt(at);
+
+    internal DirectoryState WithMove(MoveOutcome outcome) => this with { Moves = Moves.SetItem(outcome.Op, outcome) };
 
     /// <summary>
     /// The entry is here. If it left this directory before, the rows of the indexes that say so are not this

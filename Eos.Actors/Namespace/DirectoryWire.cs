@@ -75,8 +75,13 @@ public static class DirectoryWire
                     w.Flag(4, m.Overwrite);
                     w.Part(5, Plan, m.Plan);
                     w.Flag(6, m.IsSmall);
+                    w.Flag(7, m.MustExist);
                 },
-                r => new OpenFile(To(r), CallOf(r), r.Text(3), r.Flag(4), r.Part(5, Plan)) { IsSmall = r.Flag(6) }
+                r => new OpenFile(To(r), CallOf(r), r.Text(3), r.Flag(4), r.Part(5, Plan))
+                {
+                    IsSmall = r.Flag(6),
+                    MustExist = r.Flag(7),
+                }
             ),
             Command<RenewOpen>(
                 "dir.renew-open",
@@ -175,7 +180,11 @@ public static class DirectoryWire
                 r => new ReadPage(To(r), OpOf(r), r.Text(3), r.UInt32(4))
             ),
             // replies: 1 directory, 2 op
-            Reply<Done>("dir.done", (_, _) => { }, r => new Done(To(r), OpOf(r))),
+            Reply<Done>(
+                "dir.done",
+                (m, w) => w.Text(3, m.Stranded),
+                r => new Done(To(r), OpOf(r)) { Stranded = r.Text(3) }
+            ),
             Reply<Refused>(
                 "dir.refused",
                 (m, w) =>

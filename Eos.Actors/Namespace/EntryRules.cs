@@ -108,11 +108,10 @@ public static class EntryRules
     public static Decision TouchFile(DirectoryState s, TouchFile c, Facts facts) =>
         s.Entries.Find(c.Name) switch
         {
+            null when c.MustExist => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
             null => MakeEmpty(s, c, facts),
             _ when c.NewMode is not null => c.Refuse(Errno.Exists, $"'{c.Name}' exists"),
-            FileEntry { File.IsLink: true } link => Decision.Answer(
-                new LinkMet(c.Directory, c.Call.Op, link.File.Link)
-            ),
+            FileEntry { File.IsLink: true } link => Decision.Answer(LinkMet.Of(c, link.File)),
             FileEntry file => TouchExisting(s, c, file, facts),
             _ => c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory"),
         };

@@ -12,10 +12,15 @@ internal static class FileIndex
     /// nothing is found by its number.
     /// </summary>
     /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
-    public static async Task<DirectoryId?> OwnerOf(KvClient client, FileId file, TimeSpan within) =>
-        await client
-            .LookAsync(new ScanIndex(NamespaceIndex.Files, NamespaceIndex.Key(file), default, 1), within)
-            .ConfigureAwait(false)
+    public static Task<DirectoryId?> OwnerOf(KvClient client, FileId file, TimeSpan within) =>
+        FindAsync(client, NamespaceIndex.Files, NamespaceIndex.Key(file), within);
+
+    /// <inheritdoc cref="OwnerOf"/>
+    public static Task<DirectoryId?> HomeOf(KvClient client, string hidden, TimeSpan within) =>
+        FindAsync(client, NamespaceIndex.Homes, NamespaceIndex.HomeKey(hidden), within);
+
+    private static async Task<DirectoryId?> FindAsync(KvClient client, string index, byte[] key, TimeSpan within) =>
+        await client.LookAsync(new ScanIndex(index, key, default, 1), within).ConfigureAwait(false)
             is IndexRows { Rows: var rows }
             ? rows.IsEmpty
                 ? null

@@ -204,7 +204,9 @@ public static class HandoverRules
     {
         if (s.Self is null || reply.Op.Client != ClientOf(s.Self.Id, ofBegin: false))
             return Decision.Nothing;
-        if (!s.Outbox.TryGetValue(reply.Op.Number, out var handover) || handover.To != reply.Directory)
+        if (!s.Outbox.TryGetValue(reply.Op.Number, out var handover))
+            return Decision.Nothing;
+        if (handover.File.IsHardLink ? reply is not Done : handover.To != reply.Directory)
             return Decision.Nothing;
         switch (reply)
         {
@@ -227,6 +229,8 @@ public static class HandoverRules
     public static Effect Order(DirectoryState s, Handover handover)
     {
         var call = CallOf(s, handover, ofBegin: false);
+        if (handover.File.IsHardLink)
+            return new Effect.TellHome(new HardLinkProtocol.ForgetLink(default, call, handover.Name, handover.File.Id));
         return new Effect.SendCommand(
             new Adopt(handover.To, call, handover.Name, handover.File, handover.Keep)
             {

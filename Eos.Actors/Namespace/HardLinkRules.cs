@@ -1,66 +1,152 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
+using static Eos.Namespace.HardLinkProtocol;
 
 namespace Eos.Namespace;
 
 /// <summary>
-/// A file with several names, all in its directory. It lies under a hidden name, and its names are links to that.
-/// When one name is left, the file takes it. So all that is about bytes finds one record under one name.
+/// A file with several names lies under a hidden name in the directory of one of them, its home. All names are links to
+/// the hidden one, so all that is about bytes finds one record under one name. Links in other directories find the home
+/// by <see cref="NamespaceIndex.Homes"/>. They come there by the steps of <see cref="MoveRules"/>, and are counted
+/// when they leave: <see cref="LinkCounts"/>.
 /// </summary>
 internal static class HardLinkRules
 {
-    /// <summary>The attribute of the hidden file that has its names, with slashes between.</summary>
-    private const string NamesKey = "sys.eos.names";
-
-    /// <summary>So many of the longest names fit into an attribute.</summary>
-    private const int MostNames = 250;
-
-    private static readonly string[] RuleKeys = [EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.EvaluateKey];
-
     /// <summary>Whether it is the hidden file of hard links.</summary>
     public static bool IsShared(DirectoryEntry entry) =>
-        HiddenNames.IsShared(entry.Name) && entry is FileEntry file && file.File.Attributes.ContainsKey(NamesKey);
+        HiddenNames.IsShared(entry.Name) && entry is FileEntry file && SharedNames.AreIn(file.File);
 
-    /// <summary>Empty: the file has one name.</summary>
-    public static string[] NamesOf(FileRecord file) => file.Attributes.GetValueOrDefault(NamesKey)?.Split('/') ?? [];
+    /// <summary>Null: this is not its home.</summary>
+    public static FileEntry? FindShared(DirectoryState s, string hidden) =>
+        s.Entries.Find(hidden) is FileEntry file && IsShared(file) ? file : null;
+
+    /// <summary>Null: the name is no hard link.</summary>
+    public static FileRecord? FindLink(DirectoryState s, string name) =>
+        s.Entries.Find(name) is FileEntry { File: { IsHardLink: true } link } ? link : null;
 
     /// <summary>What is against removing, renaming or replacing an entry: names lead to it. Null: none do.</summary>
     public static Refusal? AgainstTaking(DirectoryState s, DirectoryEntry? entry) =>
-        entry is FileEntry file && IsShared(file) && NamesOf(file.File).Any(name => SharedBy(s, name) == file.Name)
+        entry is FileEntry file
+        && IsShared(file)
+        && SharedNames.Of(file.File) is var names
+        && (!names.Away.IsEmpty || names.Here.Any(name => FindLink(s, name)?.Link == file.Name))
             ? new Refusal(Errno.Busy, $"'{entry.Name}' has the bytes of hard links, and goes with their last name")
             : null;
 
-    public static Decision Link(DirectoryState s, PosixProtocol.AddName c, Facts facts)
+    public static Decision Link(DirectoryState s, AddName c, Facts facts)
     {
-        var source = s.Entries.Find(c.From);
-        if (source is FileEntry { File: { IsHardLink: true } named })
-            source = s.Entries.Find(named.Link);
-        if (Against(s, c, source) is { } refusal)
+        var caller = c.Call.Caller;
+        if ((EosPath.CheckName(c.To) ?? AccessRules.Check(caller, s.Self!, Intent.Create)) is { } refusal)
             return c.Refuse(refusal);
+        if (s.Entries.Find(c.To) is not null)
+            return c.Refuse(Errno.Exists, $"'{c.To}' exists");
+        var source = FindSource(s, c.From);
+        if (AgainstSharing(s, caller, source, c.From) is { } against)
+            return c.Refuse(against);
+        if (c.To == HiddenOf(source!))
+            return c.Refuse(Errno.Busy, $"the name '{c.To}' is taken");
 
         var stamp = c.StampAt(facts);
-        var file = ((FileEntry)source!).File;
-        var hidden = IsShared(source) ? source.Name : HiddenNames.SharedOf(file);
-        var added = Decision.Accept(new FileMade(stamp, c.To, LinkOf(c.Link)), c.Done());
-        if (IsShared(source))
-            return added.And(new PosixProtocol.NamesCounted(stamp, hidden, [.. NamesOf(file), c.To]));
-        if (s.Entries.Find(hidden) is not null || s.Prepared.ContainsKey(hidden) || c.To == hidden)
-            return c.Refuse(Errno.Busy, $"the name '{hidden}' is taken");
+        var (events, link) = Share(source!, stamp, c.Numbers);
+        return new Decision(events.Add(new FileMade(stamp, c.To, link)), c.Done(), []);
+    }
 
-        return added
-            .And(new EntryRenamed(stamp, source.Name, hidden))
-            .And(new FileMade(stamp, source.Name, LinkOf(c.FirstLink)))
-            .And(new PosixProtocol.NamesCounted(stamp, hidden, [source.Name, c.To]));
+    /// <summary>In the home: the link is made, or never will be.</summary>
+    public static Decision CommitLink(DirectoryState s, CommitLink c, Facts facts)
+    {
+        if (MoveRules.AnswerWithoutCommit(s, c, facts) is { } answer)
+            return answer;
+        var source = FindSource(s, c.Name);
+        if (AgainstSharing(s, c.Call.Caller, source, c.Name) is { } against)
+            return MoveRules.Abort(c, against, facts);
+
+        var stamp = c.StampAt(facts);
+        var (events, link) = Share(source!, stamp, c.Numbers);
+        return new Decision(
+            events.Add(new LinkSent(stamp, c.Target, c.NewName, link)),
+            new MoveCommitted(c.Directory, c.Call.Op, new FileEntry(c.NewName, link)),
+            []
+        );
+    }
+
+    /// <summary>The hidden file goes to another home, where it knows all its links by their numbers.</summary>
+    public static Decision Leave(DirectoryState s, CommitMove c, FileEntry shared, Facts facts)
+    {
+        if (!c.Call.Caller.IsRoot || c.NewName != c.Name)
+            return MoveRules.Abort(c, new Refusal(Errno.Busy, $"'{c.Name}' has the bytes of hard links"), facts);
+
+        var stamp = c.StampAt(facts);
+        var names = SharedNames.Of(shared.File);
+        var here = names.Here.Select(name => FindLink(s, name)).OfType<FileRecord>().Select(link => link.Id);
+        var counted = new NamesCounted(stamp, c.Name, [], [.. here, .. names.Away]);
+        var leaving = LinkCounts.Apply(s, counted);
+        return leaving.Entries.Find(c.Name) is { } entry
+            ? new Decision(
+                [counted, new EntryMoved(stamp, c.Name, c.Target, c.NewName)],
+                new MoveCommitted(c.Directory, c.Call.Op, leaving.Shown(entry)),
+                []
+            )
+            : MoveRules.Abort(c, new Refusal(Errno.NoEntry, $"no name leads to '{c.Name}'"), facts);
+    }
+
+    /// <summary>Null: the gateway has seen it here, and it has gone since.</summary>
+    private static FileEntry? FindSource(DirectoryState s, string name) =>
+        FindLink(s, name) is { } link ? FindShared(s, link.Link) : s.Entries.Find(name) as FileEntry;
+
+    private static string HiddenOf(FileEntry source) =>
+        IsShared(source) ? source.Name : HiddenNames.SharedOf(source.File);
+
+    /// <summary>A link gives no right that the home does not, so the owner may link what he can only read.</summary>
+    private static Refusal? AgainstSharing(DirectoryState s, Caller caller, FileEntry? source, string name)
+    {
+        if (source is not { File: var file })
+            return new Refusal(Errno.Stale, $"'{name}' was renamed or removed");
+        if (file.IsLink)
+            return new Refusal(Errno.NotPermitted, "directories and symbolic links have one name");
+        if (SharedNames.CountIn(file) >= SharedNames.Most)
+            return new Refusal(Errno.TooManyLinks, $"a file has at most {SharedNames.Most} names");
+
+        var hidden = HiddenOf(source);
+        if (hidden != source.Name && (s.Entries.Find(hidden) is not null || s.Prepared.ContainsKey(hidden)))
+            return new Refusal(Errno.Busy, $"the name '{hidden}' is taken");
+
+        var isOwn = caller.Token is null && caller.Uid == file.Owner.Uid;
+        return isOwn && AccessRules.Check(caller, s.Self!, Intent.Read, file) is null
+            ? AccessRules.CheckHeldOpen(caller, s.Self!, file)
+            : AccessRules.Check(caller, s.Self!, Intent.Update, file);
+    }
+
+    /// <summary>What makes the file count a new link by its number, and that link.</summary>
+    private static (ImmutableArray<IEvent> Events, FileRecord Link) Share(
+        FileEntry source,
+        Stamp stamp,
+        NewLinks numbers
+    )
+    {
+        var file = source.File;
+        var hidden = HiddenOf(source);
+        if (hidden != source.Name)
+            return (
+                [
+                    new FileHidden(stamp, source.Name, LinkOf(numbers.First)),
+                    new NamesCounted(stamp, hidden, [source.Name], [numbers.Link]),
+                ],
+                LinkOf(numbers.Link)
+            );
+
+        var names = SharedNames.Of(file);
+        return ([new NamesCounted(stamp, hidden, names.Here, names.Away.Add(numbers.Link))], LinkOf(numbers.Link));
 
         FileRecord LinkOf(FileId id) =>
             new(
                 id,
-                new OpenId(c.Call.Op),
+                new OpenId(stamp.Op),
                 file.Owner,
                 file.Mode,
-                Times.At(facts.Now),
+                Times.At(stamp.At),
                 new Content(0, Checksum.None, default, []),
                 ImmutableSortedDictionary<string, string>.Empty
             )
@@ -69,86 +155,4 @@ internal static class HardLinkRules
                 IsHardLink = true,
             };
     }
-
-    private static Refusal? Against(DirectoryState s, PosixProtocol.AddName c, DirectoryEntry? source)
-    {
-        if ((EosPath.CheckName(c.To) ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.Create)) is { } refusal)
-            return refusal;
-        if (source is null)
-            return new Refusal(Errno.NoEntry, $"no such file '{c.From}'");
-        if (s.Entries.Find(c.To) is not null)
-            return new Refusal(Errno.Exists, $"'{c.To}' exists");
-        if (source is not FileEntry { File: { IsLink: false } file })
-            return new Refusal(Errno.NotPermitted, "directories and symbolic links have one name");
-        if (NamesOf(file).Length >= MostNames)
-            return new Refusal(Errno.TooManyLinks, $"a file has at most {MostNames} names");
-        return AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file);
-    }
-
-    /// <summary>Adds to a decision what follows for the hard links that it touches, and for their files.</summary>
-    public static Decision Count(DirectoryState s, Decision decision)
-    {
-        if (decision.Events.IsEmpty)
-            return decision;
-
-        var touched = decision.Events.SelectMany(e => e.TouchedIn(s).Names).ToList();
-        var files = touched
-            .Select(name => HiddenNames.IsShared(name) ? name : SharedBy(s, name))
-            .OfType<string>()
-            .Distinct()
-            .ToList();
-        if (files.Count == 0)
-            return decision;
-
-        var after = decision.Events.Aggregate(s, (state, e) => state.Apply(e));
-        var stamp = decision.Events[0].Stamp;
-        foreach (var shared in files.Select(after.Entries.Find).OfType<FileEntry>().Where(IsShared))
-        {
-            var before = NamesOf(shared.File);
-            var names = before.Union(touched).Where(name => SharedBy(after, name) == shared.Name).ToImmutableArray();
-            if (!names.IsEmpty && !names.SequenceEqual(before))
-                decision = decision.And(new PosixProtocol.NamesCounted(stamp, shared.Name, names));
-            if (names.Length > 1)
-                decision = names
-                    .SelectMany(name => Align(after, stamp, name, shared.File))
-                    .Aggregate(decision, (all, e) => all.And(e));
-        }
-
-        return decision;
-    }
-
-    /// <summary>The right to take a name is judged by its link, which needs the file's owner and rules.</summary>
-    private static IEnumerable<IEvent> Align(DirectoryState s, Stamp stamp, string name, FileRecord file)
-    {
-        var link = ((FileEntry)s.Entries.Find(name)!).File;
-        if (link.Owner != file.Owner)
-            yield return new OwnerChanged(stamp, name, file.Owner);
-
-        var differing = RuleKeys
-            .Where(key => link.Attributes.GetValueOrDefault(key) != file.Attributes.GetValueOrDefault(key))
-            .ToList();
-        if (differing.Count == 0)
-            yield break;
-
-        var set = file.Attributes.RemoveRange(file.Attributes.Keys.Except(differing));
-        yield return new AttributesChanged(stamp, name, set, [.. differing.Except(set.Keys)]);
-    }
-
-    public static DirectoryState Apply(DirectoryState s, PosixProtocol.NamesCounted x)
-    {
-        if (s.Entries.Find(x.Name) is not FileEntry { File: var file })
-            return s;
-        if (x.Names is not [var last])
-            return WithAttributes(file.Attributes.SetItem(NamesKey, string.Join('/', x.Names)));
-        return SharedBy(s, last) == x.Name
-            ? WithAttributes(file.Attributes.Remove(NamesKey)).WithRenamed(new EntryRenamed(x.Stamp, x.Name, last))
-            : s;
-
-        DirectoryState WithAttributes(ImmutableSortedDictionary<string, string> attributes) =>
-            s.WithFile(x.Name, file.ChangedAt(x.Stamp.At) with { Attributes = attributes });
-    }
-
-    /// <summary>The hidden file that has this name too; null: the name is no hard link.</summary>
-    private static string? SharedBy(DirectoryState s, string name) =>
-        s.Entries.Find(name) is FileEntry { File: { IsHardLink: true } link } ? link.Link : null;
 }

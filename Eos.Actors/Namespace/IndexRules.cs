@@ -105,12 +105,16 @@ public static class IndexRules
                     yield return (Incomplete, Key(file.File.Id), Key(directory));
                 if (file.File.Content.IsIrregular)
                     yield return (Degraded, DegradedKey(file.File), Key(directory));
+                if (HasHomeRow(file))
+                    yield return (Homes, HomeKey(file.Name), Value(new Spot(directory, file.Name)));
                 break;
             case ChildEntry child:
                 yield return (Directories, Key(child.Id), Value(new Spot(directory, child.Name)));
                 break;
         }
     }
+
+    private static bool HasHomeRow(FileEntry file) => HardLinkRules.IsShared(file) && SharedNames.HasAway(file.File);
 
     /// <summary>The rows of these things in one state of the directory.</summary>
     private static List<Row> RowsOf(DirectoryState s, Touched touched)
@@ -154,6 +158,8 @@ public static class IndexRules
         if (move.Entry is not FileEntry { File: var file })
             yield break;
         yield return new Row(Files, Key(file.Id), spot);
+        if (HasHomeRow((FileEntry)move.Entry))
+            yield return new Row(Homes, HomeKey(move.NewName), spot);
         foreach (var fs in file.Content.Locations)
             yield return new Row(Replicas, Key(fs, file.Id), Key(move.Target));
     }

@@ -68,7 +68,11 @@ public static class MoveRules
         var op = c.Call.Op;
         var done = new Done(c.Directory, op);
         if (s.Prepared.TryGetValue(c.Name, out var held))
-            return held.Op == op ? Decision.Answer(done) : Await(held, new Unknown(c.Directory, op), facts);
+            return held.Op == op && (!c.IsLink || held.Source == c.Source)
+                ? Decision.Answer(done)
+                : Await(held, new Unknown(c.Directory, op), facts);
+        if (c.IsLink && s.Seen.AnswerTo(op) is not null)
+            return c.Refuse(Errno.Stale, "this operation has ended before");
         if (AnswerRepeated(s, c) is { } answered)
             return answered;
         if (AnswerUnlessLive(s, c, facts) is { } notLive)
@@ -107,12 +111,8 @@ public static class MoveRules
     /// <summary>In the source: the renaming happens, or never will.</summary>
     public static Decision CommitMove(DirectoryState s, CommitMove c, Facts facts)
     {
-        if (s.Moves.TryGetValue(c.Call.Op, out var outcome))
-            return Decision.Answer(ReplyOf(c, outcome));
-        if (AnswerRepeated(s, c) is { } answered)
-            return answered;
-        if ((AnswerUnlessLive(s, c, facts) ?? AwaitNames(s, c, facts)) is { } notNow)
-            return notNow;
+        if (AnswerWithoutCommit(s, c, facts) is { } answer)
+            return answer;
 
         var entry = s.Entries.Find(c.Name);
         if (entry is null || !IsMeant(c, entry))
@@ -121,24 +121,30 @@ public static class MoveRules
             return Abort(c, new Refusal(Errno.AccessDenied, $"'{c.Name}' is a quota node and can't be renamed"), facts);
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameOut, entry) is { } denied)
             return Abort(c, denied, facts);
-        if (entry is FileEntry { File.IsHardLink: true } || HardLinkRules.IsShared(entry))
-            return Abort(c, new Refusal(Errno.CrossDevice, $"'{c.Name}' has hard links, which stay together"), facts);
+        if (HardLinkRules.IsShared(entry))
+            return HardLinkRules.Leave(s, c, (FileEntry)entry, facts);
         return Decision.Accept(
             new EntryMoved(c.StampAt(facts), c.Name, c.Target, c.NewName),
             new MoveCommitted(c.Directory, c.Call.Op, s.Shown(entry))
         );
     }
 
+    /// <summary>It was decided before, or can't be now. Null: it is to be decided.</summary>
+    internal static Decision? AnswerWithoutCommit(DirectoryState s, IMove c, Facts facts) =>
+        s.Moves.TryGetValue(c.Call.Op, out var outcome)
+            ? Decision.Answer(ReplyOf(c, outcome))
+            : AnswerRepeated(s, c) ?? AnswerUnlessLive(s, c, facts) ?? AwaitNames(s, c, facts);
+
     /// <summary>The name may have become another entry's since the gateway looked.</summary>
     private static bool IsMeant(CommitMove c, DirectoryEntry entry) =>
         c.Child == default ? entry is FileEntry : entry is ChildEntry child && child.Id == c.Child;
 
-    private static IReply ReplyOf(CommitMove c, MoveOutcome outcome) =>
+    private static IReply ReplyOf(IMove c, MoveOutcome outcome) =>
         outcome.Entry is { } entry
             ? new MoveCommitted(c.Directory, c.Call.Op, entry)
             : new MoveRefused(c.Directory, c.Call.Op, outcome.Why, outcome.Text);
 
-    private static Decision Abort(CommitMove c, Refusal refusal, Facts facts) =>
+    internal static Decision Abort(IMove c, Refusal refusal, Facts facts) =>
         Decision.Accept(
             new MoveAborted(c.StampAt(facts), refusal.Why, refusal.Text),
             new MoveRefused(c.Directory, c.Call.Op, refusal.Why, refusal.Text)
@@ -158,7 +164,7 @@ public static class MoveRules
     /// <summary>In the target: the answer to <see cref="AskMove"/>.</summary>
     public static Decision HandleDecided(DirectoryState s, MoveDecided m, Facts facts) =>
         s.Prepared.TryGetValue(m.Name, out var held) && held.Op == m.Op && held.Source == m.Directory
-            ? HardLinkRules.Count(s, End(s, held, m.Entry, null, facts))
+            ? LinkCounts.Add(s, End(s, held, m.Entry, null, facts))
             : Decision.Nothing;
 
     /// <summary>The held name becomes the entry's, or is free again.</summary>

@@ -60,10 +60,12 @@ public static class MoveWire
                     w.UInt(4, m.Source.Value);
                     w.Flag(5, m.IsDirectory);
                     w.Flag(6, m.Overwrite);
+                    w.Flag(7, m.IsLink);
                     w.Part(12, HandoverWire.Displaced, m.Displaces);
                 },
                 r => new PrepareMove(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(4)), r.Flag(5), r.Flag(6))
                 {
+                    IsLink = r.Flag(7),
                     Displaces = r.OptionalPart(12, HandoverWire.Displaced),
                 }
             ),

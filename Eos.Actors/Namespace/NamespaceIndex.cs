@@ -16,6 +16,7 @@ namespace Eos.Namespace;
 ///   unlinked  filesystem, file   directory          a replica that waits to be deleted
 ///   stripes   file               directory          stripes, or replicas of its upload, are missing
 ///   degraded  spare, file        directory          more or fewer places than the layout has; nearest to loss first
+///   homes     hidden name, /     directory, name    a file with hard links in other directories
 ///   due       directory          nothing            the parent may not know the last version of its totals
 ///   quota     directory          nothing            a quota node
 /// </code>
@@ -28,6 +29,7 @@ public static class NamespaceIndex
     public const string Unlinked = "unlinked";
     public const string Incomplete = "stripes";
     internal const string Degraded = "degraded";
+    internal const string Homes = "homes";
     public const string Due = "due";
     public const string QuotaNodes = "quota";
 
@@ -56,6 +58,9 @@ public static class NamespaceIndex
         var redundancy = file.Content.Layout.Redundancy(file.Content.Locations.Length);
         return [(byte)Math.Min(redundancy, byte.MaxValue), .. Key(file.Id)];
     }
+
+    /// <summary>The slash keeps one key from being the beginning of another.</summary>
+    internal static byte[] HomeKey(string hidden) => Encoding.UTF8.GetBytes($"{hidden}/");
 
     public static byte[] Value(Spot spot)
     {

@@ -16,7 +16,7 @@ public static class OpenRules
         if (AgainstOpening(s, c, entry) is { } refusal)
             return c.Refuse(refusal);
         if (entry is FileEntry { File.IsLink: true } link)
-            return Decision.Answer(new LinkMet(c.Directory, c.Call.Op, link.File.Link));
+            return Decision.Answer(LinkMet.Of(c, link.File));
         if (AgainstWriting(s, c, entry as FileEntry, facts) is { } against)
             return c.Refuse(against);
 
@@ -38,6 +38,8 @@ public static class OpenRules
     {
         if (EosPath.CheckName(c.Name) is { } bad)
             return bad;
+        if (entry is null && c.MustExist)
+            return new Refusal(Errno.NoEntry, $"no such file '{c.Name}'");
         if (entry is ChildEntry)
             return new Refusal(Errno.IsADirectory, $"'{c.Name}' is a directory");
         if (entry is not null && !c.Overwrite)

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Eos.Api;
-using Eos.Identity;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
@@ -9,28 +7,9 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>What directories do for mounts: hard links, times and locks.</summary>
+/// <summary>What directories do for mounts: times and locks.</summary>
 internal static class PosixProtocol
 {
-    /// <summary>Gives a file of the directory another name there.</summary>
-    /// <param name="Link">The number of the new link.</param>
-    /// <param name="FirstLink">That of the link which takes the name of a file that had only one.</param>
-    public sealed record AddName(
-        DirectoryId Directory,
-        Call Call,
-        string From,
-        string To,
-        FileId Link,
-        FileId FirstLink
-    ) : ICommand
-    {
-        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
-
-        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [From, To];
-
-        Decision ICommand.Decide(DirectoryState directory, Facts facts) => HardLinkRules.Link(directory, this, facts);
-    }
-
     /// <summary>Of a file, or of the directory itself (name empty). Null: the time stays.</summary>
     public sealed record SetTimes(DirectoryId Directory, Call Call, string Name, Instant? Accessed, Instant? Modified)
         : IOwnershipCommand
@@ -46,15 +25,6 @@ internal static class PosixProtocol
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => RangeLockRules.Set(directory, this, facts);
-    }
-
-    /// <summary>The hidden file of hard links has these names. If that is one, it takes it.</summary>
-    public sealed record NamesCounted(Stamp Stamp, string Name, ImmutableArray<string> Names) : IRepeatableEvent
-    {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => HardLinkRules.Apply(directory, this);
-
-        Touched IEvent.TouchedIn(DirectoryState before) =>
-            Names is [var last] ? Touched.Entries(Name, last) : Touched.Entries(Name);
     }
 
     public sealed record TimesSet(Stamp Stamp, string Name, Instant? Accessed, Instant? Modified) : IDoneEvent
@@ -84,17 +54,6 @@ internal static class PosixProtocol
 
     public static IEnumerable<Manifest> Manifests =>
         [
-            Command<AddName>(
-                "dir.add-name",
-                (m, w) =>
-                {
-                    w.Text(3, m.From);
-                    w.Text(4, m.To);
-                    w.UInt(5, m.Link.Value);
-                    w.UInt(6, m.FirstLink.Value);
-                },
-                r => new AddName(To(r), CallOf(r), r.Text(3), r.Text(4), new FileId(r.UInt(5)), new FileId(r.UInt(6)))
-            ),
             Command<SetTimes>(
                 "dir.set-times",
                 (m, w) =>
@@ -114,15 +73,6 @@ internal static class PosixProtocol
                     w.Part(5, LockClaim.Shape, m.Claim);
                 },
                 r => new SetLocks(To(r), CallOf(r), r.Text(3), new FileId(r.UInt(4)), r.Part(5, LockClaim.Shape))
-            ),
-            Event<NamesCounted>(
-                "dir.e.names-counted",
-                (m, w) =>
-                {
-                    w.Text(2, m.Name);
-                    w.Parts(3, CallerWire.NameShape, m.Names);
-                },
-                r => new NamesCounted(At(r), r.Text(2), r.Parts(3, CallerWire.NameShape))
             ),
             Event<TimesSet>(
                 "dir.e.times-set",

@@ -60,7 +60,10 @@ public partial class DirectoryClient
         if (AccessRules.Check(Caller, parent, Intent.Delete, child) is { } denied)
             return denied with { Text = $"{path}: {denied.Text}" };
         Learn(parent.Id, child);
-        var isSealed = await AskAsync(new DirectoryProtocol.Seal(child.Id, call));
+        var seal = new DirectoryProtocol.Seal(child.Id, call);
+        var isSealed = await AskAsync(seal);
+        if (isSealed is DirectoryProtocol.Refused { Why: Errno.NotEmpty } && await Shared.VacateAsync(child.Id))
+            isSealed = await AskAsync(seal);
         if (isSealed is not (DirectoryProtocol.Done or DirectoryProtocol.Gone))
             return RefusalOf(isSealed, path);
         var isUnnamed = await AskAsync(new DirectoryProtocol.RemoveChild(parent.Id, call, child.Name, child.Id));
@@ -81,4 +84,10 @@ public partial class DirectoryClient
             DirectoryProtocol.Refused refused => new Refusal(refused.Why, $"{path}: {refused.Text}"),
             _ => new Refusal(Errno.TryAgain, $"{path}: has changed meanwhile"),
         };
+
+    /// <summary>The same for the removal of a file. The hidden file of hard links goes with its names.</summary>
+    internal static Refusal? WhyLeft(DirectoryProtocol.IReply? reply, string name, string path) =>
+        HiddenNames.IsShared(name) && reply is DirectoryProtocol.Refused { Why: Errno.Busy }
+            ? null
+            : WhyLeft(reply, path);
 }

@@ -38,8 +38,8 @@ public partial class DirectoryClient
         var reply = order.Seen ?? await AskAsync(Lookup(order.Source, order.Name, call.Op));
         if (reply is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done })
             reply = new DirectoryProtocol.Done(order.Source, call.Op);
-        else if (reply is DirectoryProtocol.Found { Entry: FileEntry })
-            reply = await MoveFileAsync(order, call);
+        else if (reply is DirectoryProtocol.Found { Entry: FileEntry file })
+            reply = await MoveFileAsync(order, file, call);
         else if (reply is DirectoryProtocol.Found { Entry: ChildEntry child })
             reply = await MoveDirectoryAsync(order, child, call);
 
@@ -47,20 +47,22 @@ public partial class DirectoryClient
         Facts.Cache.Forget(order.Source);
         Facts.Cache.Forget(order.Target, order.NewName);
         Facts.Cache.Forget(order.Target);
-        return reply is DirectoryProtocol.MoveRefused refused
-            ? Refuse(refused.Why, $"{order.Path}: {refused.Text}")
-            : OutcomeOf(reply, order.Path);
+        return OutcomeOf(reply, order.Path);
     }
 
-    /// <summary>
-    /// Into another directory in three steps: the target holds the name, the source gives the file away, the target
-    /// takes it or frees the name.
-    /// </summary>
-    private async Task<DirectoryProtocol.IReply?> MoveFileAsync(MoveOrder order, DirectoryProtocol.Call call)
+    private async Task<DirectoryProtocol.IReply?> MoveFileAsync(
+        MoveOrder order,
+        FileEntry file,
+        DirectoryProtocol.Call call
+    )
     {
         if (order.Source == order.Target)
             return await RenameHereAsync(order, call);
-        var prepared = await AskAsync(
+        var isOfLinks = file.File.IsHardLink || HardLinkRules.IsShared(file);
+        if (isOfLinks && await Shared.AgainstSpreadingAsync() is { } against)
+            return new DirectoryProtocol.Refused(order.Source, call.Op, against.Why, against.Text);
+
+        var moved = await MoveAcrossAsync(
             new DirectoryProtocol.PrepareMove(
                 order.Target,
                 call,
@@ -71,18 +73,32 @@ public partial class DirectoryClient
             )
             {
                 Displaces = order.Displaces,
-            }
-        );
-        if (prepared is not DirectoryProtocol.Done)
-            return prepared;
-        var committed = await AskAsync(
+            },
             new DirectoryProtocol.CommitMove(order.Source, call, order.Name, order.Target, order.NewName, default)
         );
+        if (file.File.IsHardLink)
+            await Shared.GatherAsync(order.Source, file.File.Link);
+        return moved;
+    }
+
+    /// <summary>
+    /// Into another directory in three steps: the target holds the name, the source gives the file away, the target
+    /// takes it or frees the name.
+    /// </summary>
+    private protected async Task<DirectoryProtocol.IReply?> MoveAcrossAsync(
+        DirectoryProtocol.PrepareMove prepare,
+        DirectoryProtocol.IMove commit
+    )
+    {
+        var prepared = await AskAsync(prepare);
+        if (prepared is not DirectoryProtocol.Done)
+            return prepared;
+        var committed = await AskAsync(commit);
         if (committed is not (DirectoryProtocol.MoveCommitted or DirectoryProtocol.MoveRefused))
             return committed;
         var entry = (committed as DirectoryProtocol.MoveCommitted)?.Entry;
         var finished = await AskAsync(
-            new DirectoryProtocol.FinishMove(order.Target, call, order.NewName, order.Source, entry)
+            new DirectoryProtocol.FinishMove(prepare.Directory, prepare.Call, prepare.Name, prepare.Source, entry)
         );
         return committed is DirectoryProtocol.MoveCommitted ? finished : committed;
     }

@@ -141,7 +141,7 @@ public partial class DirectoryClient
                     _seeds[child.Id] = child.Seed;
                     at = child.Id;
                     break;
-                case FileEntry { File.IsLink: true } link:
+                case FileEntry { File: { IsLink: true, IsHardLink: false } } link:
                     (way, var end) = FollowLink(way, depth, link.File.Link, ++links);
                     if (end is not null)
                         return new(end);
@@ -183,6 +183,21 @@ public partial class DirectoryClient
     /// <summary>From a directory to where a link in it points.</summary>
     protected Result<EosPath> Follow(Place place, string name, string target) =>
         FollowLink(place.Path.Child(name), place.Path.Names.Length, target, place.Links + 1);
+
+    /// <summary>The same for a hard link too. That leads to itself if it has changed meanwhile.</summary>
+    private protected async Task<Result<EosPath>> FollowAsync(Place place, string name, string target, bool isHard)
+    {
+        if (!isHard)
+            return Follow(place, name, target);
+        var link = place.Path.Child(name);
+        if (place.Links >= MaxLinks)
+            return Refuse(Errno.Stale, $"{link}: the file of this hard link is not found");
+        var file = await Shared.LocateAsync(place.Directory, link, target) ?? link;
+        if (place.Links > 0)
+            ForgetWay(file, file.Names.Length - 1); // this may be a second try, after an old way has misled the first
+        Limits.Follow(link, file);
+        return file;
+    }
 
     /// <summary>
     /// The way from the root over the target of a link, which is the name at that depth. Refused with ELOOP, and for
@@ -273,6 +288,7 @@ public partial class DirectoryClient
     {
         var target = path;
         var links = 0;
+        var hardLink = default(EosPath);
         while (true)
         {
             var ((place, reply), end) = await AskAtAsync(
@@ -280,6 +296,14 @@ public partial class DirectoryClient
                 directory => Lookup(directory, target.Name, earlier),
                 links
             );
+            var isMissing =
+                end is Refused { Why: Errno.NoEntry or Errno.NotADirectory }
+                || reply is DirectoryProtocol.Gone or DirectoryProtocol.Found { Entry: null };
+            if (isMissing && hardLink is not null) // its file has just moved
+            {
+                (target, hardLink) = (hardLink, null);
+                continue;
+            }
             if (end is not null)
                 return new(end);
             if (reply is not DirectoryProtocol.Found found)
@@ -288,7 +312,8 @@ public partial class DirectoryClient
                 return (place.Path.Child(target.Name), found);
             if (AccessRules.Check(Caller, found.Self, Intent.Enter) is { } denied)
                 return Refuse(denied, target);
-            (target, end) = Follow(place, link.Name, link.File.Link);
+            hardLink = link.File.IsHardLink ? target : null;
+            (target, end) = await FollowAsync(place, link.Name, link.File.Link, link.File.IsHardLink);
             if (end is not null)
                 return new(end);
             if (target.IsRoot)

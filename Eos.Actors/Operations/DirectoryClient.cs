@@ -43,6 +43,8 @@ public partial class DirectoryClient(
     protected VirtualIdentity Who => who;
     protected OperationFacts Facts => facts;
 
+    private protected SharedFiles Shared => new(facts, Context);
+
     /// <summary>Where the caller may go at all.</summary>
     protected PathLimits Limits { get; } = new(who, facts.PublicAccessLevel);
 
@@ -70,9 +72,12 @@ public partial class DirectoryClient(
 
     /// <inheritdoc cref="Refuse(DirectoryProtocol.IReply?, EosPath)"/>
     protected static Refusal RefusalOf(DirectoryProtocol.IReply? reply, string path) =>
-        reply is DirectoryProtocol.Refused refused
-            ? new Refusal(refused.Why, $"{path}: {refused.Text}")
-            : new Refusal(Errno.NoEntry, $"{path}: no such file or directory");
+        reply switch
+        {
+            DirectoryProtocol.Refused refused => new Refusal(refused.Why, $"{path}: {refused.Text}"),
+            DirectoryProtocol.MoveRefused refused => new Refusal(refused.Why, $"{path}: {refused.Text}"),
+            _ => new Refusal(Errno.NoEntry, $"{path}: no such file or directory"),
+        };
 
     /// <summary>The answer that a directory's reply to a change is worth.</summary>
     protected IFinal OutcomeOf(DirectoryProtocol.IReply? reply, EosPath path) =>
@@ -105,6 +110,8 @@ public partial class DirectoryClient(
         var self = (reply as DirectoryProtocol.Found)?.Self ?? (reply as DirectoryProtocol.Page)?.Self;
         if (self is not null)
             await LearnLinkAsync(self);
+        if (reply is DirectoryProtocol.Done { Stranded.Length: > 0 } done)
+            await Shared.GatherAsync(done.Directory, done.Stranded);
         return reply;
     }
 

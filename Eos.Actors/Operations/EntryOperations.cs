@@ -49,7 +49,8 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     }
 
     /// <param name="links">Links that were followed to get to this path.</param>
-    private async Task<IFinal> TouchAsync(EosPath path, FileId file, int links = 0)
+    /// <param name="mustExist">The last of them was a hard link.</param>
+    private async Task<IFinal> TouchAsync(EosPath path, FileId file, int links = 0, bool mustExist = false)
     {
         var (directory, missing) = await KnowAsync(path.Parent, links);
         if (missing is not null)
@@ -73,6 +74,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
                 NewMode = request.NewMode,
                 Special = request.Special,
                 SetIds = request.SetIds,
+                MustExist = mustExist,
             },
             links
         );
@@ -80,14 +82,9 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             return end;
         if (reply is DirectoryProtocol.Done && request.WantsStatus)
             return await DescribeAsync(place.Directory, place.Path.Child(path.Name));
-        if (reply is not DirectoryProtocol.LinkMet met)
-            return OutcomeOf(reply, path);
-        (var target, end) = Follow(place, path.Name, met.Target);
-        if (end is not null)
-            return end;
-        return target.IsRoot
-            ? Refuse(Errno.IsADirectory, $"{path}: is a directory")
-            : await TouchAsync(target, file, place.Links + 1);
+        return reply is DirectoryProtocol.LinkMet met
+            ? await GoOnAtAsync(place, path, met, (at, followed, isHard) => TouchAsync(at, file, followed, isHard))
+            : OutcomeOf(reply, path);
     }
 
     /// <summary>Only the file that this request has made: its caller opens it without a further check.</summary>

@@ -29,7 +29,10 @@ public static class GatewaySignals
     internal sealed record NumberGiven(IdProtocol.Counter Counter, ulong Number);
 
     /// <summary>What a worker has read of an index; null: nobody answered in time.</summary>
-    internal sealed record RowsRead(Kv.SystemProtocol.IndexRows? Rows);
+    internal sealed record RowsRead(
+        TaskCompletionSource<Kv.SystemProtocol.IndexRows?> Question,
+        Kv.SystemProtocol.IndexRows? Rows
+    );
 
     /// <summary>The filesystems whose data ports refuse connections.</summary>
     internal sealed record PortsAsked(ImmutableArray<FsId> Refusing);

@@ -41,22 +41,17 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
     /// <summary>The entries of the page, with their files in place of hard links.</summary>
     private async Task<IEnumerable<DirectoryEntry>> WithSharedAsync(DirectoryProtocol.Page page)
     {
-        var links = page.Entries.OfType<FileEntry>().Where(entry => entry.File.IsHardLink);
-        var replies = await AskAllAsync(
-            links.Select(link => link.File.Link).Distinct().Select(name => Lookup(page.Directory, name))
-        );
-        var shared = replies
-            .Select(reply => (reply as DirectoryProtocol.Found)?.Entry)
-            .OfType<FileEntry>()
-            .ToDictionary(entry => entry.Name);
-        return page.Entries.Select(entry =>
-            entry is FileEntry { File: { IsHardLink: true } link } && shared.TryGetValue(link.Link, out var file)
-                ? file with
-                {
-                    Name = entry.Name,
-                }
-                : entry
-        );
+        if (!page.Entries.Any(entry => entry is FileEntry { File.IsHardLink: true }))
+            return page.Entries;
+
+        var shown = new List<DirectoryEntry?>();
+        foreach (var some in page.Entries.Chunk(Facts.Settings.WalkWidth))
+            shown.AddRange(await Task.WhenAll(some.Select(entry => Shared.ShowAsync(page.Directory, entry))));
+
+        // the last name says where the next page begins
+        if (page.More)
+            shown[^1] ??= page.Entries[^1];
+        return shown.OfType<DirectoryEntry>();
     }
 
     /// <summary>A file is listed as a page of its own.</summary>
@@ -65,8 +60,8 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         var (found, end) = await FindAsync(path);
         if (end is not null || found is not FoundFile file)
             return end ?? new Unknown(Op, $"{path}: has changed meanwhile");
-        var isFirst = request.After.Length == 0;
-        return new Listing(Op, isFirst ? [EntryListing.ToEntry(file.Entry.Name, file.Record)] : [], More: false);
+        var shown = request.After.Length == 0 ? await Shared.ShowAsync(file.Parent, file.Entry) : null;
+        return new Listing(Op, shown is null ? [] : [Row(shown, [])], More: false);
     }
 
     /// <summary>Each sub-directory of the page says what it knows of itself.</summary>

@@ -20,15 +20,13 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
             return Refuse(Errno.NoEntry, $"{request.Path}: it was removed or replaced");
 
         var (found, end) = await FindAsync(path);
-        if (found is FoundFile { Record.IsHardLink: true })
-        {
-            (found, end) = await FindAsync(path, follow: true);
-            if (end is Refused { Why: Errno.NoEntry }) // the file has just taken its last name
-                (found, end) = await FindAsync(path);
-        }
-
+        if (found is FoundFile { Record.IsHardLink: true } link)
+            (found, end) = await FindFileOfAsync(path, link);
         return end ?? await RunAsync(found);
     }
+
+    protected virtual Task<Result<FoundEntry>> FindFileOfAsync(EosPath path, FoundFile link) =>
+        FindAsync(path, follow: true);
 
     protected abstract Task<IFinal> RunAsync(FoundEntry found);
 
@@ -62,6 +60,15 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
         };
         return new Status(Op, found.Path.ToString(), entry);
     }
+
+    /// <summary>Who sees a name sees its attributes, also if the directory of its file is closed to him.</summary>
+    protected override async Task<Result<FoundEntry>> FindFileOfAsync(EosPath path, FoundFile link) =>
+        request.Needs == Rights.None && await Shared.ShowAsync(link.Parent, link.Entry) is FileEntry file
+            ? link with
+            {
+                Entry = file,
+            }
+            : await base.FindFileOfAsync(path, link);
 
     /// <returns>Null: the caller has the rights.</returns>
     private async Task<IFinal?> JudgeAsync(FoundEntry found)
@@ -118,33 +125,60 @@ internal sealed class ChangeTimesOperation(ChangeTimes request, VirtualIdentity 
 
 /// <summary>`link`.</summary>
 internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentity who, OperationFacts facts)
-    : Operation(request.Head, who, facts)
+    : MountOperation(request, who, facts)
 {
-    protected override async Task<IFinal> RunAsync()
+    protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
-        var (path, refused) = await ParseFileAsync(request.Path, Errno.NotPermitted);
+        var (to, refused) = await ParseFileAsync(request.To, Errno.Exists);
         if (refused is not null)
             return refused;
-        var (directory, missing) = await KnowAsync(path.Parent);
+        if (found is not FoundFile file)
+            return Refuse(Errno.NotPermitted, $"{found.Path}: is a directory");
+
+        var answer = await LinkAsync(file, to);
+        return answer is Refused && await WasMadeAsync(to) ? new Done(Op) : answer;
+    }
+
+    private async Task<IFinal> LinkAsync(FoundFile file, EosPath to)
+    {
+        var (directory, missing) = await KnowAsync(to.Parent);
         if (missing is not null)
             return missing;
+        if ((Limits.ChangeFile(file.Path) ?? Limits.ChangeFile(directory.Path.Child(to.Name))) is { } limit)
+            return Refuse(limit);
         var space = SpaceAttributes.SpaceOf(directory.Record.Attributes) is { Length: > 0 } named
             ? named
             : Facts.Settings.Usual.Space;
-        if (await AskQuotaAsync(directory, space, 0, request.Name, replaces: true) is ({ } exceeded, _))
-            return Refuse(exceeded, path);
+        if (await AskQuotaAsync(directory, space, 0, to.Name, replaces: true) is ({ } exceeded, _))
+            return Refuse(exceeded, to);
 
-        var link = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
-        var first = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
-        return await ChangeAtAsync(path.Parent, path, parent => new PosixProtocol.AddName(
-            parent,
-            Call,
-            path.Name,
-            request.Name,
-            link,
-            first
-        ));
+        var (home, target, name) = (file.Parent, directory.Directory, file.Entry.Name);
+        if (home != target && await Shared.AgainstSpreadingAsync() is { } against)
+            return Refuse(against, to);
+
+        var numbers = new HardLinkProtocol.NewLinks(await NextAsync(), await NextAsync());
+        var reply =
+            home == target
+                ? await AskAsync(new HardLinkProtocol.AddName(home, Call, name, to.Name, numbers))
+                : await MoveAcrossAsync(
+                    new DirectoryProtocol.PrepareMove(target, Call, to.Name, home, IsDirectory: false, Overwrite: false)
+                    {
+                        IsLink = true,
+                    },
+                    new HardLinkProtocol.CommitLink(home, Call, name, target, to.Name, numbers)
+                );
+        if (reply is DirectoryProtocol.Gone)
+            ForgetWay(directory.Path, directory.Path.Names.Length);
+        return reply is DirectoryProtocol.Gone or DirectoryProtocol.LinkWanted
+            ? Refuse(Errno.Stale, $"{to}: a directory has changed meanwhile")
+            : OutcomeOf(reply, to);
+
+        async Task<FileId> NextAsync() => new(await Context.NextNumberAsync(IdProtocol.Counter.File));
     }
+
+    /// <summary>By an earlier try of this request.</summary>
+    private async Task<bool> WasMadeAsync(EosPath to) =>
+        await LookAtAsync(to, Op) is ((_, { Entry: FileEntry { File: var link } }), null) && link.Open.Op == Op;
 }
 
 /// <summary>`fcntl` and `flock`.</summary>

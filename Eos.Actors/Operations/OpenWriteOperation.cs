@@ -83,7 +83,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     /// <summary>Through symbolic links to the file that they lead to; one that is not there is made.</summary>
     /// <param name="links">Links that were followed to get to this path.</param>
-    private async Task<IFinal> OpenAsync(EosPath path, RequestOptions options, int links = 0)
+    /// <param name="mustExist">The last of them was a hard link.</param>
+    private async Task<IFinal> OpenAsync(EosPath path, RequestOptions options, int links = 0, bool mustExist = false)
     {
         var (directory, missing) = await KnowEffectiveAsync(path.Parent, links);
         if (missing is not null)
@@ -119,6 +120,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, request.Overwrite, plan)
             {
                 IsSmall = IsSmall(options),
+                MustExist = mustExist,
             },
             links
         );
@@ -133,14 +135,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             var client = await ClientOfAsync(Who, options, directory.Record, writes: true);
             return RedirectTo(path, directory.Record, opened, choice, options, await AgreeAsync(path, options), client);
         }
-        if (reply is not DirectoryProtocol.LinkMet met)
-            return Refuse(reply, path);
-        (var target, end) = Follow(place, path.Name, met.Target);
-        if (end is not null)
-            return end;
-        return target.IsRoot
-            ? Refuse(Errno.IsADirectory, $"{path}: is a directory")
-            : await OpenAsync(target, options, place.Links + 1);
+        return reply is DirectoryProtocol.LinkMet met
+            ? await GoOnAtAsync(place, path, met, (at, followed, isHard) => OpenAsync(at, options, followed, isHard))
+            : Refuse(reply, path);
     }
 
     /// <summary>The client says that few bytes come, and they go straight to their places.</summary>

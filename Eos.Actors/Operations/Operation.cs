@@ -24,6 +24,25 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
 
     protected abstract Task<IFinal> RunAsync();
 
+    /// <summary>Makes a change where the link leads that it has met.</summary>
+    /// <param name="change">Gets a path, the links that were followed to it, and whether a file must be there.</param>
+    private protected async Task<IFinal> GoOnAtAsync(
+        Place place,
+        EosPath path,
+        DirectoryProtocol.LinkMet met,
+        Func<EosPath, int, bool, Task<IFinal>> change
+    )
+    {
+        var (target, end) = await FollowAsync(place, path.Name, met.Target, met.IsHard);
+        if (end is not null)
+            return end;
+        if (target.IsRoot)
+            return Refuse(Errno.IsADirectory, $"{path}: is a directory");
+        var answer = await change(target, place.Links + 1, met.IsHard);
+        var hasMoved = met.IsHard && answer is Refused { Why: Errno.NoEntry or Errno.NotADirectory };
+        return hasMoved ? await change(path, place.Links + 1, false) : answer;
+    }
+
     /// <summary>
     /// Where the uncommitted bytes of open writers end on a filesystem. 0: it has none; null: it is silent.
     /// </summary>

@@ -239,7 +239,7 @@ internal sealed class RecyclePurge(
             new DirectoryProtocol.RemoveFile(directory, call, file.Name)
         );
         foreach (var (file, reply) in files.Zip(replies))
-            Note(WhyLeft(reply, file.Path));
+            Note(WhyLeft(reply, file.Name, file.Path));
     }
 
     private void Note(Refusal? left)

@@ -87,6 +87,11 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     private async Task<IFinal> RecycleAsync(EosPath path, EosPath real)
     {
         var ((at, found), end) = await LookAtAsync(path, Op);
+        if (end is null && found.Entry is FileEntry { File: { IsHardLink: true } link })
+        {
+            await Shared.GatherAsync(found.Directory, link.Link); // as the last name, it takes the file to the bin
+            ((at, found), end) = await LookAtAsync(path, Op);
+        }
         if (end is not null)
             return end;
         if (Limits.ChangeFile(at) is { } limit)

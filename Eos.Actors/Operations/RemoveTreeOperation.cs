@@ -264,8 +264,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private async Task RemoveFileAsync(TreeNode directory, string name)
     {
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory.Id, call, name));
-        var goesWithItsNames = HiddenNames.IsShared(name) && reply is DirectoryProtocol.Refused { Why: Errno.Busy };
-        var left = goesWithItsNames ? null : WhyLeft(reply, directory.PathOf(name));
+        var left = WhyLeft(reply, name, directory.PathOf(name));
         if (reply is DirectoryProtocol.Done)
             _report.Files++;
         else if (left is not null)

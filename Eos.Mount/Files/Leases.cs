@@ -51,7 +51,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     public TimeSpan? LifeOf(Node node, EosClient caller)
     {
         WantedAt = clock.Now;
-        if (node is not { Sighting: var (asked, parent, name), IsRemoved: false })
+        if (node is not { Sighting: var (asked, parent, name), IsRemoved: false, Stored.IsSpread: false })
             return null;
         if (parent is null)
             return LifeOf(node, asked, caller);

@@ -55,9 +55,9 @@ internal sealed class Listings(Leases leases)
             ? (entry, asked, life)
             : null;
 
-    /// <summary>How long a lease lets the kernel believe a listed entry. A sub-directory needs its own.</summary>
+    /// <summary>How long a lease lets the kernel believe a listed entry, if it covers that.</summary>
     public TimeSpan? LeaseOn(Node directory, Entry entry, Question asked, EosClient caller) =>
-        entry.Kind == EntryKind.Directory ? null : leases.LifeOf(directory, asked, caller);
+        entry.Kind == EntryKind.Directory || entry.IsSpread ? null : leases.LifeOf(directory, asked, caller);
 
     /// <summary>A name was found by a request of its own.</summary>
     public void CountLookup(Node directory, Question asked)

@@ -27,6 +27,28 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
+    [FuseFact("rsync", "flock")]
+    public Task Hard_links_lie_in_any_directory() =>
+        eos.RunAsync(
+            """
+            mkdir -p tree/{a,b/c}; seq 3 > tree/a/f; ln tree/a/f tree/b/c/g; ln -s a/f tree/link; echo h > tree/b/h
+            list() { (cd $1; find . ! -type l -printf '%p %y %n %s %T@\n' | sed '/ d /s/ [0-9]* [0-9]* / /' | sort); }
+            tar -c --format=posix tree | tar -x -C $A; is "$(list tree)" "$(list $B/tree)"
+            cd $A; cp -al tree one; rsync -aH --link-dest=$A/one $L/tree/ two; is a/f "$(readlink one/link)"
+            is "6 $(stat -c %i tree/a/f)" "$(stat -c '%h %i' two/b/c/g)"
+
+            counted() { [ "$1" = "$(stat -c '%h %s' $B/two/b/c/g)" ]; }
+            soon counted "6 6"; echo 4 >> one/a/f; soon counted "6 8"
+            echo new | eos cp - $E/one/b/c/g; is "new new" "$(cat $B/tree/a/f) $(eos cat $E/two/a/f)"
+            flock one/a/f sh -c "! flock -n $B/two/b/c/g true"
+
+            exec 3<> $B/two/a/f; rm -r tree; eos rm -r $E/one; mv two/a/f moved; rm two/b/c/g
+            echo N | dd conv=fsync status=none >&3; exec 3>&-; is "N w" "$(eos cat $E/moved | xargs)"
+            is "moved two" "$(eos ls -a $E | grep -v '^\.*$' | xargs)"; is 0 "$(eos find -f $E | grep -c sys.h)"
+            rm -r moved two; is "" "$(eos ls $E)"
+            """
+        );
+
     [FuseFact("python3")]
     public Task Random_changes_give_what_a_model_has_in_replicas_and_in_stripes() =>
         eos.RunAsync(
@@ -113,7 +135,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             mkfifo pipe; is fifo "$(stat -c %F $B/pipe)"
             setfattr -n user.bytes -v 0x00ff f; is 'user.bytes=0x00ff' "$(getfattr -d -e hex $B/f 2>&1 | grep user)"
             is "$E/f" "$(getfattr --only-values -n eos.name f)"
-            mkdir d; ln f g; fails 'cross-device' ln f d/g; is third "$(eos cat $E/g)"
+            mkdir d; ln f g; is third "$(eos cat $E/g)"
             fails 'File name too long' touch $(printf '%0256d' 0); fails 'Invalid argument' touch $'\xff'
             mkdir many; (cd many; seq 300 | xargs mkfifo); is 300 "$(ls $B/many | sort -u | wc -l)"
             fails 'not empty' rmdir many

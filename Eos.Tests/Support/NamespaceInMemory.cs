@@ -36,6 +36,9 @@ public sealed partial class NamespaceInMemory : IClock
 
     public bool IsLearning { get; set; }
 
+    /// <summary>Files don't hear that their hard links were removed elsewhere, until that is said again.</summary>
+    public bool LosesNotices { get; set; }
+
     /// <summary>Users and groups of the gateway's node.</summary>
     public UserBook Users { get; set; } = UserBook.Empty;
 
@@ -175,6 +178,15 @@ public sealed partial class NamespaceInMemory : IClock
     {
         foreach (var effect in decision.Effects.OfType<Effect.DeleteReplicas>())
             Deleting(effect.Order);
+        foreach (var effect in decision.Effects.OfType<Effect.TellHome>().Where(_ => !LosesNotices))
+        {
+            var home = _rows.Scan(NamespaceIndex.Homes, NamespaceIndex.HomeKey(effect.Command.Name), default, 1).Rows;
+            var answer = home is [var row]
+                ? (DirectoryProtocol.IReply)
+                    Tell(effect.Command with { Directory = NamespaceIndex.DirectoryOf(row.Value.Span) })!
+                : effect.Command.Done();
+            Follow(from, HandoverRules.HandleReply(State(from), answer, facts));
+        }
         foreach (var effect in decision.Effects.OfType<Effect.SendCommand>())
         {
             var state = State(from);

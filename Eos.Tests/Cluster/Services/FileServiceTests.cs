@@ -102,7 +102,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         await space.PutAsync("f");
         await Instance.Client.LinkAsync(space.PathOf("symbolic"), "f");
         await Instance.Client.AskAsync<Eos.Gateway.GatewayProtocol.Done>(
-            head => new Api.MountProtocol.MakeHardLink(head, space.PathOf("f"), "g"),
+            head => new Api.MountProtocol.MakeHardLink(head, space.PathOf("f"), space.PathOf("g")),
             default
         );
         await MustAsync("space config default space.inspector.interval=1");

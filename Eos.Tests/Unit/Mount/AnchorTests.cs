@@ -44,7 +44,7 @@ public sealed class AnchorTests
             h => new TouchFile(h, $"{D}/new", true, false),
             h => new MakeDirectory(h, $"{D}/new", false, 0x1ff),
             h => new MakeLink(h, $"{D}/new", "f", Replace: false),
-            h => new MakeHardLink(h, F, "new"),
+            h => new MakeHardLink(h, F, $"{D}/new"),
             h => new Rename(h, F, $"{D}2/new", true),
             h => new Rename(h, $"{D}2/f", $"{D}/new", true),
             h => new List(h, D, "", Long: true),
@@ -60,7 +60,7 @@ public sealed class AnchorTests
     [Fact]
     public void A_file_is_changed_by_any_of_its_names_and_no_other_in_its_place()
     {
-        _eos.Must(h => new MakeHardLink(h, F, "g"));
+        _eos.Must(h => new MakeHardLink(h, F, $"{D}/g"));
         _eos.Must(h => new ChangeMode(On(h, _file), F, 0x100));
         _eos.Must(h => new RemoveFile(h, F));
         Assert.Equal(Errno.Stale, _eos.Refusal(h => new ChangeMode(On(h, _file), F, 0)));

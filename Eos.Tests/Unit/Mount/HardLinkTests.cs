@@ -19,13 +19,13 @@ public sealed class HardLinkTests
         _eos.Must(h => new MakeDirectory(h, D, false, 0x1ff));
         _eos.Put($"{D}/a", size: 7);
         _file = Look("a").Id;
-        _eos.Must(h => new MakeHardLink(h, $"{D}/a", "b"));
+        _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{D}/b"));
     }
 
     [Fact]
     public void All_names_show_and_give_the_one_file()
     {
-        _eos.Must(h => new MakeHardLink(h, $"{D}/b", "c"));
+        _eos.Must(h => new MakeHardLink(h, $"{D}/b", $"{D}/c"));
         _eos.Put($"{D}/c", size: 9, versions: 2);
 
         var listed = Assert.IsType<Listing>(_eos.Do(h => new List(h, D, "", true))).Entries;
@@ -86,11 +86,10 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void The_names_stay_together()
+    public void The_names_go_with_their_directory()
     {
         var hidden = _eos.Ls(D).Single(HiddenNames.IsShared);
-        Assert.Equal(Errno.CrossDevice, _eos.Refusal(h => new Rename(h, $"{D}/a", "/eos/dev/a", false)));
-        Assert.Equal(Errno.CrossDevice, _eos.Refusal(h => new Rename(h, $"{D}/{hidden}", "/eos/dev/a", false)));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, $"{D}/{hidden}", "/eos/dev/a", false)));
         Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, $"{D}/{hidden}", $"{D}/c", false)));
 
         _eos.Must(h => new Rename(h, D, "/eos/dev/e", false));
@@ -126,8 +125,8 @@ public sealed class HardLinkTests
             bob = 1002;
         _eos.Must(h => new ChangeMode(h, D, 0x3ff));
         _eos.Must(h => new ChangeOwner(h, $"{D}/a", $"{ann}", "", false));
-        _eos.Must(h => new MakeHardLink(h, $"{D}/a", "c"));
-        _eos.Must(h => new MakeHardLink(h, $"{D}/a", "d"));
+        _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{D}/c"));
+        _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{D}/d"));
         _eos.Must(h => new ChangeOwner(h, $"{D}/a", $"{bob}", "", false));
 
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new RemoveFile(h, $"{D}/c"), ann));
@@ -155,14 +154,27 @@ public sealed class HardLinkTests
     public void What_can_have_no_further_name_is_refused()
     {
         _eos.Must(h => new MakeLink(h, $"{D}/symbolic", "a", false));
-        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{D}/symbolic", "c")));
-        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, D, "c")));
-        Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new MakeHardLink(h, $"{D}/none", "c")));
-        Assert.Equal(Errno.Exists, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", "b")));
-        Assert.Equal(Errno.Invalid, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", "../c")));
-        for (var names = 2; names < 250; names++)
-            _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{names}"));
-        Assert.Equal(Errno.TooManyLinks, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", "c")));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{D}/symbolic", $"{D}/c")));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, D, $"{D}/c")));
+        Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new MakeHardLink(h, $"{D}/none", $"{D}/c")));
+        Assert.Equal(Errno.Exists, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", $"{D}/b")));
+        Assert.Equal(Errno.Exists, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", D)));
+        Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", $"{D}/none/c")));
+    }
+
+    [Fact]
+    public void A_file_has_two_thousand_names_and_keeps_its_bytes_until_the_last()
+    {
+        for (var names = 2; names < 2000; names++)
+            _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{D}/{names}"));
+        Assert.Equal(Errno.TooManyLinks, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", $"{D}/c")));
+        Assert.Equal(1999ul, Look("1999").OtherLinks);
+
+        foreach (var name in Enumerable.Range(2, 1997).Select(number => $"{number}").Append("a").Append("b"))
+            _eos.Must(h => new RemoveFile(h, $"{D}/{name}"));
+
+        Assert.Equal(["1999"], _eos.Ls(D));
+        Assert.Equal((_file, 0ul), (Look("1999").Id, Look("1999").OtherLinks));
     }
 
     private void Set(string path, string key, string value) =>

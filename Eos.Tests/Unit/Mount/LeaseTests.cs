@@ -155,6 +155,14 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
+    public void No_lease_covers_a_file_that_has_names_in_other_directories()
+    {
+        var file = SeeLeased();
+        file.Stored = file.Stored with { IsSpread = true };
+        Assert.Null(LifeOf(file));
+    }
+
+    [Fact]
     public void A_log_that_has_lost_changes_says_so()
     {
         var log = new ChangeLog();
@@ -171,6 +179,7 @@ public sealed class LeaseTests : IClock
             Id = id,
             Origin = default,
             OtherLinks = 0,
+            IsSpread = false,
         };
 
     private TimeSpan? LifeOf(Node node) => _leases.LifeOf(node, _caller);

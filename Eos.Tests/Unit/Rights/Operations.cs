@@ -42,7 +42,17 @@ public static class Operations
         new("touch -l F", (_, h) => Admin(h, "file", "lock", $"{D}/f")) { Here = "w" },
         new("touch -u F", (_, h) => Admin(h, "file", "unlock", $"{D}/f")) { Here = "w" },
         new("ln D/new …", (_, h) => new MakeLink(h, $"{D}/new", "/eos", false)) { Here = "w" },
-        new("link(2) F", (_, h) => new MountProtocol.MakeHardLink(h, $"{D}/f", "new")) { Here = "w" },
+        new("link(2) F", (_, h) => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{D}/new"))
+        {
+            Here = "w",
+            Also = Errno.AccessDenied,
+        },
+        new("link(2) F elsewhere", (_, h) => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{T}/new"))
+        {
+            Here = "w",
+            There = "w",
+            Also = Errno.AccessDenied,
+        },
         new("mkdir D/new", (_, h) => new MakeDirectory(h, $"{D}/new", false, null)) { Here = "w" },
         new("mkdir -p D/new/new", (_, h) => new MakeDirectory(h, $"{D}/new/new", true, null))
         {

@@ -52,6 +52,7 @@ public sealed class RightsTableTests
     private static readonly string[] ClosedToScopes =
     [
         "link(2) F",
+        "link(2) F elsewhere",
         "touch -l F",
         "touch -u F",
         "file rename_with_symlink F T",

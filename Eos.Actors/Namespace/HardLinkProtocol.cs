@@ -1,0 +1,186 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+using static Eos.Namespace.DirectoryStore;
+using static Eos.Namespace.DirectoryWire;
+
+namespace Eos.Namespace;
+
+/// <summary>What directories say and store of hard links: <see cref="HardLinkRules"/>.</summary>
+internal static class HardLinkProtocol
+{
+    /// <summary>The numbers for a new name.</summary>
+    /// <param name="Link">That of the new link.</param>
+    /// <param name="First">That of the link which takes the name of a file that had only one.</param>
+    public readonly record struct NewLinks(FileId Link, FileId First);
+
+    /// <summary>Gives a file of the directory another name there.</summary>
+    public sealed record AddName(DirectoryId Directory, Call Call, string From, string To, NewLinks Numbers) : ICommand
+    {
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
+
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [From, To];
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => HardLinkRules.Link(directory, this, facts);
+    }
+
+    /// <summary>
+    /// Takes the place of <see cref="CommitMove"/>, and is answered like it: the file stays, and a new link to it goes.
+    /// </summary>
+    public sealed record CommitLink(
+        DirectoryId Directory,
+        Call Call,
+        string Name,
+        DirectoryId Target,
+        string NewName,
+        NewLinks Numbers
+    ) : IMove
+    {
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+            HardLinkRules.CommitLink(directory, this, facts);
+    }
+
+    /// <summary>The file of this link has come here, and is to know it by its name. ENOENT: it has not.</summary>
+    public sealed record ClaimName(DirectoryId Directory, Call Call, string Name) : INamedCommand
+    {
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => LinkCounts.Claim(directory, this, facts);
+    }
+
+    /// <summary>A link to the hidden file was removed elsewhere. <see cref="Unknown"/>: it is not here.</summary>
+    public sealed record ForgetLink(DirectoryId Directory, Call Call, string Name, FileId Link) : INamedCommand
+    {
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => LinkCounts.Forget(directory, this, facts);
+    }
+
+    /// <summary>A file goes under a hidden name, and a link takes its own. Programs see no change.</summary>
+    public sealed record FileHidden(Stamp Stamp, string Name, FileRecord Link) : IRepeatableEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory.WithRenamed(new EntryRenamed(Stamp, Name, Link.Link)).WithFile(Name, Link);
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name, Link.Link);
+    }
+
+    /// <summary>A new link is on its way to the directory that holds a name for it.</summary>
+    public sealed record LinkSent(Stamp Stamp, DirectoryId Target, string NewName, FileRecord Link) : IDoneEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory.WithMove(
+                new MoveOutcome(Stamp.Op, new FileEntry(NewName, Link), Target, NewName, HasRows: true, Errno.None, "")
+            );
+
+        Touched IEvent.TouchedIn(DirectoryState before) => new() { Moves = [Stamp.Op] };
+    }
+
+    /// <summary>A link was removed whose file is elsewhere. It waits in the outbox until the file knows.</summary>
+    public sealed record LinkLost(Stamp Stamp, Handover Notice) : IRepeatableEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLeaving(Notice);
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
+    }
+
+    /// <summary>The hidden file has these names. If that is one, here, it takes it. Without any it goes.</summary>
+    public sealed record NamesCounted(
+        Stamp Stamp,
+        string Name,
+        ImmutableArray<string> Here,
+        ImmutableArray<FileId> Away
+    ) : IRepeatableEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => LinkCounts.Apply(directory, this);
+
+        Touched IEvent.TouchedIn(DirectoryState before) =>
+            this is { Here: [var last], Away: [] } ? Touched.Entries(Name, last) : Touched.Entries(Name);
+    }
+
+    public static IEnumerable<Manifest> Manifests =>
+        [
+            Command<AddName>(
+                "dir.add-name",
+                (m, w) =>
+                {
+                    w.Text(3, m.From);
+                    w.Text(4, m.To);
+                    Write(w, m.Numbers);
+                },
+                r => new AddName(To(r), CallOf(r), r.Text(3), r.Text(4), NumbersOf(r))
+            ),
+            Command<CommitLink>(
+                "dir.commit-link",
+                (m, w) =>
+                {
+                    w.Text(3, m.Name);
+                    w.Text(4, m.NewName);
+                    Write(w, m.Numbers);
+                    w.UInt(7, m.Target.Value);
+                },
+                r => new CommitLink(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(7)), r.Text(4), NumbersOf(r))
+            ),
+            Command<ClaimName>(
+                "dir.claim-name",
+                (m, w) => w.Text(3, m.Name),
+                r => new ClaimName(To(r), CallOf(r), r.Text(3))
+            ),
+            Command<ForgetLink>(
+                "dir.forget-link",
+                (m, w) =>
+                {
+                    w.Text(3, m.Name);
+                    w.UInt(4, m.Link.Value);
+                },
+                r => new ForgetLink(To(r), CallOf(r), r.Text(3), new FileId(r.UInt(4)))
+            ),
+            Event<FileHidden>(
+                "dir.e.file-hidden",
+                (m, w) =>
+                {
+                    w.Text(2, m.Name);
+                    w.Part(3, RecordShapes.File, m.Link);
+                },
+                r => new FileHidden(At(r), r.Text(2), r.Part(3, RecordShapes.File))
+            ),
+            Event<LinkSent>(
+                "dir.e.link-sent",
+                (m, w) =>
+                {
+                    w.UInt(2, m.Target.Value);
+                    w.Text(3, m.NewName);
+                    w.Part(4, RecordShapes.File, m.Link);
+                },
+                r => new LinkSent(At(r), new DirectoryId(r.UInt(2)), r.Text(3), r.Part(4, RecordShapes.File))
+            ),
+            Event<LinkLost>(
+                "dir.e.link-lost",
+                (m, w) => w.Part(2, HandoverWire.Shape, m.Notice),
+                r => new LinkLost(At(r), r.Part(2, HandoverWire.Shape))
+            ),
+            Event<NamesCounted>(
+                "dir.e.names-counted",
+                (m, w) =>
+                {
+                    w.Text(2, m.Name);
+                    w.Parts(3, CallerWire.NameShape, m.Here);
+                    w.Files(4, m.Away);
+                },
+                r => new NamesCounted(At(r), r.Text(2), r.Parts(3, CallerWire.NameShape), r.Files(4))
+            ),
+        ];
+
+    private static void Write(FieldWriter w, NewLinks numbers)
+    {
+        w.UInt(5, numbers.Link.Value);
+        w.UInt(6, numbers.First.Value);
+    }
+
+    private static NewLinks NumbersOf(FieldReader r) => new(new FileId(r.UInt(5)), new FileId(r.UInt(6)));
+}

@@ -1,0 +1,137 @@
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Namespace.DirectoryProtocol;
+using static Eos.Namespace.HardLinkProtocol;
+using static Eos.Namespace.HardLinkRules;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Keeps the <see cref="SharedNames"/> of hidden files true, by whatever command their links come and go. A link is
+/// counted before it exists, and forgotten after it has gone, so a file is never removed while a name leads to it.
+/// </summary>
+internal static class LinkCounts
+{
+    private static readonly string[] RuleKeys = [EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.EvaluateKey];
+
+    /// <summary>Adds to a decision what follows for the hard links that it touches, and for their files.</summary>
+    public static Decision Add(DirectoryState s, Decision decision)
+    {
+        if (decision.Events.IsEmpty)
+            return decision;
+
+        var touched = decision.Events.SelectMany(e => e.TouchedIn(s).Names).Distinct().ToList();
+        var before = touched.Select(name => FindLink(s, name)).OfType<FileRecord>().ToList();
+        var coming = decision.Events.OfType<MoveFinished>().Select(moved => (moved.Entry as FileEntry)?.File);
+        var files = touched
+            .Where(HiddenNames.IsShared)
+            .Concat(before.Concat(coming).Where(link => link is { IsHardLink: true }).Select(link => link!.Link))
+            .Distinct()
+            .ToList();
+        if (files.Count == 0)
+            return decision;
+
+        var after = decision.Events.Aggregate(s, (state, e) => state.Apply(e));
+        var stamp = decision.Events[0].Stamp;
+        var leaving = decision.Events.OfType<EntryMoved>().Select(e => FindLink(s, e.Name)).OfType<FileRecord>();
+        var staying = touched.Select(name => FindLink(after, name)).OfType<FileRecord>();
+        var lost = before.Except(leaving).ExceptBy(staying.Select(link => link.Id), link => link.Id).ToList();
+        foreach (var hidden in files)
+        {
+            if (FindShared(after, hidden) is { } shared)
+                decision = Recount(after, decision, stamp, shared, touched, Of(leaving), Of(lost));
+
+            List<FileId> Of(IEnumerable<FileRecord> links) =>
+                [.. from one in links where one.Link == hidden select one.Id];
+        }
+
+        foreach (var link in lost.Where(link => (FindShared(s, link.Link) ?? FindShared(after, link.Link)) is null))
+        {
+            var notice = new Handover(after.Handed + 1, stamp.Op, default, link.Link, link, VersionRules.All, null);
+            after = after.WithLeaving(notice);
+            decision = decision.And(new LinkLost(stamp, notice)).And(HandoverRules.Order(after, notice));
+            decision = decision with { Until = decision.Until ?? notice.Number };
+        }
+
+        return decision;
+    }
+
+    public static Decision Claim(DirectoryState s, ClaimName c, Facts facts) =>
+        FindLink(s, c.Name) is { } link && FindShared(s, link.Link) is { } shared
+            ? Recount(s, Decision.Answer(c.Done()), c.StampAt(facts), shared, [c.Name], [], [])
+            : c.Refuse(Errno.NoEntry, $"'{c.Name}' is no link to a file of its directory");
+
+    public static Decision Forget(DirectoryState s, ForgetLink c, Facts facts) =>
+        FindShared(s, c.Name) is { } shared
+            ? Recount(s, Decision.Answer(c.Done()), c.StampAt(facts), shared, [], [], [c.Link])
+            : Decision.Answer(new Unknown(c.Directory, c.Call.Op));
+
+    public static DirectoryState Apply(DirectoryState s, NamesCounted x)
+    {
+        if (s.Entries.Find(x.Name) is not FileEntry entry)
+            return s;
+        var file = entry.File.ChangedAt(x.Stamp.At);
+        return x switch
+        {
+            { Here: [], Away: [] } => s.WithoutEntry(x.Name),
+            { Here: [var last], Away: [] } => FindLink(s, last)?.Link == x.Name
+                ? s.WithFile(x.Name, SharedNames.Without(file)).WithRenamed(new EntryRenamed(x.Stamp, x.Name, last))
+                : s,
+            _ => s.WithFile(x.Name, new SharedNames(x.Here, x.Away).Into(file)),
+        };
+    }
+
+    /// <param name="touched">Names that may have become links to it, or ceased to be.</param>
+    /// <param name="leaving">Its links that go to other directories.</param>
+    private static Decision Recount(
+        DirectoryState s,
+        Decision decision,
+        Stamp stamp,
+        FileEntry shared,
+        List<string> touched,
+        List<FileId> leaving,
+        List<FileId> lost
+    )
+    {
+        var before = SharedNames.Of(shared.File);
+        var links = before
+            .Here.Union(touched)
+            .Select(name => s.Entries.Find(name))
+            .OfType<FileEntry>()
+            .Where(entry => entry.File.IsHardLink && entry.File.Link == shared.Name)
+            .ToList();
+        var here = links.Take(SharedNames.MostHere).ToList();
+        var away = before
+            .Away.Union(links.Select(link => link.File.Id))
+            .Union(leaving)
+            .Except(here.Select(link => link.File.Id))
+            .Except(lost);
+        var names = new SharedNames([.. here.Select(link => link.Name)], [.. away]);
+        if (names.Count > 1)
+            decision = here.SelectMany(link => Align(stamp, link, shared.File)).Aggregate(decision, (d, e) => d.And(e));
+        if (names.IsSameAs(before))
+            return decision;
+
+        if (names.Count == 0)
+            decision = DeletionRules.OrdersFor(s.Self!.Id, shared.File).Aggregate(decision, (d, order) => d.And(order));
+        if (names.IsStranded && decision.Reply is Done done)
+            decision = decision with { Reply = done with { Stranded = shared.Name } };
+        return decision.And(new NamesCounted(stamp, shared.Name, names.Here, names.Away));
+    }
+
+    /// <summary>The right to take a name is judged by its link, which needs the file's owner and rules.</summary>
+    private static IEnumerable<IEvent> Align(Stamp stamp, FileEntry link, FileRecord file)
+    {
+        if (link.File.Owner != file.Owner)
+            yield return new OwnerChanged(stamp, link.Name, file.Owner);
+
+        var differing = RuleKeys
+            .Where(key => link.File.Attributes.GetValueOrDefault(key) != file.Attributes.GetValueOrDefault(key))
+            .ToList();
+        if (differing.Count == 0)
+            yield break;
+
+        var set = file.Attributes.RemoveRange(file.Attributes.Keys.Except(differing));
+        yield return new AttributesChanged(stamp, link.Name, set, [.. differing.Except(set.Keys)]);
+    }
+}

@@ -1,0 +1,74 @@
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Mount;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Mount;
+
+/// <summary>What a mount keeps or tries to be fast has a bound.</summary>
+public sealed class BoundTests : IClock, IGatewayLink
+{
+    private const int Listed = 200;
+
+    private static readonly Entry Sample = (Entry)Samples.Of(typeof(Entry), new Random(1));
+
+    public Instant Now { get; } = new(1);
+
+    public TransferSettings Transfer => throw new NotSupportedException("no bytes are moved");
+
+    [Fact]
+    public void After_each_miss_more_files_go_the_usual_way_and_after_a_hit_none()
+    {
+        var carriage = new Carriage();
+        var pauses = Enumerable.Range(0, 11).Select(_ => SkippedAfter(wasTaken: false)).ToList();
+
+        Assert.Equal([1, 3, 7, 15, 31, 63, 127, 255, 256, 256, 256], pauses);
+        Assert.Equal((0, 1), (SkippedAfter(wasTaken: true), SkippedAfter(wasTaken: false)));
+
+        int SkippedAfter(bool wasTaken)
+        {
+            carriage.Note(wasTaken);
+            return Enumerable.Range(0, 1000).TakeWhile(_ => !carriage.TakeTurn()).Count();
+        }
+    }
+
+    [Fact]
+    public async Task The_listings_that_came_first_are_forgotten()
+    {
+        var nodes = new NodeTable(new Status(default, "/eos", EntryOf("", EntryKind.Directory, 1)));
+        var listings = new Listings(new Leases(nodes, TimeSpan.FromSeconds(1), this));
+        var caller = new EosClient(this, Claim.Nobody);
+        var directories = new List<Node>();
+        for (var id = 2ul; id < 1000; id++)
+        {
+            directories.Add(nodes.Add(nodes.Top, $"{id}", EntryOf($"{id}", EntryKind.Directory, id), nodes.Tick()));
+            await listings.ReadAsync(directories[^1], "", caller);
+        }
+
+        var kept = directories.FindAll(directory => listings.Find(directory, "7", caller) is not null);
+        Assert.InRange(kept.Count * Listed, 35_000, 50_000);
+        Assert.Equal(directories.TakeLast(kept.Count), kept);
+    }
+
+    public async IAsyncEnumerable<IReply> AskAsync(
+        IRequest request,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        await Task.CompletedTask;
+        var entries = Enumerable.Range(0, Listed).Select(number => EntryOf($"{number}", EntryKind.File, 1));
+        yield return new Listing(request.Head.Op, [.. entries], More: false);
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static Entry EntryOf(string name, EntryKind kind, ulong id) =>
+        Sample with
+        {
+            Name = name,
+            Kind = kind,
+            Id = id,
+            Origin = default,
+        };
+}

@@ -1,0 +1,245 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Mount;
+
+/// <summary>A file whose names lie in several directories.</summary>
+public sealed class SpreadLinkTests
+{
+    private const string A = "/eos/dev/a",
+        B = "/eos/dev/b",
+        C = "/eos/dev/c";
+
+    private const uint Ann = 1001,
+        Bob = 1002;
+
+    private readonly NamespaceInMemory _eos = new();
+    private readonly List<FileId> _deleted = [];
+    private readonly ulong _file;
+
+    public SpreadLinkTests()
+    {
+        foreach (var directory in (string[])[A, B, C])
+            _eos.Must(h => new MakeDirectory(h, directory, false, 0x1ff));
+        _eos.Put($"{A}/f", Ann, size: 7);
+        _file = Look($"{A}/f").Id;
+        _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{B}/g"), Ann);
+        _eos.Deleting = order => _deleted.AddRange(order.Files);
+    }
+
+    [Fact]
+    public void All_names_show_and_give_the_one_file()
+    {
+        _eos.Must(h => new MakeHardLink(h, $"{B}/g", $"{C}/h"));
+        _eos.Put($"{C}/h", size: 9);
+
+        var listed = Assert.IsType<Listing>(_eos.Do(h => new List(h, B, "", true))).Entries.Single();
+        Assert.Equal(("g", EntryKind.File, 9ul, 2ul), (listed.Name, listed.Kind, listed.Size, listed.OtherLinks));
+        Assert.True(listed.IsSpread);
+        Assert.Equal(listed.Id, Look($"{A}/f").Id);
+        Assert.Equal(9ul, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, $"{B}/g"))).Size);
+
+        _eos.Must(h => new TouchFile(h, $"{B}/g", true, Truncate: true));
+        Assert.Equal(0ul, Look($"{A}/f").Size);
+        Assert.Equal(Errno.NotADirectory, _eos.Refusal(h => new Stat(h, $"{B}/g/below")));
+        MustBeSound();
+    }
+
+    [Theory]
+    [InlineData(A, "f", B, "g")]
+    [InlineData(B, "g", A, "f")]
+    public void The_last_name_is_an_ordinary_file(string first, string goes, string second, string stays)
+    {
+        _eos.Must(h => new RemoveFile(h, $"{first}/{goes}"), Ann);
+
+        Assert.Empty(_eos.Ls(first));
+        Assert.Equal([stays], _eos.Ls(second));
+        var last = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, $"{second}/{stays}"))).File;
+        Assert.Equal((_file, 7ul, 0), (last.Id.Value, last.Content.Size, last.Attributes.Count));
+        Assert.Empty(_deleted);
+        MustBeSound();
+    }
+
+    [Fact]
+    public void Programs_see_no_change_of_a_directory_whose_names_stay()
+    {
+        _eos.Now += TimeSpan.FromHours(1);
+        var before = (Modified(A), Modified(B));
+        _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"));
+        _eos.Must(h => new RemoveFile(h, $"{C}/h"));
+        Assert.Equal(before, (Modified(A), Modified(B)));
+
+        _eos.Must(h => new RemoveFile(h, $"{A}/f"));
+        Assert.Equal(before.Item2, Modified(B));
+
+        Instant Modified(string path) => Look(path).Attributes.Times.Modified;
+    }
+
+    [Fact]
+    public void The_file_follows_its_newest_name()
+    {
+        _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"));
+        Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, A))).Faults);
+        Assert.Equal(["g"], _eos.Ls(B));
+        Assert.Contains(_eos.Ls(C), HiddenNames.IsShared);
+
+        _eos.Must(h => new Rename(h, $"{C}/h", $"{B}/h", false));
+        Assert.Empty(_eos.Ls(C));
+        Assert.Equal((_file, 1ul), (Look($"{B}/h").Id, Look($"{B}/g").OtherLinks));
+        MustBeSound();
+    }
+
+    [Fact]
+    public void A_name_gives_no_right_that_the_directory_of_the_file_refuses()
+    {
+        _eos.Must(h => new ChangeOwner(h, A, $"{Ann}", "", false));
+        _eos.Must(h => new ChangeMode(h, A, 0x1c0));
+
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new OpenRead(h, $"{B}/g"), Bob));
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new Look(h, $"{B}/g", MountProtocol.Rights.Read), Bob));
+        Assert.IsType<Refused>(_eos.Do(h => new OpenWrite(h, $"{B}/g", 1, true, null), Bob));
+        Assert.IsType<Refused>(_eos.Do(h => new TouchFile(h, $"{B}/g", true, Truncate: true), Bob));
+        Assert.IsType<Refused>(_eos.Do(h => new MakeHardLink(h, $"{B}/g", $"{C}/mine"), Bob));
+        Assert.Equal(7ul, Look($"{B}/g", Bob).Size);
+
+        _eos.Must(h => new RemoveFile(h, $"{A}/f"), Ann);
+        Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, $"{B}/g"), Bob));
+    }
+
+    [Fact]
+    public void Only_the_owner_links_a_file_that_he_may_not_change()
+    {
+        _eos.Must(h => new ChangeMode(h, A, 0x16d));
+
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"), Bob));
+        _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"), Ann);
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{C}/h", $"{A}/new"), Ann));
+
+        Set(A, "sys.acl", "z:i");
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{A}/f", $"{C}/i"), Ann));
+        MustBeSound();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_tree_in_the_recycle_bin_does_not_keep_the_file_from_its_other_names(bool isUsedFirst)
+    {
+        Set(A, RecycleBin.Key, "/eos/dev/proc/recycle/");
+        Assert.NotEmpty(Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, A))).RestoreKey);
+        if (isUsedFirst)
+        {
+            _eos.Put($"{B}/g", Bob, size: 7);
+            Assert.Equal(1ul, Look($"{B}/g").OtherLinks);
+        }
+
+        Assert.IsNotType<Refused>(_eos.Do(h => new Administer(h, "recycle", "purge", [], NoOptions.Add("all", "1"))));
+
+        Assert.Equal(["g"], _eos.Ls(B));
+        Assert.Equal((7ul, 0ul), (Look($"{B}/g").Size, Look($"{B}/g").OtherLinks));
+        MustBeSound();
+    }
+
+    [Fact]
+    public void Two_last_names_that_go_at_once_leave_no_bytes()
+    {
+        _eos.LosesNotices = true;
+        _eos.Must(h => new RemoveFile(h, $"{B}/g"));
+        _eos.Must(h => new RemoveFile(h, $"{A}/f"));
+        Assert.Empty(_deleted);
+
+        _eos.LosesNotices = false;
+        _eos.Heal();
+
+        Assert.Contains(new FileId(_file), _deleted);
+        Assert.Empty(_eos.Ls(A));
+        MustBeSound();
+    }
+
+    /// <summary>Requests are cut at any step, run side by side, and are repeated or given up.</summary>
+    [Fact]
+    public void Whatever_is_cut_short_each_name_has_its_file_and_each_file_its_count()
+    {
+        for (var seed = 0; seed < 100; seed++)
+            new SpreadLinkTests().Stir(new Random(seed), $"seed {seed}");
+    }
+
+    private void Stir(Random random, string seed)
+    {
+        string[] directories = [A, B, C];
+        var walks = new List<(IRequest Request, IEnumerator<IFinal?> Steps)>();
+        var cut = new List<IRequest>();
+        for (var step = 0; step < 400; step++)
+        {
+            _eos.LosesNotices = random.Next(4) == 0;
+            if (walks.Count < 3)
+                Begin(cut.Count > 0 && random.Next(3) == 0 ? Take(cut) : NewRequest());
+            var walk = walks[random.Next(walks.Count)];
+            var isCut = random.Next(25) == 0;
+            if (isCut)
+                cut.Add(walk.Request);
+            if (isCut || !walk.Steps.MoveNext() || walk.Steps.Current is not null)
+                walks.Remove(walk);
+            if (random.Next(60) == 0)
+                _eos.Now += TimeSpan.FromSeconds(10);
+        }
+
+        _eos.LosesNotices = false;
+        _eos.Heal();
+        _eos.MustBeOneTree();
+        var names = directories
+            .SelectMany(d => _eos.Ls(d).Where(name => !HiddenNames.IsShared(name)).Select(name => $"{d}/{name}"))
+            .ToList();
+        foreach (var file in names.GroupBy(name => Look(name).Id))
+        {
+            Assert.DoesNotContain(new FileId(file.Key), _deleted);
+            foreach (var name in file)
+            {
+                Assert.True(Look(name).OtherLinks + 1 == (ulong)file.Count(), $"{seed}: {name} is counted wrongly");
+                Assert.IsType<Status>(_eos.Do(h => new Stat(h, name)));
+            }
+        }
+
+        names.ForEach(name => _eos.Must(h => new RemoveFile(h, name)));
+        Array.ForEach(directories, directory => _eos.Must(h => new RemoveDirectory(h, directory)));
+        Assert.Contains(new FileId(_file), _deleted);
+
+        void Begin(IRequest request) => walks.Add((request, _eos.Walk(request).GetEnumerator()));
+
+        IRequest Take(List<IRequest> requests)
+        {
+            var request = requests[random.Next(requests.Count)];
+            requests.Remove(request);
+            return request;
+        }
+
+        string Name() => $"{directories[random.Next(3)]}/{"fg"[random.Next(2)]}";
+
+        IRequest NewRequest() =>
+            random.Next(10) switch
+            {
+                < 4 => new MakeHardLink(_eos.HeadOfAnother(), Name(), Name()),
+                < 6 => new RemoveFile(_eos.HeadOfAnother(), Name()),
+                < 8 => new Rename(_eos.HeadOfAnother(), Name(), Name(), true),
+                8 => new TouchFile(_eos.HeadOfAnother(), Name(), true, false),
+                _ => new Stat(_eos.HeadOfAnother(), Name()),
+            };
+    }
+
+    private void Set(string path, string key, string value) =>
+        _eos.Must(h => new ChangeAttributes(h, path, NoOptions.Add(key, value), "", false));
+
+    private Entry Look(string path, uint uid = 0) =>
+        Assert.IsType<Status>(_eos.Do(h => new Look(h, path, MountProtocol.Rights.None), uid)).Entry;
+
+    private void MustBeSound()
+    {
+        _eos.Heal();
+        _eos.MustBeOneTree();
+    }
+}
