@@ -45,7 +45,7 @@ public sealed partial class EosClient
 
     /// <summary>
     /// The same after the <see cref="TreePart.At"/> of an earlier check. The rows of its parts are directories whose
-    /// totals are on their way.
+    /// totals are on their way. `A-B@` begins a check of the slots from A to B.
     /// </summary>
     public Task<TreeDone> ResumeNamespaceCheckAsync(
         string after,

@@ -88,6 +88,25 @@ internal sealed partial class RequestWorker : IOperationContext
         return read.Task;
     }
 
+    async Task<SystemProtocol.LongJournalsFound?> IOperationContext.ListDirectoriesAsync(string after)
+    {
+        if (_parts.Rows is not { } rows)
+            return null;
+        var self = Self;
+        var run = _run;
+        var question = new SystemProtocol.FindLongJournals(DirectorySharding.PersistenceIds, after, MinEvents: 0);
+        rows.Look(question, _settings.RequestDeadline, answer =>
+            self.Tell(
+                new GatewaySignals.DirectoriesListed(run, answer as SystemProtocol.LongJournalsFound),
+                ActorRefs.NoSender
+            )
+        );
+        var listed = await ReceiveAsync<GatewaySignals.DirectoriesListed>(x =>
+            x.Question == run && x.Found is not null
+        );
+        return listed.Found;
+    }
+
     public Task<ImmutableArray<INodeReply>> AskNodesAsync(
         string actor,
         object message,

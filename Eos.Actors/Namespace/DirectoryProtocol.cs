@@ -98,8 +98,14 @@ public static partial class DirectoryProtocol
     /// </summary>
     /// <param name="Name">Empty: no entry is asked for.</param>
     /// <param name="Earlier">An operation that may have been done here before.</param>
-    public sealed record Lookup(DirectoryId Directory, OpId Op, string Name, OpId? Earlier) : IQuery
+    public sealed record Lookup(DirectoryId Directory, OpId Op, string Name, OpId? Earlier) : IQuery, ISleepQuery
     {
+        internal bool InSleep { get; init; }
+
+        bool ISleepQuery.InSleep => InSleep;
+
+        IQuery ISleepQuery.Waking => this with { InSleep = false };
+
         /// <summary>Says that open writers have uncommitted bytes of the file there; null: says nothing.</summary>
         internal FsId? Writer { get; init; }
 

@@ -98,8 +98,8 @@ public static class DirectoryRules
     {
         if (s.Life == Life.Unborn)
             return Decision.Answer(new Unborn(q.Directory, q.Op));
-        // a directory that is gone still answers for the files that were removed from it
-        if (s.Life == Life.Gone && q is not LookDetached)
+        // a directory that is gone still answers for the files that were removed from it, and for children that left
+        if (s.Life == Life.Gone && q is not (LookDetached or ReadReport))
             return Decision.Answer(new Gone(q.Directory, q.Op));
         return MoveRules.AwaitNames(s, q, facts) ?? Decision.Answer(q.Answer(s));
     }

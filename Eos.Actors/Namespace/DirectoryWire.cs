@@ -154,10 +154,12 @@ public static class DirectoryWire
                     if (m.Earlier is { } op)
                         w.Value(4, KernelShapes.Op, op);
                     w.Optional(5, m.Writer?.Value);
+                    w.Flag(6, m.InSleep);
                 },
                 r => new Lookup(To(r), OpOf(r), r.Text(3), r.OptionalValue(4, KernelShapes.Op))
                 {
                     Writer = r.Optional(5) is { } fs ? new FsId((uint)fs) : null,
+                    InSleep = r.Flag(6),
                 }
             ),
             Query<Condense>("dir.condense", (_, _) => { }, r => new Condense(To(r), OpOf(r))),

@@ -11,7 +11,9 @@ public sealed class DirectoryExtractor(int shards) : IMessageExtractor
     public string EntityId(object message) =>
         message switch
         {
-            DirectoryProtocol.Peek m => SleepReader.NameOf(DirectorySharding.ShardOf(m.Directory, shards)),
+            DirectoryProtocol.ISleepQuery { InSleep: true } m => SleepReader.NameOf(
+                DirectorySharding.ShardOf(m.Directory, shards)
+            ),
             IForDirectory m => m.Directory.ToString(),
             _ => null!,
         };

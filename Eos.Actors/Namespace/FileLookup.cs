@@ -6,9 +6,13 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>Asks for files by their numbers, at most <see cref="Most"/>. Answered <see cref="FilesFound"/>.</summary>
-internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArray<FileId> Files) : IQuery
+internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArray<FileId> Files) : ISleepQuery
 {
     public const int Most = 32;
+
+    public bool InSleep { get; init; }
+
+    IQuery ISleepQuery.Waking => this with { InSleep = false };
 
     IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
@@ -36,8 +40,12 @@ internal static class FileLookupWire
         [
             DirectoryWire.Query<LookupFiles>(
                 "dir.lookup-files",
-                (m, w) => w.Files(3, m.Files),
-                r => new LookupFiles(DirectoryWire.To(r), DirectoryWire.OpOf(r), r.Files(3))
+                (m, w) =>
+                {
+                    w.Files(3, m.Files);
+                    w.Flag(4, m.InSleep);
+                },
+                r => new LookupFiles(DirectoryWire.To(r), DirectoryWire.OpOf(r), r.Files(3)) { InSleep = r.Flag(4) }
             ),
             DirectoryWire.Reply<FilesFound>(
                 "dir.files-found",

@@ -51,17 +51,17 @@ public sealed class SleepReader : ReceiveActor
     private readonly DirectoryParts _parts;
     private readonly SleepStores _stores;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Queue<(Peek Question, IActorRef Asker)> _waiting = new();
+    private readonly Queue<(ISleepQuery Question, IActorRef Asker)> _waiting = new();
     private int _reading;
 
     public SleepReader(DirectoryParts parts, SleepStores stores)
     {
         _parts = parts;
         _stores = stores;
-        Receive<Peek>(question =>
+        Receive<ISleepQuery>(question =>
         {
             if (_parts.Awake.Has(question.Directory))
-                _parts.Directories().Forward(question.Question);
+                _parts.Directories().Forward(question.Waking);
             else
                 _waiting.Enqueue((question, Sender));
             ReadWaiting();
@@ -71,27 +71,36 @@ public sealed class SleepReader : ReceiveActor
             _reading--;
             if (said.Reply is Unknown)
                 // something is coming: awake it finds out what became of it
-                _parts.Directories().Tell(said.Question.Question, ActorRefs.NoSender);
+                _parts.Directories().Tell(said.Question.Waking, ActorRefs.NoSender);
             said.Asker.Tell(_parts.Holds() ? said.Reply : new Unknown(said.Question.Directory, said.Question.Op));
             ReadWaiting();
         });
         Receive<Failed>(failed =>
         {
             _reading--;
+            ReadWaiting();
+            if (failed.Cause.GetBaseException() is NumbersAwayException)
+            {
+                // only a directory that is awake builds the table of its numbers
+                _parts.Directories().Tell(failed.Question.Waking, failed.Asker);
+                return;
+            }
+
             _log.Warning(
                 "directory {0} can't be read in its sleep: {1}",
                 failed.Question.Directory,
                 failed.Cause.Message
             );
             failed.Asker.Tell(new Unknown(failed.Question.Directory, failed.Question.Op));
-            ReadWaiting();
         });
         Receive<Stop>(_ => Context.Stop(Self));
     }
 
-    private sealed record Said(Peek Question, IActorRef Asker, object Reply) : INoSerializationVerificationNeeded;
+    private sealed record Said(ISleepQuery Question, IActorRef Asker, object Reply)
+        : INoSerializationVerificationNeeded;
 
-    private sealed record Failed(Peek Question, IActorRef Asker, Exception Cause) : INoSerializationVerificationNeeded;
+    private sealed record Failed(ISleepQuery Question, IActorRef Asker, Exception Cause)
+        : INoSerializationVerificationNeeded;
 
     public static Props Props(DirectoryParts parts, SleepStores stores) =>
         Akka.Actor.Props.Create(() => new SleepReader(parts, stores));
@@ -115,7 +124,7 @@ public sealed class SleepReader : ReceiveActor
         }
     }
 
-    private async Task<object> AnswerAsync(Peek question)
+    private async Task<object> AnswerAsync(ISleepQuery question)
     {
         var id = DirectorySharding.PersistenceIdOf(question.Directory);
         for (var tries = 0; tries < MostTries; tries++)
@@ -126,7 +135,7 @@ public sealed class SleepReader : ReceiveActor
             if (await ReplayAsync(id, state, events).ConfigureAwait(false) is not { } current)
                 continue;
             var facts = new Facts(_parts.Clock.Now, _parts.Settings);
-            var reply = await TryAsync(id, () => DirectoryRules.Decide(current, question.Question, facts).Reply!)
+            var reply = await TryAsync(id, () => DirectoryRules.Decide(current, question.Waking, facts).Reply!)
                 .ConfigureAwait(false);
             if (reply is not null)
                 return reply;

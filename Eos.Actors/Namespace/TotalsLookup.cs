@@ -6,8 +6,12 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>Asks a directory for its totals as they are in one moment. Answered <see cref="TotalsRead"/>.</summary>
-internal sealed record ReadTotals(DirectoryId Directory, OpId Op) : IQuery
+internal sealed record ReadTotals(DirectoryId Directory, OpId Op) : ISleepQuery
 {
+    public bool InSleep { get; init; }
+
+    IQuery ISleepQuery.Waking => this with { InSleep = false };
+
     IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
     IReply IQuery.Answer(DirectoryState directory)
@@ -22,7 +26,10 @@ internal sealed record ReadTotals(DirectoryId Directory, OpId Op) : IQuery
             directory.Totals.Own,
             directory.Tree,
             summed.Tree
-        );
+        )
+        {
+            Parentage = new(directory.Self!.Parent, directory.LastMove, directory.Life == Life.Sealed),
+        };
     }
 }
 
@@ -38,19 +45,53 @@ internal sealed record TotalsRead(
     ImmutableArray<OwnerUsage> Own,
     TreeTotals Tree,
     TreeTotals Summed
-) : IReply;
-
-/// <summary>Asks a directory what a child has last reported. Answered <see cref="ReportRead"/>.</summary>
-internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Child) : IQuery
+) : IReply
 {
+    /// <summary>Null: an earlier version does not say.</summary>
+    public Parentage? Parentage { get; init; }
+}
+
+/// <summary>Where a directory believes to be. Each move and each removal changes it.</summary>
+internal sealed record Parentage(DirectoryId Parent, ulong LastMove, bool IsSealed);
+
+/// <summary>Asks what a child has last reported. Answered <see cref="ReportRead"/>, also by one that is gone.</summary>
+internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Child) : ISleepQuery
+{
+    /// <summary>Reports and their rows of owners in one answer.</summary>
+    private const int MostRows = 2_000;
+
+    /// <summary>Further children, of which it tells as many as fit.</summary>
+    public ImmutableArray<DirectoryId> Others { get; init; } = [];
+
+    public bool InSleep { get; init; }
+
+    IQuery ISleepQuery.Waking => this with { InSleep = false };
+
     IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
-    IReply IQuery.Answer(DirectoryState directory) =>
-        new ReportRead(Directory, Op, directory.Totals.Rows.TryGetValue(Child, out var row) ? new(Child, row) : null);
+    IReply IQuery.Answer(DirectoryState directory)
+    {
+        var room = MostRows;
+        var others = Others.Select(ReportOf).OfType<ChildReport>();
+        return new ReportRead(Directory, Op, ReportOf(Child))
+        {
+            Others = [.. others.TakeWhile(report => (room -= 1 + report.Row.Totals.Usage.Length) >= 0)],
+            IsLeaving = directory.Moves.Values.Any(move => move.Entry is ChildEntry child && child.Id == Child),
+        };
+
+        ChildReport? ReportOf(DirectoryId child) =>
+            directory.Totals.Rows.TryGetValue(child, out var row) ? new(child, row) : null;
+    }
 }
 
 /// <param name="Report">Null: that is no child.</param>
-internal sealed record ReportRead(DirectoryId Directory, OpId Op, ChildReport? Report) : IReply;
+internal sealed record ReportRead(DirectoryId Directory, OpId Op, ChildReport? Report) : IReply
+{
+    public ImmutableArray<ChildReport> Others { get; init; } = [];
+
+    /// <summary>The child was moved away, and may not know it yet. Null: an earlier version does not say.</summary>
+    public bool? IsLeaving { get; init; }
+}
 
 /// <summary>The bytes of <see cref="ReadTotals"/> and <see cref="ReadReport"/>.</summary>
 internal static class TotalsLookupWire
@@ -59,8 +100,8 @@ internal static class TotalsLookupWire
         [
             DirectoryWire.Query<ReadTotals>(
                 "dir.read-totals",
-                (_, _) => { },
-                r => new ReadTotals(DirectoryWire.To(r), DirectoryWire.OpOf(r))
+                (m, w) => w.Flag(3, m.InSleep),
+                r => new ReadTotals(DirectoryWire.To(r), DirectoryWire.OpOf(r)) { InSleep = r.Flag(3) }
             ),
             DirectoryWire.Reply<TotalsRead>(
                 "dir.totals-read",
@@ -71,6 +112,9 @@ internal static class TotalsLookupWire
                     w.Parts(5, TotalsStore.UsageShape, m.Own);
                     w.Part(6, TotalsStore.TreeShape, m.Tree);
                     w.Part(7, TotalsStore.TreeShape, m.Summed);
+                    w.Optional(8, m.Parentage?.Parent.Value);
+                    w.UInt(9, m.Parentage?.LastMove ?? 0);
+                    w.Flag(10, m.Parentage is { IsSealed: true });
                 },
                 r => new TotalsRead(
                     DirectoryWire.To(r),
@@ -81,20 +125,43 @@ internal static class TotalsLookupWire
                     r.Part(6, TotalsStore.TreeShape),
                     r.Part(7, TotalsStore.TreeShape)
                 )
+                {
+                    Parentage = (r.Optional(8), r.UInt(9), r.Flag(10)) is ({ } parent, var move, var isSealed)
+                        ? new Parentage(new DirectoryId(parent), move, isSealed)
+                        : null,
+                }
             ),
             DirectoryWire.Query<ReadReport>(
                 "dir.read-report",
-                (m, w) => w.UInt(3, m.Child.Value),
+                (m, w) =>
+                {
+                    w.UInt(3, m.Child.Value);
+                    w.UInts(4, [.. m.Others.Select(child => child.Value)]);
+                    w.Flag(5, m.InSleep);
+                },
                 r => new ReadReport(DirectoryWire.To(r), DirectoryWire.OpOf(r), new DirectoryId(r.UInt(3)))
+                {
+                    Others = [.. r.UInts(4).Select(child => new DirectoryId(child))],
+                    InSleep = r.Flag(5),
+                }
             ),
             DirectoryWire.Reply<ReportRead>(
                 "dir.report-read",
-                (m, w) => w.Part(3, TotalsStore.ReportShape, m.Report),
+                (m, w) =>
+                {
+                    w.Part(3, TotalsStore.ReportShape, m.Report);
+                    w.Parts(4, TotalsStore.ReportShape, m.Others);
+                    w.Optional(5, m.IsLeaving is { } isLeaving ? Convert.ToUInt64(isLeaving) : null);
+                },
                 r => new ReportRead(
                     DirectoryWire.To(r),
                     DirectoryWire.OpOf(r),
                     r.OptionalPart(3, TotalsStore.ReportShape)
                 )
+                {
+                    Others = r.Parts(4, TotalsStore.ReportShape),
+                    IsLeaving = r.Optional(5) is { } leaving ? leaving != 0 : null,
+                }
             ),
         ];
 }

@@ -34,6 +34,9 @@ public static class GatewaySignals
         Kv.SystemProtocol.IndexRows? Rows
     );
 
+    /// <summary>A page of the stored directories; null: nobody answered in time.</summary>
+    internal sealed record DirectoriesListed(OpId Question, Kv.SystemProtocol.LongJournalsFound? Found);
+
     /// <summary>The filesystems whose data ports refuse connections.</summary>
     internal sealed record PortsAsked(ImmutableArray<FsId> Refusing);
 

@@ -55,6 +55,11 @@ public interface IOperationContext
         int limit
     );
 
+    /// <summary>The persistence ids of directories behind that one, slot by slot, also of removed ones.</summary>
+    /// <returns>Null: they are not stored in a group.</returns>
+    internal Task<SystemProtocol.LongJournalsFound?> ListDirectoriesAsync(string after) =>
+        Task.FromResult<SystemProtocol.LongJournalsFound?>(null);
+
     /// <summary>Asks the actor of that name below `/user` on every node.</summary>
     /// <param name="isEnough">With such an answer no other is waited for. Null: all are.</param>
     /// <param name="onlyHere">Of all nodes only this one.</param>

@@ -6,6 +6,7 @@ namespace Eos.Operations;
 internal static class IndexProbe
 {
     private const int PageSize = 256;
+    private const int SmallestPage = 8;
 
     private static readonly Comparer<ReadOnlyMemory<byte>> Order = Comparer<ReadOnlyMemory<byte>>.Create(
         (a, b) => a.Span.SequenceCompareTo(b.Span)
@@ -27,19 +28,23 @@ internal static class IndexProbe
             things.Select(thing => (Key: (ReadOnlyMemory<byte>)keyOf(thing), thing)).OrderBy(next => next.Key, Order)
         );
         var missing = new List<T>();
+        var size = PageSize;
         while (
             left.TryPeek(out var first)
-            && await context.ReadRowsAsync(index, default, Before(first.Key), left.Count == 1 ? 1 : PageSize)
-                is { } page
+            && await context.ReadRowsAsync(index, default, Before(first.Key), left.Count == 1 ? 1 : size) is { } page
         )
         {
             var keys = page.Rows.Select(row => row.Key).ToList();
+            var before = left.Count;
             while (left.TryPeek(out var next) && (!page.More || Order.Compare(next.Key, keys[^1]) <= 0))
             {
                 var at = keys.BinarySearch(left.Dequeue().Key, Order);
                 if (at < 0 || fits?.Invoke(next.Thing, page.Rows[at]) == false)
                     missing.Add(next.Thing);
             }
+
+            // keys that lie far apart have no use for long pages
+            size = before - left.Count > 1 ? PageSize : Math.Max(size / 2, SmallestPage);
         }
 
         return missing;

@@ -18,6 +18,16 @@ internal static class NsCheckCommand
             HelpName = "position",
         };
         var anew = new Option<bool>("--anew") { Description = "Begin at the root, also if a check was interrupted." };
+        var slots = new Option<string>("--slots")
+        {
+            Description = "Check only the directories of these slots, of 0-4095. Ranges can run at the same time.",
+            HelpName = "first-last",
+        };
+        var storeEvery = new Option<uint?>("--store-every")
+        {
+            Description = "Store the position so often. Default: 10.",
+            HelpName = "seconds",
+        };
         var command = new Command(
             "check",
             "Compare all directories, indexes, quota and replicas. Exit code 1 if anything differs."
@@ -25,6 +35,8 @@ internal static class NsCheckCommand
         {
             after,
             anew,
+            slots,
+            storeEvery,
         };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
@@ -32,11 +44,20 @@ internal static class NsCheckCommand
             {
                 var form = printing.Form(parsed, session);
                 var named = parsed.GetValue(after) ?? "";
-                var stored = new CheckProgress(session.Client, session.Clock);
+                var range = parsed.GetValue(slots) ?? SlotsOf(named);
+                var first = range.Length == 0 ? "" : $"{range}@";
+                if (named.Length > 0 && range != SlotsOf(named))
+                    throw new EosException(Errno.Invalid, "the position is not one of these slots");
+
+                var interval = parsed.GetValue(storeEvery) is { } seconds
+                    ? TimeSpan.FromSeconds(seconds)
+                    : CheckProgress.StoreEvery;
+                var stored = new CheckProgress(session.Client, session.Clock, range, interval);
                 await stored.LoadAsync(goesOn: named.Length == 0 && !parsed.GetValue(anew), cancel);
                 var done = await CheckAsync(
                     session,
                     named,
+                    first,
                     stored,
                     text =>
                         session.Out.WriteLine(
@@ -58,6 +79,9 @@ internal static class NsCheckCommand
         return command;
     }
 
+    /// <summary>Empty: the position is one of a whole check.</summary>
+    private static string SlotsOf(string position) => position is [>= '0' and <= '9', ..] ? position.Split('@')[0] : "";
+
     /// <summary>A namespace without differences may still name files that lack copies.</summary>
     /// <returns>False: files are lost.</returns>
     private static async Task<bool> WarnOfFilesAsync(Session session, CancellationToken cancel)
@@ -69,9 +93,11 @@ internal static class NsCheckCommand
     }
 
     /// <summary>Tells of totals that are on their way, and where to go on if it is interrupted.</summary>
+    /// <param name="first">Where it begins if no position is named or stored.</param>
     private static async Task<GatewayProtocol.TreeDone> CheckAsync(
         Session session,
         string named,
+        string first,
         CheckProgress stored,
         Action<string> print,
         CancellationToken cancel
@@ -83,6 +109,11 @@ internal static class NsCheckCommand
             session.Terminal.Error.WriteLine(
                 $"info: an interrupted check goes on after {earlier.Files} files; --anew begins at the root"
             );
+        if (stored.Other is { } other && named.Length == 0)
+            session.Terminal.Error.WriteLine(
+                $"info: another check is running (process {other.Pid} on {PlainText.Name(other.Host)}); "
+                    + "this one begins anew"
+            );
         foreach (var difference in earlier.Differences)
             print(difference);
 
@@ -91,7 +122,7 @@ internal static class NsCheckCommand
         using var progress = new ProgressLine(session);
         try
         {
-            var done = await session.Client.ResumeNamespaceCheckAsync(after, Take, cancel);
+            var done = await session.Client.ResumeNamespaceCheckAsync(after.Length > 0 ? after : first, Take, cancel);
             progress.Clear();
             await stored.RemoveAsync(cancel);
             if (unsettled > 0)
@@ -111,6 +142,7 @@ internal static class NsCheckCommand
             )
         {
             progress.Clear();
+            await stored.ReleaseAsync();
             var quoted = after.Replace("'", @"'\''", StringComparison.Ordinal);
             session.Terminal.Error.WriteLine($"info: to go on, run: eos ns check --after '{PlainText.Name(quoted)}'");
             throw;

@@ -154,6 +154,22 @@ public sealed partial class NamespaceInMemory
             int limit
         ) => Task.FromResult<SystemProtocol.IndexRows?>(eos._rows.Scan(index, prefix, after, limit));
 
+        /// <summary>In the order of the store's rows, and in short pages.</summary>
+        Task<SystemProtocol.LongJournalsFound?> IOperationContext.ListDirectoriesAsync(string after)
+        {
+            var ids = eos
+                ._directories.Keys.Select(DirectorySharding.PersistenceIdOf)
+                .Where(id => string.CompareOrdinal(RowOf(id), RowOf(after)) > 0)
+                .OrderBy(RowOf, StringComparer.Ordinal)
+                .Take(5)
+                .ToImmutableArray();
+            return Task.FromResult(
+                eos.HasSlots ? new SystemProtocol.LongJournalsFound(ids, ids.Length == 5 ? ids[^1] : "") : null
+            );
+
+            static string RowOf(string id) => $"{Slots.ComputeSlot(id):x4}{id}";
+        }
+
         public Task<ImmutableArray<INodeReply>> AskNodesAsync(
             string actor,
             object message,

@@ -39,6 +39,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Files don't hear that their hard links were removed elsewhere, until that is said again.</summary>
     public bool LosesNotices { get; set; }
 
+    /// <summary>False: directories can't be listed, as without a metadata group.</summary>
+    public bool HasSlots { get; set; } = true;
+
     /// <summary>Users and groups of the gateway's node.</summary>
     public UserBook Users { get; set; } = UserBook.Empty;
 

@@ -3,13 +3,14 @@ using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
+using static Eos.Operations.CheckPosition;
 
 namespace Eos.Operations;
 
 /// <summary>
 /// `ns check`: walks everything and compares it: directories with what they and their parents say of them, quota nodes
 /// with what is in them, the rows of the indexes with the entries, replicas with what filesystems have. Each comparison
-/// stands alone, so a run can begin where another has stopped.
+/// stands alone, so a run can begin where another has stopped. It goes by slots where there are any, else by paths.
 /// </summary>
 public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -19,35 +20,55 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
         if (!Who.IsRoot)
             return Refuse(Errno.NotPermitted, "only root can check the namespace");
 
-        var position = CheckPosition.Parse(request.After);
-        if (position is null && request.After is not ("" or ['/', ..]))
-            return Refuse(Errno.Invalid, $"'{request.After}' is no position of a check");
+        if (CheckPosition.Parse(request.After) is not { } from)
+            return Refuse(
+                Errno.Invalid,
+                request.After is [.. var text, '@']
+                    ? $"'{text}' is no range of slots within {SlotRange.All}"
+                    : $"'{request.After}' is no position of a check"
+            );
 
         var report = new TreeReport(Op, Context, Facts) { At = request.After };
-        var rows = new IndexCheck(Context, report, Facts);
-        if (position is null)
-            await WalkAsync(report, rows);
-        foreach (var index in IndexCheck.Indexes.SkipWhile(index => position is not null && index != position.Index))
+        var findings = new CheckFindings(report, directory => AscendAsync(directory, []));
+        var rows = new IndexCheck(Context, report, Facts, findings, from.Range);
+        var visitor = new CheckVisitor(Context, report, Facts, rows.Add, findings) { Rows = rows };
+        if (from is InSlots slots && !await new SlotWalk(Context, report, Facts, visitor, rows).RunAsync(slots))
         {
-            var from = index == position?.Index ? position : new CheckPosition(index, []);
-            report.At = from.ToString();
-            await rows.CompareRowsAsync(index, from.After);
+            if (request.After.Length > 0)
+                return Refuse(Errno.NotSupported, "an instance without a metadata group has no slots");
+
+            from = new InTree("");
         }
 
-        var onDisk = await rows.CountByFilesystemAsync(NamespaceIndex.Replicas, NamespaceIndex.Unlinked);
-        foreach (var (id, fs) in Facts.View().Filesystems)
-            Compare(fs, onDisk.GetValueOrDefault(id), report);
+        if (from is InTree tree)
+        {
+            var walk = new TreeWalk(Context, visitor, () => Caller, Facts) { LearnAsync = LearnLinkAsync };
+            await walk.RunAsync(await FindWayAsync(EosPath.Root, DirectoryId.Root, tree.Path));
+        }
+
+        await visitor.CompareAsync(mostOpen: 0);
+        await rows.CompareEntriesAsync();
+        await CompareRowsAsync(report, rows, from as InRows ?? new InRows(from.Range, IndexCheck.Indexes[0], []));
         await report.SendAsync();
         return report.Done;
     }
 
-    private async Task WalkAsync(TreeReport report, IndexCheck rows)
+    /// <summary>Filesystems belong to no slot: the range with the last slot compares them.</summary>
+    private async Task CompareRowsAsync(TreeReport report, IndexCheck rows, InRows first)
     {
-        var visitor = new CheckVisitor(Context, report, Facts, rows.Add) { Rows = rows };
-        var walk = new TreeWalk(Context, visitor, () => Caller, Facts) { LearnAsync = LearnLinkAsync };
-        await walk.RunAsync(await FindWayAsync(EosPath.Root, DirectoryId.Root, request.After));
-        await visitor.CompareAsync(mostOpen: 0);
-        await rows.CompareEntriesAsync();
+        foreach (var index in IndexCheck.Indexes.SkipWhile(index => index != first.Index))
+        {
+            var from = index == first.Index ? first : new InRows(first.Range, index, []);
+            report.At = from.ToString();
+            await rows.CompareRowsAsync(index, from.After);
+        }
+
+        if (first.Range.Last != SlotRange.All.Last)
+            return;
+
+        var onDisk = await rows.CountByFilesystemAsync(NamespaceIndex.Replicas, NamespaceIndex.Unlinked);
+        foreach (var (id, fs) in Facts.View().Filesystems)
+            Compare(fs, onDisk.GetValueOrDefault(id), report);
     }
 
     /// <summary>

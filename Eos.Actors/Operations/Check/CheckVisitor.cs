@@ -4,22 +4,48 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Looks at every entry of the namespace, and has the sums of each directory compared when it leaves it. Each entry
-/// goes to <paramref name="row"/>, for what it is worth in the indexes.
+/// Looks at every entry of the directories that a walk hands it, and has each directory compared with its entries and
+/// its children.
 /// </summary>
-public sealed class CheckVisitor(
-    IOperationContext context,
-    TreeReport report,
-    OperationFacts facts,
-    Action<DirectoryId, DirectoryEntry> row
-) : ITreeVisitor
+public sealed class CheckVisitor : ITreeVisitor
 {
-    /// <summary>Directories whose sums are being compared.</summary>
+    /// <summary>Comparisons that are under way, and questions of theirs.</summary>
     private const int MostOpen = 256;
 
-    private readonly TotalsCheck _totals = new(context, report, facts);
+    private readonly IOperationContext _context;
+    private readonly TreeReport _report;
+    private readonly CheckFindings _findings;
+    private readonly Action<DirectoryId, DirectoryEntry> _row;
+    private readonly TotalsCheck _totals;
+    private readonly ChildrenCheck _children;
     private readonly Dictionary<TreeNode, (OwnSums Sums, string Last)> _open = [];
+    private readonly Dictionary<TreeNode, List<ChildEntry>> _uncompared = [];
     private readonly Queue<Task> _checks = new();
+
+    /// <param name="row">Gets each entry, for what it is worth in the indexes.</param>
+    public CheckVisitor(
+        IOperationContext context,
+        TreeReport report,
+        OperationFacts facts,
+        Action<DirectoryId, DirectoryEntry> row
+    )
+        : this(context, report, facts, row, new CheckFindings(report, _ => Task.FromResult<EosPath?>(null))) { }
+
+    internal CheckVisitor(
+        IOperationContext context,
+        TreeReport report,
+        OperationFacts facts,
+        Action<DirectoryId, DirectoryEntry> row,
+        CheckFindings findings
+    )
+    {
+        _context = context;
+        _report = report;
+        _findings = findings;
+        _row = row;
+        _totals = new TotalsCheck(context, findings, facts);
+        _children = new ChildrenCheck(context, findings, facts);
+    }
 
     /// <summary>The rows of the entries that were handed on; null: the caller compares them.</summary>
     internal IndexCheck? Rows { get; init; }
@@ -28,57 +54,80 @@ public sealed class CheckVisitor(
 
     public void Enter(TreeNode directory)
     {
-        report.At = directory.Path;
-        report.Directories++;
-        if (directory.Parent is { } parent && directory.Self is { } self && self.Parent != parent.Id)
-            Differs(directory, $"says that its parent is {self.Parent}, but is in {parent.Id}");
+        _report.At = directory.Path;
+        _report.Directories++;
     }
 
     public void File(TreeNode directory, FileEntry file)
     {
-        report.At = directory.PathOf(file.Name);
-        report.Files++;
+        _report.At = directory.PathOf(file.Name);
+        _report.Files++;
         Count(directory, file);
     }
 
     /// <summary>A sub-directory is met: before the walk goes into it.</summary>
     public void Child(TreeNode directory, ChildEntry child) => Count(directory, child);
 
-    public void Leave(TreeNode directory) =>
+    public void Leave(TreeNode directory)
+    {
         _checks.Enqueue(_totals.RunAsync(directory, _open.Remove(directory, out var open) ? open.Sums : OwnSums.None));
+        CompareChildren(directory);
+    }
 
-    void ITreeVisitor.Lose(TreeNode directory) => _open.Remove(directory);
+    void ITreeVisitor.Lose(TreeNode directory)
+    {
+        _open.Remove(directory);
+        _uncompared.Remove(directory);
+    }
 
-    public void Fail(TreeNode directory, Refusal why) => Differs(directory, $"can't be read: {why.Text}");
+    public void Fail(TreeNode directory, Refusal why) => _findings.Differs(directory, $"can't be read: {why.Text}");
 
     /// <summary>A part says where a later run goes on, so all before that place is compared first.</summary>
     public async Task PauseAsync()
     {
         await CompareAsync(MostOpen);
-        if (!report.IsDue && Rows is not { IsFull: true })
+        if (!_report.IsDue && Rows is not { IsFull: true })
             return;
 
         await CompareAsync(mostOpen: 0);
         await (Rows?.CompareEntriesAsync() ?? Task.CompletedTask);
-        await report.SendAsync();
+        await _report.SendAsync();
     }
 
-    /// <summary>Waits while the sums of more than so many directories are being compared.</summary>
+    /// <summary>Waits while more than so many comparisons are under way.</summary>
     public async Task CompareAsync(int mostOpen)
     {
-        while (_checks.TryPeek(out var check) && (check.IsCompleted || _checks.Count > mostOpen))
+        if (mostOpen == 0)
+            _uncompared.Keys.ToList().ForEach(CompareChildren);
+        while (
+            _checks.TryPeek(out var check)
+            && (check.IsCompleted || _checks.Count > mostOpen || _context.OpenQuestions > MostOpen)
+        )
             await _checks.Dequeue();
+        await _findings.ReportAsync();
     }
 
-    private void Count(TreeNode directory, DirectoryEntry entry)
+    /// <summary>Takes the next entry of a directory.</summary>
+    internal void Count(TreeNode directory, DirectoryEntry entry)
     {
-        row(directory.Id, entry);
+        _row(directory.Id, entry);
         var (sums, last) = _open.GetValueOrDefault(directory, (OwnSums.None, ""));
         if (NameOrder.Instance.Compare(last, entry.Name) >= 0)
-            Differs(directory, $"has '{entry.Name}' after '{last}'");
+            _findings.Differs(directory, $"has '{entry.Name}' after '{last}'");
         _open[directory] = (sums.With(entry), entry.Name);
+        if (entry is not ChildEntry child)
+            return;
+
+        if (!_uncompared.TryGetValue(directory, out var children))
+            _uncompared[directory] = children = [];
+        children.Add(child);
+        if (children.Count == EntryPages.MaxEntries)
+            CompareChildren(directory);
     }
 
-    private void Differs(TreeNode directory, string text) =>
-        report.Fail(directory.Path, Errno.BadMessage, $"{directory.Path}: {text}");
+    private void CompareChildren(TreeNode directory)
+    {
+        if (_uncompared.Remove(directory, out var children))
+            _checks.Enqueue(_children.RunAsync(directory, children));
+    }
 }

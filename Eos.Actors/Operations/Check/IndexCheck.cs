@@ -8,7 +8,14 @@ namespace Eos.Operations;
 /// Compares entries with their rows, and rows with their entries. A directory stores both in one step, so what differs
 /// is wrong if the first of the two is the same before and after the look at the other.
 /// </summary>
-internal sealed class IndexCheck(IOperationContext context, TreeReport report, OperationFacts facts)
+/// <param name="range">Only rows that lead to directories of these slots are compared with entries.</param>
+internal sealed class IndexCheck(
+    IOperationContext context,
+    TreeReport report,
+    OperationFacts facts,
+    CheckFindings findings,
+    SlotRange range
+)
 {
     /// <summary>Those in which every row stands for something in a directory.</summary>
     public static readonly string[] Indexes =
@@ -24,8 +31,13 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
 
     private readonly Dictionary<string, RowSums> _walked = Indexes.ToDictionary(index => index, _ => new RowSums());
     private readonly List<(Row Row, NamespaceIndex.Spot Entry)> _waiting = [];
+    private readonly List<DirectoryId> _living = [];
+    private readonly ParentCheck _parents = new(context, findings, facts);
 
-    public bool IsFull => _waiting.Count >= MostWaiting;
+    public bool IsFull => _waiting.Count + _living.Count >= MostWaiting;
+
+    /// <summary>A directory that was met by its number, and must have a name.</summary>
+    public void AddLiving(DirectoryId directory) => _living.Add(directory);
 
     public void Add(DirectoryId directory, DirectoryEntry entry)
     {
@@ -36,7 +48,7 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
         }
     }
 
-    /// <summary>Names the entries that were added and lack a row.</summary>
+    /// <summary>Names the entries that were added and lack a row, and the directories that lack a name.</summary>
     public async Task CompareEntriesAsync()
     {
         foreach (var ofIndex in _waiting.GroupBy(waiting => waiting.Row.Index))
@@ -55,7 +67,18 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
             }
         }
 
+        foreach (
+            var directory in await IndexProbe.FindMissingAsync(
+                context,
+                NamespaceIndex.Directories,
+                _living,
+                NamespaceIndex.Key
+            )
+        )
+            await _parents.CompareNamelessAsync(directory);
+        await findings.ReportAsync();
         _waiting.Clear();
+        _living.Clear();
     }
 
     /// <summary>Names the rows that lack an entry. Those whose sums the walk has met need no question.</summary>
@@ -65,7 +88,7 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
         var read = new RowSums();
         await ScanAsync(index, default, rows =>
         {
-            rows.ForEach(row => read.Add(row.Key, row.Value));
+            rows.FindAll(IsInRange).ForEach(row => read.Add(row.Key, row.Value));
             return Task.CompletedTask;
         });
         var doubted = _walked[index].Differences(read);
@@ -74,13 +97,11 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
 
         await ScanAsync(index, after, async rows =>
         {
-            foreach (var row in await FindLoneAsync(rows.FindAll(row => doubted.Contains(RowSums.BucketOf(row.Key)))))
-            {
-                if (await IsStoredAsync(row) && await FindLoneAsync([row]) is [_] && await IsStoredAsync(row))
-                    report.Fail("/", Errno.BadMessage, $"{row}: is a row of the index and no entry");
-            }
+            var suspects = rows.FindAll(row => doubted.Contains(RowSums.BucketOf(row.Key)) && IsInRange(row));
+            foreach (var row in await FindLoneAsync(suspects))
+                await ConfirmLoneAsync(row);
 
-            report.At = rows.Count == 0 ? report.At : new CheckPosition(index, rows[^1].Key).ToString();
+            report.At = rows.Count == 0 ? report.At : new CheckPosition.InRows(range, index, rows[^1].Key).ToString();
         });
     }
 
@@ -103,6 +124,30 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
         where Indexes.Contains(row.Index)
         select new Row(row.Index, row.Key, row.Value);
 
+    private bool IsInRange(Row row) => range.Has(NamespaceIndex.DirectoryOf(row.Value));
+
+    private async Task ConfirmLoneAsync(Row row)
+    {
+        if (!await IsStoredAsync(row))
+            return;
+        if (row.IsOfFile)
+            await AwaitRenameAsync(row);
+        if (await FindLoneAsync([row]) is [] || !await IsStoredAsync(row))
+            return;
+
+        report.Fail("/", Errno.BadMessage, $"{row}: is a row of the index and no entry");
+        if (!row.IsOfFile)
+            await _parents.CompareNamelessAsync(NamespaceIndex.DirectoryOf(row.Key));
+        await findings.ReportAsync();
+    }
+
+    /// <summary>Rows of a renamed file lead to its target before it is there. A lookup of its name waits.</summary>
+    private async Task AwaitRenameAsync(Row row)
+    {
+        if (await context.ReadRowsAsync(NamespaceIndex.Files, row.Key.AsMemory(^8), default, 1) is { Rows: [var file] })
+            await HasEntryAsync(row, NamespaceIndex.SpotOf(file.Value.Span));
+    }
+
     private async Task ScanAsync(string index, ReadOnlyMemory<byte> after, Func<List<Row>, Task> take)
     {
         while (await context.ReadRowsAsync(index, default, after, PageSize) is { } page)
@@ -122,7 +167,9 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
         && found.Value.Span.SequenceEqual(row.Value);
 
     private async Task<bool> HasEntryAsync(Row row, NamespaceIndex.Spot spot) =>
-        await context.AskDirectoryAsync(new DirectoryProtocol.Lookup(spot.Directory, facts.NewOp(), spot.Name, null))
+        await context.AskDirectoryAsync(
+            new DirectoryProtocol.Lookup(spot.Directory, facts.NewOp(), spot.Name, null) { InSleep = true }
+        )
             is DirectoryProtocol.Found { Entry: { } entry }
         && RowsOf(spot.Directory, entry).Any(row.IsSame);
 
@@ -148,7 +195,9 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
 
         var directory = NamespaceIndex.DirectoryOf(rows[0].Value);
         var files = rows.Select(row => new FileId(BinaryPrimitives.ReadUInt64BigEndian(row.Key.AsSpan(^8))));
-        var reply = await context.AskDirectoryAsync(new LookupFiles(directory, facts.NewOp(), [.. files]));
+        var reply = await context.AskDirectoryAsync(
+            new LookupFiles(directory, facts.NewOp(), [.. files]) { InSleep = true }
+        );
         var due = (reply as FilesFound)?.Files.SelectMany(entry => RowsOf(directory, entry)).ToList() ?? [];
         return rows.Where(row => !due.Exists(row.IsSame));
     }
@@ -165,18 +214,4 @@ internal sealed class IndexCheck(IOperationContext context, TreeReport report, O
 
         public override string ToString() => NamespaceIndex.Describe(Index, Key, Value);
     }
-}
-
-/// <summary>Where a check is after its walk: `INDEX:KEY`. During the walk it is at a path.</summary>
-internal sealed record CheckPosition(string Index, byte[] After)
-{
-    public static CheckPosition? Parse(string text) =>
-        text.Split(':') is [var index, var hex]
-        && IndexCheck.Indexes.Contains(index)
-        && hex.Length % 2 == 0
-        && hex.All(char.IsAsciiHexDigit)
-            ? new CheckPosition(index, Convert.FromHexString(hex))
-            : null;
-
-    public override string ToString() => $"{Index}:{Convert.ToHexStringLower(After)}";
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
@@ -32,8 +31,12 @@ internal sealed record OwnSums(DirectoryCounts Counts, ImmutableArray<OwnerUsage
 /// Where that holds for all directories, every total is right or on its way. One that is on its way becomes a row of
 /// the report, and is no fault.
 /// </summary>
-internal sealed class TotalsCheck(IOperationContext context, TreeReport report, OperationFacts facts)
+internal sealed class TotalsCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
 {
+    /// <returns>Null: it was removed, or has not begun.</returns>
+    public static async Task<TotalsRead?> ReadAsync(IOperationContext context, DirectoryId id, OperationFacts facts) =>
+        await context.AskDirectoryAsync(new ReadTotals(id, facts.NewOp()) { InSleep = true }) as TotalsRead;
+
     public async Task RunAsync(TreeNode directory, OwnSums counted)
     {
         if (await ReadAsync(directory) is not { } read)
@@ -42,26 +45,32 @@ internal sealed class TotalsCheck(IOperationContext context, TreeReport report, 
         var faults = CompareOwn(directory.Counts, read, counted);
         if (faults.Count > 0)
             faults = await RecountAsync(directory, read);
-        var isSettled = faults is not null;
-        faults ??= [];
+        if (faults is null)
+            findings.Unsettled(directory);
+        foreach (var fault in (faults ?? []).Concat(CompareTree(read)))
+            findings.Differs(directory, fault);
+    }
+
+    /// <summary>A directory that is wrong in itself is named for that alone.</summary>
+    /// <param name="row">What its parent has said of it, after <paramref name="read"/>.</param>
+    public async Task CompareRowAsync(TreeNode directory, TotalsRead read, ChildTotals row)
+    {
+        var now = read.Report.Row;
+        if (!IsBehind(row, now))
+            return;
+
+        // a directory that has left and returned meanwhile has an empty row, and a new version
+        if ((read.IsDue && row.Version < now.Version) || await HasChangedAsync(directory, read))
+            findings.Unsettled(directory);
+        else if (CompareTree(read) is [] && await RecountAsync(directory, read) is [])
+            findings.Differs(directory, $"its parent counts {FullText(row.Totals)}, but it has {FullText(now.Totals)}");
+    }
+
+    private static List<string> CompareTree(TotalsRead read)
+    {
         if (Text(read.Tree) != Text(read.Summed))
-            faults.Add($"says that its tree has {Text(read.Tree)}, but it has {Text(read.Summed)}");
-        else if (Text(read.Tree.Usage) != Text(read.Summed.Usage))
-            faults.Add(OfUsage(read.Tree.Usage, read.Summed.Usage));
-
-        // the parent is asked last: it has stored what the child knows to be stored
-        if (await ReadRowAsync(directory) is { } row && IsBehind(row, read.Report.Row))
-        {
-            if (read.IsDue && row.Version < read.Report.Row.Version)
-                isSettled = false;
-            else if (faults.Count == 0)
-                faults.Add($"its parent counts {FullText(row.Totals)}, but it has {FullText(read.Report.Row.Totals)}");
-        }
-
-        foreach (var fault in faults)
-            report.Fail(directory.Path, Errno.BadMessage, $"{directory.Path}: {fault}");
-        if (!isSettled)
-            report.Add(new TreeRow(directory.Path, EntryKind.Directory, ""));
+            return [$"says that its tree has {Text(read.Tree)}, but it has {Text(read.Summed)}"];
+        return Text(read.Tree.Usage) == Text(read.Summed.Usage) ? [] : [OfUsage(read.Tree.Usage, read.Summed.Usage)];
     }
 
     private static bool IsBehind(ChildTotals row, ChildTotals now) =>
@@ -93,19 +102,13 @@ internal sealed class TotalsCheck(IOperationContext context, TreeReport report, 
         } while (page.More);
 
         var faults = CompareOwn(page.Counts, before, counted);
-        return faults.Count == 0 || (await ReadAsync(directory))?.Report.Row.Version == before.Report.Row.Version
-            ? faults
-            : null;
+        return faults.Count > 0 && await HasChangedAsync(directory, before) ? null : faults;
     }
 
-    private async Task<TotalsRead?> ReadAsync(TreeNode directory) =>
-        await context.AskDirectoryAsync(new ReadTotals(directory.Id, facts.NewOp())) as TotalsRead;
+    private async Task<bool> HasChangedAsync(TreeNode directory, TotalsRead before) =>
+        (await ReadAsync(directory))?.Report.Row.Version != before.Report.Row.Version;
 
-    private async Task<ChildTotals?> ReadRowAsync(TreeNode directory) =>
-        directory.Parent is { } parent
-        && await context.AskDirectoryAsync(new ReadReport(parent.Id, facts.NewOp(), directory.Id)) is ReportRead read
-            ? read.Report?.Row
-            : null;
+    private Task<TotalsRead?> ReadAsync(TreeNode directory) => ReadAsync(context, directory.Id, facts);
 
     private static string OfUsage(ImmutableArray<OwnerUsage> said, ImmutableArray<OwnerUsage> found) =>
         $"says that its quota usage is {Text(said)}, but it is {Text(found)}";

@@ -15,9 +15,13 @@ public sealed class InterruptedCheckTests : IGatewayLink
     private readonly NamespaceInMemory _eos = new();
     private readonly StoppedClock _clock = new();
     private readonly List<string> _begunAfter = [];
+    private int _checks;
 
-    /// <summary>The connection breaks after the first part at or behind this position.</summary>
-    private string? _breaksAt;
+    /// <summary>The connection breaks after the first part of which this is true.</summary>
+    private Func<TreePart, bool>? _breaksAt;
+
+    /// <summary>Happens once, when a check has stored a position with some files.</summary>
+    private Func<Task>? _meanwhile;
 
     public InterruptedCheckTests()
     {
@@ -44,14 +48,15 @@ public sealed class InterruptedCheckTests : IGatewayLink
     {
         var whole = await CheckAsync();
         Assert.Contains("/eos/dev/a: ", whole.Output);
-        Assert.Contains("/eos/dev/a: ", (await CheckAsync(breaksAt: "/eos/dev/c")).Output);
-        await CheckAsync(breaksAt: "files:");
+        var first = await CheckAsync(breaksAt: part => !part.Faults.IsEmpty);
+        Assert.Matches("^/eos/dev/[af]: ", first.Output);
+        await CheckAsync(breaksAt: part => !part.At.StartsWith("slot:", StringComparison.Ordinal));
         var rest = await CheckAsync();
 
         Assert.Equal((whole.Code, whole.Output), (rest.Code, rest.Output));
         Assert.StartsWith("info: an interrupted check goes on after 6 files", rest.Error);
         Assert.Equal(whole, await CheckAsync());
-        Assert.Matches("^,,/eos/dev/[c-f][^,]*,files:[^,]*,$", string.Join(',', _begunAfter));
+        Assert.Matches("^,,slot:[^,]*,files:[^,]*,$", string.Join(',', _begunAfter));
     }
 
     [Theory]
@@ -61,7 +66,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     public async Task A_position_that_is_not_wanted_is_not_used(string why)
     {
         var whole = await CheckAsync();
-        Assert.Contains("--after", (await CheckAsync(breaksAt: "/eos/dev/c")).Error);
+        Assert.Contains("--after", (await CheckAsync(breaksAt: HasFiles)).Error);
         if (why == "old")
             _clock.Advance(CheckProgress.Life + TimeSpan.FromMinutes(1));
         if (why == "unreadable")
@@ -70,6 +75,51 @@ public sealed class InterruptedCheckTests : IGatewayLink
         Assert.Equal(whole, await CheckAsync(null, why == "--anew" ? [why] : []));
         Assert.Equal("", _begunAfter[^1]);
         Assert.DoesNotContain(CheckProgress.Key, (await new EosClient(this, Claim.Nobody).AttributesAsync("/")).Keys);
+    }
+
+    [Fact]
+    public async Task A_second_check_leaves_the_position_of_a_running_one_alone()
+    {
+        var whole = await CheckAsync();
+        var client = new EosClient(this, Claim.Nobody);
+        _meanwhile = async () =>
+        {
+            var stored = (await client.AttributesAsync("/"))[CheckProgress.Key];
+            var second = await CheckAsync();
+
+            Assert.Equal((whole.Output, ""), (second.Output, _begunAfter[^1]));
+            Assert.StartsWith($"info: another check is running (process {Environment.ProcessId} on ", second.Error);
+            Assert.Equal(stored, (await client.AttributesAsync("/"))[CheckProgress.Key]);
+        };
+
+        Assert.Equal(whole, await CheckAsync());
+        Assert.Null(_meanwhile);
+    }
+
+    [Fact]
+    public async Task A_check_that_has_fallen_silent_is_taken_over()
+    {
+        _meanwhile = async () =>
+        {
+            _clock.Advance(2 * (CheckProgress.StoreEvery + CheckProgress.Grace));
+            Assert.StartsWith("info: an interrupted check goes on", (await CheckAsync()).Error);
+        };
+
+        await CheckAsync();
+        Assert.Null(_meanwhile);
+    }
+
+    [Fact]
+    public async Task Each_range_of_slots_has_its_own_position()
+    {
+        var whole = await CheckAsync(null, "--slots", "1-4095");
+        await CheckAsync(HasFiles, "--slots", "1-4095");
+        Assert.DoesNotContain("goes on", (await CheckAsync()).Error);
+
+        Assert.Equal(whole.Output, (await CheckAsync(null, "--slots", "1-4095")).Output);
+        Assert.StartsWith("1-4095@slot:", _begunAfter[^1]);
+        Assert.Contains("'5' is no range of slots within 0-4095", (await CheckAsync(null, "--slots", "5")).Error);
+        Assert.Contains("not one of these slots", (await CheckAsync(null, "--slots", "1-2", "--after", "/eos")).Error);
     }
 
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
@@ -89,9 +139,12 @@ public sealed class InterruptedCheckTests : IGatewayLink
             _begunAfter.Add(after);
         foreach (var part in _eos.Parts.ToList())
         {
-            _clock.Advance(CheckProgress.StoreEvery);
+            if (_checks == 1) // the first one would seem silent beside a second
+                _clock.Advance(CheckProgress.StoreEvery);
             yield return part;
-            if (_breaksAt is not null && string.CompareOrdinal(part.At, _breaksAt) >= 0)
+            if (HasFiles(part) && Interlocked.Exchange(ref _meanwhile, null) is { } meanwhile)
+                await meanwhile();
+            if (_breaksAt?.Invoke(part) == true)
                 yield break;
         }
         yield return answer;
@@ -99,7 +152,9 @@ public sealed class InterruptedCheckTests : IGatewayLink
 
     ValueTask IAsyncDisposable.DisposeAsync() => ValueTask.CompletedTask;
 
-    private async Task<Outcome> CheckAsync(string? breaksAt = null, params string[] words)
+    private static bool HasFiles(TreePart part) => part.Files >= 2;
+
+    private async Task<Outcome> CheckAsync(Func<TreePart, bool>? breaksAt = null, params string[] words)
     {
         _breaksAt = breaksAt;
         var (output, error) = (new StringWriter(), new StringWriter());
@@ -112,7 +167,9 @@ public sealed class InterruptedCheckTests : IGatewayLink
         {
             Clock = _clock,
         };
+        _checks++;
         var code = await new CommandLine(session, "ns").RunAsync(["ns", "check", .. words], inShell: false, default);
+        _checks--;
         return new Outcome(code, output.ToString(), error.ToString());
     }
 }

@@ -1,20 +1,23 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
+using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
 /// <summary>`ns check`: silent where all is well, and naming each difference.</summary>
-public sealed class CheckTests
+public abstract class CheckTests
 {
     private readonly NamespaceInMemory _eos = new();
 
-    public CheckTests()
+    protected CheckTests(bool hasSlots)
     {
+        _eos.HasSlots = hasSlots;
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/a/b/c", true, null));
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", true, null));
         foreach (
@@ -192,7 +195,9 @@ public sealed class CheckTests
         _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Counts = s.Counts with { Files = 7 } });
         var all = Check().ToHashSet();
         var parts = _eos.Parts.ToList();
-        Assert.Contains(parts, part => part.At.StartsWith("/eos/dev/a/", StringComparison.Ordinal));
+        Assert.Contains(parts, part =>
+            part.At.StartsWith(_eos.HasSlots ? "slot:" : "/eos/dev/a/", StringComparison.Ordinal)
+        );
 
         for (var i = 0; i < parts.Count; i++)
         {
@@ -202,10 +207,129 @@ public sealed class CheckTests
             Assert.Equal(all, told.Select(fault => fault.Text).ToHashSet());
             Assert.Equal(4 - parts[i].Files, rest.Files);
         }
+    }
 
-        Assert.Equal(Errno.Invalid, _eos.Refusal(h => new CheckNamespace(h) { After = "files:x" }));
+    [Theory]
+    [InlineData("files:x")]
+    [InlineData("slot:4096")]
+    [InlineData("slot:7:1")]
+    [InlineData("9-3@")]
+    [InlineData("0-4096@")]
+    [InlineData("0-9@slot:10")]
+    [InlineData("0-9@/eos")]
+    public void What_is_no_position_is_refused(string after) =>
+        Assert.Equal(Errno.Invalid, _eos.Refusal(h => new CheckNamespace(h) { After = after }));
+
+    [Fact]
+    public void A_path_is_a_position() =>
+        Assert.Equal(2ul, Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h) { After = "/eos/dev/d" })).Files);
+
+    /// <summary>The change begins at some point of the check, and stands still for a while after any message.</summary>
+    [Theory]
+    [InlineData("/eos/dev/a/b", "/eos/dev/d/b")]
+    [InlineData("/eos/dev/a/f", "/eos/dev/d/g")]
+    [InlineData("/eos/dev/empty", null)]
+    public void A_rename_or_removal_that_is_under_way_is_no_difference(string path, string? target)
+    {
+        for (var (cut, isWhole) = (0, false); !isWhole; cut++)
+        for (var begin = 0; begin < 40; begin += 2)
+        {
+            _eos.Must(h => new MakeDirectory(h, "/eos/dev/empty", true, null));
+            _eos.Settle();
+            _eos.ForgetWays();
+            Report(replicas: 5);
+            var head = _eos.HeadOfAnother();
+            IRequest change = target is null ? new RemoveDirectory(head, path) : new Rename(head, path, target, false);
+            var step = -begin;
+            _eos.Meanwhile = () => Advance(step++);
+
+            Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h)));
+            Assert.Empty(_eos.Parts.SelectMany(part => part.Faults).Select(fault => $"{cut}, {begin}: {fault.Text}"));
+            _eos.Meanwhile = null;
+            Advance(30);
+            _eos.ForgetWays();
+            if (target is not null && _eos.Has(target) == true)
+                (path, target) = (target, path);
+
+            void Advance(int at)
+            {
+                if (at == 0)
+                    isWhole = _eos.DoUntil(change, cut) is not null;
+                if (at != 30)
+                    return;
+                _eos.Do(change); // it may have been given up by now
+                _eos.Heal();
+            }
+        }
     }
 
     private static ImmutableSortedDictionary<string, string> Words(params (string Key, string Value)[] words) =>
         words.ToImmutableSortedDictionary(w => w.Key, w => w.Value, StringComparer.Ordinal);
+
+    public sealed class ByPaths() : CheckTests(hasSlots: false)
+    {
+        [Fact]
+        public void Slots_are_refused() =>
+            Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new CheckNamespace(h) { After = "0-9@" }));
+    }
+
+    public sealed class BySlots() : CheckTests(hasSlots: true)
+    {
+        [Theory]
+        [InlineData(true)]
+        [InlineData(false)]
+        public void A_directory_that_no_parent_names_is_found(bool hasRow)
+        {
+            var (d, lost) = (IdOf("/eos/dev/d"), new DirectoryId(999));
+            var seed = _eos.State(d).Self! with { Id = lost, Parent = d };
+            _eos.Tell(new DirectoryProtocol.Begin(lost, new(_eos.Facts.NewOp(), 0, Caller.Root), seed));
+            var spot = NamespaceIndex.Value(new NamespaceIndex.Spot(d, "lost"));
+            if (hasRow)
+                _eos.DamageRows(
+                    d,
+                    new(NamespaceIndex.Directories, NamespaceIndex.Key(lost), SystemProtocol.IndexChange.Set, spot, 0)
+                );
+
+            var path = hasRow ? "/eos/dev/d/lost" : $"cxid:{lost}";
+            Assert.Equal($"{path}: has no name in its parent {d}", Assert.Single(Check().Skip(hasRow ? 1 : 0)));
+        }
+
+        [Fact]
+        public void Ranges_of_slots_together_find_each_difference_once()
+        {
+            A_row_without_an_entry_and_an_entry_without_a_row_are_named();
+            _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Counts = s.Counts with { Files = 7 } });
+            Report(replicas: 4);
+            var whole = Check();
+
+            var edge = SlotRange.SlotOf(IdOf("/eos/dev/d"));
+            _eos.Parts.Clear();
+            var ends = new[] { $"0-{edge - 1}@", $"{edge}-{edge}@", $"{edge + 1}-4095@" }
+                .Select(range => Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h) { After = range })))
+                .ToList();
+
+            Assert.Equal(whole.Order(), _eos.Parts.SelectMany(part => part.Faults).Select(f => f.Text).Order());
+            Assert.Equal((1ul, 2ul), (ends[1].Files, ends[1].Faults));
+            Assert.Equal((4, 7), (ends.Sum(end => (int)end.Files), ends.Sum(end => (int)end.Directories)));
+        }
+
+        [Fact]
+        public void It_wakes_nobody_and_goes_on_within_a_large_directory_that_is_asked_once_for_many_children()
+        {
+            for (var i = 0; i < 600; i++)
+                _eos.Must(h => new MakeDirectory(h, $"/eos/dev/d/{i:d3}", false, null));
+            _eos.Settle();
+            _eos.Configure("walk-pause = 10ms");
+            _eos.Meanwhile = () => _eos.Now += TimeSpan.FromMilliseconds(1);
+            _eos.Told.Clear();
+            _eos.Do(h => new CheckNamespace(h));
+            Assert.InRange(_eos.Told.OfType<ReadReport>().Count(), 3, 10);
+
+            var within = _eos.Parts.First(part => part.At.EndsWith(":511", StringComparison.Ordinal));
+            var rest = Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h) { After = within.At }));
+            Assert.Equal(607ul, within.Directories + rest.Directories);
+            Assert.DoesNotContain(_eos.Parts.SelectMany(part => part.Faults), fault => fault.Path != "/");
+            Assert.All(_eos.Told, told => Assert.True(told is DirectoryProtocol.ISleepQuery { InSleep: true }));
+        }
+    }
 }
