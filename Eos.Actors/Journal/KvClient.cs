@@ -45,8 +45,14 @@ public sealed class KvClient
     }
 
     /// <summary>Asks a question; the answer shows everything that was answered before it was asked.</summary>
-    public void Look(IQuestion question, TimeSpan? within, Action<IAnswer> answered) =>
-        Post(new KvCall(null, question, within, answered) { Client = this });
+    /// <param name="within">Of the configuration, each page may take this time.</param>
+    public void Look(IQuestion question, TimeSpan? within, Action<IAnswer> answered)
+    {
+        if (question is ReadConfiguration { MaxBytes: 0 } all)
+            new ConfigurationReading(all, (page, take) => Look(page, within, take), answered).Begin();
+        else
+            Post(new KvCall(null, question, within, answered) { Client = this });
+    }
 
     public Task<IAnswer> DoAsync(IEntry entry, TimeSpan? within = null)
     {

@@ -157,8 +157,9 @@ internal static class KvAnswerWire
             w.Flag(2, m.Values is null);
             if (m.Values is { } values)
                 w.Map(3, values);
+            w.Text(4, m.Last);
         },
-        r => new ConfigurationRead(r.UInt(1), r.Map(3) is var values && r.Flag(2) ? null : values)
+        r => new ConfigurationRead(r.UInt(1), r.Map(3) is var values && r.Flag(2) ? null : values) { Last = r.Text(4) }
     );
 
     public static readonly Manifest LongJournalsFound = Manifest.Create<LongJournalsFound>(

@@ -93,8 +93,14 @@ internal static class KvQuestionWire
         {
             w.Text(1, m.Prefix);
             w.Optional(2, m.UnlessVersion);
+            w.UInt(3, (ulong)m.MaxBytes);
+            w.Text(4, m.After);
         },
         r => new ReadConfiguration(r.Text(1), r.Optional(2))
+        {
+            MaxBytes = (int)Math.Min(r.UInt(3), int.MaxValue),
+            After = r.Text(4),
+        }
     );
 
     public static readonly Manifest FindLongJournals = Manifest.Create<FindLongJournals>(

@@ -11,6 +11,9 @@ internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
     /// <summary>The key under which the format of the instance stands.</summary>
     public const string FormatKey = "roster.format";
 
+    /// <summary>What a row takes in a message beside its texts.</summary>
+    private const int RowBytes = 8;
+
     private static readonly byte[] FormatRow = SystemKeys.Setting(SystemKeys.Bytes(FormatKey));
 
     /// <summary>The format that all nodes know; 0 until one has said it.</summary>
@@ -43,11 +46,25 @@ internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
         var version = Version();
         if (question.UnlessVersion == version)
             return new ConfigurationRead(version, null);
-        var found = rows.Under([.. SystemKeys.Configuration, .. SystemKeys.Bytes(question.Prefix)])
-            .Select(row =>
-                KeyValuePair.Create(question.Prefix + SystemKeys.Text(row.Key.Span), SystemKeys.Text(row.Value.Span))
-            );
-        return new ConfigurationRead(version, ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, found));
+
+        var prefix = SystemKeys.Setting(SystemKeys.Bytes(question.Prefix));
+        var from =
+            question.After.StartsWith(question.Prefix, StringComparison.Ordinal) && question.After.Length > 0
+                ? KeySpace.Behind(SystemKeys.Bytes(question.After[question.Prefix.Length..]))
+                : [];
+        var found = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        var room = question.MaxBytes > 0 ? question.MaxBytes : long.MaxValue;
+        var last = "";
+        foreach (var row in rows.Under(prefix, from))
+        {
+            room -= prefix.Length + row.Key.Length + row.Value.Length + RowBytes;
+            if (room < 0 && last.Length > 0)
+                return new ConfigurationRead(version, found.ToImmutable()) { Last = last };
+
+            last = question.Prefix + SystemKeys.Text(row.Key.Span);
+            found[last] = SystemKeys.Text(row.Value.Span);
+        }
+        return new ConfigurationRead(version, found.ToImmutable());
     }
 
     private ulong Version() => rows.Get(SystemKeys.Version) is { } row ? Keys.Number(row.Span) : 0;

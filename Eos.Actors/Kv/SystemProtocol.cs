@@ -238,8 +238,21 @@ public static class SystemProtocol
     public sealed record ConfigurationSet(ulong Version) : IAnswer;
 
     /// <summary>Everything below a prefix, if the version is another than that.</summary>
-    public sealed record ReadConfiguration(string Prefix, ulong? UnlessVersion) : IQuestion;
+    public sealed record ReadConfiguration(string Prefix, ulong? UnlessVersion) : IQuestion
+    {
+        /// <summary>One page of about this size. 0: everything, which the client reads in pages.</summary>
+        internal int MaxBytes { get; init; }
+
+        /// <summary>The <see cref="ConfigurationRead.Last"/> of the page before.</summary>
+        internal string After { get; init; } = "";
+    }
 
     /// <param name="Values">Null: the version has not changed.</param>
-    public sealed record ConfigurationRead(ulong Version, ImmutableSortedDictionary<string, string>? Values) : IAnswer;
+    public sealed record ConfigurationRead(ulong Version, ImmutableSortedDictionary<string, string>? Values) : IAnswer
+    {
+        /// <summary>The last key of a page, in the order of rows; empty: no page follows.</summary>
+        internal string Last { get; init; } = "";
+
+        internal bool More => Last.Length > 0;
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Eos.Journal;
 using static Eos.Kv.SystemProtocol;
 
@@ -19,7 +20,14 @@ public sealed record ClusterPicture(
     LeaseRow? Role
 )
 {
-    public ClusterRoll Roll => ClusterRoll.FromValues(Version, Values);
+    /// <summary>Pictures are taken several times a second, and there may be the rows of many disks.</summary>
+    private static readonly ConditionalWeakTable<object, ClusterRoll> Rolls = [];
+
+    public ClusterRoll Roll =>
+        Rolls.GetValue(Values, _ => ClusterRoll.FromValues(0, Values)) with
+        {
+            Version = Version,
+        };
 
     /// <summary>Those whose session holds.</summary>
     public ImmutableHashSet<Incarnation> Living => [.. DowningRules.Holding(Sessions).Keys];

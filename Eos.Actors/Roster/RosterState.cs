@@ -25,7 +25,7 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
     private static readonly Rows NoRows = ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal);
 
     /// <summary>Nodes look each second, and the rows stay the same object until they change.</summary>
-    private static readonly ConditionalWeakTable<object, NodeCard[]> Parsed = [];
+    private static readonly ConditionalWeakTable<object, Tuple<NodeCard[], KeyValuePair<string, string>[]>> Parsed = [];
 
     /// <summary>The rows that every node follows.</summary>
     public static ImmutableArray<string> CommonRows { get; } =
@@ -68,14 +68,16 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
     public static RosterState From(ClusterPicture picture)
     {
         var rows = picture.Values;
-        var cards = Parsed.GetValue(rows, _ => CardsOf(rows));
+        var (cards, drains) = Parsed.GetValue(rows, _ =>
+            Tuple.Create(CardsOf(rows), InstanceRows.ReadSection(rows, NodeDrain.Section).ToArray())
+        );
         var living = picture.Living;
         return new RosterState(picture.Version, [.. cards], living)
         {
             Format = int.Parse(rows.GetValueOrDefault(FormatRow, "0"), CultureInfo.InvariantCulture),
             Rotation = KeyRotation.Parse(rows.GetValueOrDefault(RotationRow, "")),
             SigningKeys = CapabilityKeyText.Read(rows.GetValueOrDefault(CapabilityKeyBook.Key, "")),
-            Drains = NodeDrain.ParseAll(InstanceRows.ReadSection(rows, NodeDrain.Section)),
+            Drains = NodeDrain.ParseAll(drains),
             Members = [.. rows.GetValueOrDefault(MembersRow, "").Split(' ', StringSplitOptions.RemoveEmptyEntries)],
             Master = Incarnation.Parse(picture.Role?.Holder ?? "")?.Place ?? "",
             Gateways = [.. picture.Roll.Living(living).Where(node => node.Has("mgm")).Select(node => node.Node.Place)],

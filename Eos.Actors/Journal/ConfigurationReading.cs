@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using static Eos.Kv.SystemProtocol;
+
+namespace Eos.Journal;
+
+/// <summary>
+/// Reads keys of the configuration page by page, because those of many disks don't fit into one message. All pages must
+/// have the same version; else it begins again. A member of an earlier version answers with everything at once.
+/// </summary>
+/// <param name="ask">Asks the group for one page.</param>
+/// <param name="answered">Called once, with all keys or with why there are none.</param>
+internal sealed class ConfigurationReading(
+    ReadConfiguration question,
+    Action<ReadConfiguration, Action<IAnswer>> ask,
+    Action<IAnswer> answered
+)
+{
+    public const int PageBytes = 1 << 20;
+
+    private const int MostTries = 16;
+
+    private ImmutableSortedDictionary<string, string>.Builder? _rows;
+    private ulong _version;
+    private int _tries;
+
+    public void Begin()
+    {
+        _rows = null;
+        if (_tries++ < MostTries)
+            ask(question with { MaxBytes = PageBytes }, Take);
+        else
+            answered(new KvClient.Unknown("the configuration changes faster than it can be read"));
+    }
+
+    private void Take(IAnswer answer)
+    {
+        if (answer is not ConfigurationRead { Values: { } rows } page || (_rows is null && !page.More))
+            answered(answer);
+        else if (_rows is not null && page.Version != _version)
+            Begin();
+        else
+            Add(page, rows);
+    }
+
+    private void Add(ConfigurationRead page, ImmutableSortedDictionary<string, string> rows)
+    {
+        _version = page.Version;
+        _rows ??= rows.ToBuilder();
+        foreach (var (key, value) in rows)
+            _rows[key] = value;
+
+        if (page.More)
+            ask(question with { UnlessVersion = null, MaxBytes = PageBytes, After = page.Last }, Take);
+        else
+            answered(new ConfigurationRead(_version, _rows.ToImmutable()));
+    }
+}
