@@ -61,10 +61,16 @@ public sealed class ClockWatch : ReceiveActor, IWithTimers
     ) =>
         [
             .. ViewRules
-                .Nodes(view, now, offlineAfter)
+                .Nodes(view, WitnessesOf(view), now, offlineAfter)
                 .Where(node => node.ClockProblem is not null)
                 .Select(node => KeyValuePair.Create($"clock of {node.Name}", node.ClockProblem!)),
         ];
+
+    /// <summary>The filesystems of one pulse all say the same of their clock.</summary>
+    private static IEnumerable<ViewState.Heard> WitnessesOf(ViewState view) =>
+        view
+            .Unusual.Concat(view.Index.ByPulse.Values.Select(filesystems => view.Filesystems[filesystems.Min]))
+            .OrderBy(fs => fs.Report.Identity.Id);
 
     private sealed record Compare;
 }

@@ -1,4 +1,3 @@
-using Eos.Fst;
 using Eos.Scheduling;
 
 namespace Eos.Views;
@@ -26,7 +25,7 @@ internal sealed record DisabledBranch(string Geotag, string Group)
             ? text
             : null;
 
-    public bool Includes(FstProtocol.FsIdentity fs) =>
-        (Group == "*" || Group == fs.Group)
-        && (Geotag == "*" || Geotag == fs.Geotag || fs.Geotag.StartsWith(Geotag + "::", StringComparison.Ordinal));
+    public bool Includes(string geotag, string group) =>
+        (Group == "*" || Group == group)
+        && (Geotag == "*" || Geotag == geotag || geotag.StartsWith(Geotag + "::", StringComparison.Ordinal));
 }

@@ -37,17 +37,20 @@ public sealed class PlacementFacts(TimeSpan offlineAfter)
             request.Group.Length == 0
                 ? space.Groups
                 : [.. space.Groups.Intersect([request.Group, $"{request.Space}.{request.Group}"])];
+        var rules = new CandidateRules(view.Configuration, now, offlineAfter);
         var whole = Placement.ChooseInTurn(
             request with
             {
                 Excluded = [.. request.Excluded, .. unreachable],
             },
             groups.Count,
-            index =>
-                ViewRules.Candidates(view, space.ByGroup[groups[index]], now, offlineAfter).Where(c => !c.IsAvoided),
+            index => CandidatesOf(groups[index]),
             []
         );
         return whole.Refusal is null ? whole : UploadPlacement.Choose(request, Candidates(view, now), unreachable);
+
+        IEnumerable<Candidate> CandidatesOf(string group) =>
+            space.ByGroup[group].Seats.Select(seat => rules.Of(seat, request.Space, group)).Where(c => !c.IsAvoided);
     }
 
     /// <summary>Kept for a second only: a filesystem that falls silent is noticed without a new view.</summary>

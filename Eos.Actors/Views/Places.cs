@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -9,6 +10,17 @@ namespace Eos.Views;
 /// <param name="Overdue">Filesystems that have been away for longer than the grace time.</param>
 internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter, IReadOnlySet<FsId> Overdue)
 {
+    /// <summary>All filesystems of the view but these serve and take files. In the order of their numbers.</summary>
+    public ImmutableSortedSet<FsId> Doubtful
+    {
+        get
+        {
+            var index = View.Index;
+            var silent = index.ByPulse.Where(node => Now - node.Key.Last.At > OfflineAfter);
+            return index.Unusual.Union(silent.SelectMany(node => node.Value));
+        }
+    }
+
     public Presence PresenceOf(FsId fs)
     {
         var heard = View.Filesystems.GetValueOrDefault(fs);

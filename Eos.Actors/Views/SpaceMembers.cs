@@ -10,19 +10,19 @@ namespace Eos.Views;
 /// <param name="Willing">How many take new files as long as they are heard.</param>
 internal sealed record SpaceMembers(
     ImmutableSortedSet<string> Groups,
-    ImmutableDictionary<string, ImmutableSortedSet<FsId>> ByGroup,
+    ImmutableDictionary<string, GroupMembers> ByGroup,
     ulong Used,
     int Willing
 )
 {
     public static readonly SpaceMembers None = new(
         ImmutableSortedSet.Create<string>(Comparer<string>.Create(CompareGroups)),
-        ImmutableDictionary<string, ImmutableSortedSet<FsId>>.Empty,
+        ImmutableDictionary<string, GroupMembers>.Empty,
         0,
         0
     );
 
-    public IEnumerable<FsId> All => ByGroup.Values.SelectMany(group => group);
+    public IEnumerable<FsId> All => ByGroup.Values.SelectMany(group => group.Seats).Select(seat => seat.Fs);
 
     /// <summary>The spaces after one filesystem has changed. Null: it is not registered.</summary>
     public static ImmutableDictionary<string, SpaceMembers> Change(
@@ -32,41 +32,31 @@ internal sealed record SpaceMembers(
     )
     {
         var (from, to) = (before?.Report.Identity, after?.Report.Identity);
-        var moves = (from?.Space, from?.Group) != (to?.Space, to?.Group);
-        if (before is not null)
-        {
-            var rest = spaces[from!.Space].Count(before, -1);
-            rest = moves ? rest.WithGroup(from.Group, rest.ByGroup[from.Group].Remove(from.Id)) : rest;
-            spaces = rest.Groups.IsEmpty ? spaces.Remove(from.Space) : spaces.SetItem(from.Space, rest);
-        }
-
-        if (after is null)
+        if (from is not null && to is not null && (from.Space, from.Group) != (to.Space, to.Group))
+            return Change(Change(spaces, before, null), null, after);
+        if ((from ?? to) is not { } fs)
             return spaces;
-        var more = spaces.GetValueOrDefault(to!.Space, None).Count(after, 1);
-        more = moves ? more.WithGroup(to.Group, more.ByGroup.GetValueOrDefault(to.Group, []).Add(to.Id)) : more;
-        return spaces.SetItem(to.Space, more);
+
+        var space = spaces.GetValueOrDefault(fs.Space, None).Change(fs.Group, before, after);
+        return space.Groups.IsEmpty ? spaces.Remove(fs.Space) : spaces.SetItem(fs.Space, space);
     }
 
     private static int CompareGroups(string x, string y) =>
         GroupOrder.Instance.Compare(x, y) is not 0 and var order ? order : string.CompareOrdinal(x, y);
 
-    private SpaceMembers Count(ViewState.Heard fs, int sign) =>
-        this with
-        {
-            Used = sign > 0 ? Used + fs.Report.Usage.Used : Used - fs.Report.Usage.Used,
-            Willing = Willing + (fs.At is { } at && ViewRules.IsWritable(fs, at, TimeSpan.Zero) ? sign : 0),
-        };
+    private static int CountWilling(ViewState.Heard? fs) =>
+        fs?.At is { } at && ViewRules.IsWritable(fs, at, TimeSpan.Zero) ? 1 : 0;
 
-    private SpaceMembers WithGroup(string name, ImmutableSortedSet<FsId> members) =>
-        members.IsEmpty
-            ? this with
-            {
-                Groups = Groups.Remove(name),
-                ByGroup = ByGroup.Remove(name),
-            }
-            : this with
-            {
-                Groups = Groups.Add(name),
-                ByGroup = ByGroup.SetItem(name, members),
-            };
+    private SpaceMembers Change(string name, ViewState.Heard? before, ViewState.Heard? after)
+    {
+        var was = ByGroup.GetValueOrDefault(name, GroupMembers.None);
+        var group = was.Change(before, after);
+        var groups = was.Rows.IsEmpty ? Groups.Add(name) : Groups;
+        return new SpaceMembers(
+            group.Rows.IsEmpty ? groups.Remove(name) : groups,
+            group.Rows.IsEmpty ? ByGroup.Remove(name) : ByGroup.SetItem(name, group),
+            Used - was.Used + group.Used,
+            Willing - CountWilling(before) + CountWilling(after)
+        );
+    }
 }

@@ -28,9 +28,18 @@ public static class ViewRules
     /// Nodes by host and port, and those that are configured only. A node is as old as the youngest report of its
     /// filesystems.
     /// </summary>
-    public static ImmutableArray<NodeView> Nodes(ViewState s, Instant now, TimeSpan offlineAfter)
+    public static ImmutableArray<NodeView> Nodes(ViewState s, Instant now, TimeSpan offlineAfter) =>
+        Nodes(s, s.Filesystems.Values, now, offlineAfter);
+
+    /// <summary>The same as if there were only these filesystems.</summary>
+    internal static ImmutableArray<NodeView> Nodes(
+        ViewState s,
+        IEnumerable<ViewState.Heard> filesystems,
+        Instant now,
+        TimeSpan offlineAfter
+    )
     {
-        var heard = s.Filesystems.Values.ToLookup(h => h.Report.Identity.Node, StringComparer.Ordinal);
+        var heard = filesystems.ToLookup(h => h.Report.Identity.Node, StringComparer.Ordinal);
         return
         [
             .. s
@@ -81,7 +90,7 @@ public static class ViewRules
     public static ImmutableArray<FsId> Unswept(ViewState s) =>
         [
             .. s
-                .Filesystems.Values.Select(h => h.Report)
+                .Unusual.Select(h => h.Report)
                 .Where(r => r.Health is { Boot: FstProtocol.BootStatus.Booted, Swept: false })
                 .Select(r => r.Identity.Id),
         ];
@@ -117,31 +126,8 @@ public static class ViewRules
         TimeSpan offlineAfter
     )
     {
-        var disabled = DisabledBranch.All(s.Configuration);
-        return Find(s, wanted).Select(CandidateOf);
-
-        Candidate CandidateOf(ViewState.Heard h)
-        {
-            var (fs, usage) = (h.Report.Identity, h.Report.Usage);
-            var isEnabled = !disabled.Exists(branch => branch.Includes(fs));
-            return new Candidate(
-                fs.Id,
-                fs.Node,
-                fs.Geotag,
-                fs.Space,
-                fs.Group,
-                isEnabled && IsWritable(h, now, offlineAfter),
-                usage.Free,
-                usage.Headroom
-            )
-            {
-                IsDown = isEnabled && !IsHeard(h, now, offlineAfter) && h.IsOn && TakesWrites(h),
-                IsAvoided = s.Configuration.Drained.Contains(fs.Node),
-                Strategy = Strategies.Parse(
-                    s.Configuration.SpaceKeys(fs.Space).GetValueOrDefault("scheduler.type", "")
-                ),
-            };
-        }
+        var rules = new CandidateRules(s.Configuration, now, offlineAfter);
+        return Find(s, wanted).Select(h => rules.Of(Seat.Of(h), h.Report.Identity.Space, h.Report.Identity.Group));
     }
 
     /// <summary>Those of the filesystems that serve their replicas now.</summary>
@@ -190,7 +176,7 @@ public static class ViewRules
 
     /// <summary>Filesystems that were lost so lately that they may come back.</summary>
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>
-        s.Filesystems.Where(f => f.Value.LostAt is { } at && now - at < patience).Select(f => f.Key);
+        s.Unusual.Where(h => h.LostAt is { } at && now - at < patience).Select(h => h.Report.Identity.Id);
 
     /// <summary>The filesystems of nodes that are drained for a restart, whether they serve or not.</summary>
     internal static ImmutableArray<FsId> Drained(ViewState s) =>
@@ -251,7 +237,7 @@ public static class ViewRules
     internal static bool Serves(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
         IsReadable(new FsView(h.Report, Active(h, now, offlineAfter)));
 
-    private static bool TakesWrites(ViewState.Heard h) =>
+    internal static bool TakesWrites(ViewState.Heard h) =>
         !h.IsGroupDraining && h.Report.Status >= FstProtocol.ConfigStatus.WriteOnce;
 
     private static Activity Active(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>

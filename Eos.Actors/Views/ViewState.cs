@@ -28,15 +28,19 @@ public sealed record ViewState(
     );
 
     /// <summary>The spaces that have filesystems.</summary>
-    internal ImmutableDictionary<string, SpaceMembers> Spaces =>
-        Index is { } index && ReferenceEquals(index.Of, Filesystems)
-            ? index.Spaces
-            : Filesystems.Values.Aggregate(ImmutableDictionary<string, SpaceMembers>.Empty, (some, fs) =>
-                SpaceMembers.Change(some, null, fs)
-            );
+    internal ImmutableDictionary<string, SpaceMembers> Spaces => Index.Spaces;
+
+    internal ViewIndex Index =>
+        Kept is { } kept && ReferenceEquals(kept.Of, Filesystems) ? kept.Index : ViewIndex.Of(Filesystems.Values);
+
+    /// <summary>Changes when a filesystem comes or goes: under one configuration they only come.</summary>
+    internal (ViewConfiguration Configuration, int Count) Roll => (Configuration, Filesystems.Count);
+
+    /// <summary>The filesystems of <see cref="ViewIndex.Unusual"/>, in the order of their numbers.</summary>
+    internal IEnumerable<Heard> Unusual => Index.Unusual.Select(fs => Filesystems[fs]);
 
     /// <summary>It is of other filesystems in a view that was not made by the methods here.</summary>
-    private (object Of, ImmutableDictionary<string, SpaceMembers> Spaces)? Index { get; init; }
+    private (object Of, ViewIndex Index)? Kept { get; init; }
 
     /// <summary>By the clock of this node, so that clocks of other nodes do not matter.</summary>
     /// <param name="At">Null: it has not reported.</param>
@@ -140,7 +144,7 @@ public sealed record ViewState(
                 With(some, id, As(configuration, id, Reported.GetValueOrDefault(id)))
             );
         var next = this with { Configuration = configuration, Filesystems = all, Version = Version + 1 };
-        return next with { Index = (all, next.Spaces) };
+        return next with { Kept = (all, next.Index) };
     }
 
     /// <summary>With this configuration, unless it has a newer one.</summary>
@@ -161,7 +165,7 @@ public sealed record ViewState(
         {
             Reported = Reported.SetItem(id, heard),
             Filesystems = all,
-            Index = (all, SpaceMembers.Change(Spaces, Filesystems.GetValueOrDefault(id), configured)),
+            Kept = (all, Index.Change(id, Filesystems.GetValueOrDefault(id), configured)),
             Version = Version + 1,
         };
     }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Instance;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
 using Eos.Roster;
 using Eos.Scheduling;
@@ -41,6 +40,8 @@ internal sealed record HealthReport(
 
     /// <summary>Those that do not serve.</summary>
     public ImmutableArray<FsId> Absent { get; init; } = [];
+
+    public StoredFilesystems? Stored { get; init; }
 
     /// <summary>Null: the instance keeps none.</summary>
     public RosterState? Roster { get; init; }
@@ -83,33 +84,24 @@ internal sealed record HealthReport(
 internal sealed class HealthOperation(Head head, OperationFacts facts) : Operation(head, RecycleBin.Keeper, facts)
 {
     /// <summary>Filesystems that do not serve, also those that only the master's rows know.</summary>
-    public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(IOperationContext context, Places places)
-    {
-        var known = new SortedSet<FsId>(places.View.Filesystems.Keys);
-        for (
-            var after = default(ReadOnlyMemory<byte>);
-            await context.ReadRowsAsync(ServiceRows.Absences, default, after, 10_000) is { } page;
-            after = page.Rows[^1].Key
-        )
-        {
-            known.UnionWith(page.Rows.Select(row => NamespaceIndex.FsOf(row.Key.Span)));
-            if (!page.More)
-                break;
-        }
+    public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(IOperationContext context, Places places) =>
+        (await StoredFilesystems.ReadAsync(context, places)).AbsentIn(places);
 
-        return [.. known.Where(fs => places.PresenceOf(fs) != Presence.Online)];
-    }
+    /// <summary>Of an earlier report; null: they are read.</summary>
+    public StoredFilesystems? Stored { get; init; }
 
     protected override async Task<IFinal> RunAsync()
     {
         var services = await ServiceRows.ReadServicesAsync(Context) ?? [];
         var places = Facts.Places;
-        var absent = await ReadAbsentAsync(Context, places);
+        var stored = Stored?.HoldsFor(places) == true ? Stored : await StoredFilesystems.ReadAsync(Context, places);
+        var absent = stored.AbsentIn(places);
         var backups = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix));
         var report = new HealthReport(Op, services, [])
         {
             Places = places,
             Absent = absent,
+            Stored = stored,
             Roster = Facts.Roster(),
             Backups = backups is InstanceProtocol.Rows rows ? [.. BackupNote.Read(rows.Values)] : [],
         };

@@ -76,8 +76,8 @@ internal static class HealthRules
             );
         }
 
-        var readOnly = places.View.Filesystems.Where(fs => fs.Value.Report.Health.Error == Errno.ReadOnly);
-        if (readOnly.Select(fs => fs.Key).Except(absent).ToList() is { Count: > 0 } mounted)
+        var readOnly = places.View.Unusual.Where(fs => fs.Report.Health.Error == Errno.ReadOnly);
+        if (readOnly.Select(fs => fs.Report.Identity.Id).Except(absent).ToList() is { Count: > 0 } mounted)
             yield return new(
                 HealthLevel.Warning,
                 "nodes",
@@ -107,10 +107,10 @@ internal static class HealthRules
     }
 
     private static IEnumerable<HealthProblem> OfDrains(Places places) =>
-        from fs in places.View.Filesystems
-        let state = DrainStatus.Of(fs.Value.Configured).State
+        from fs in places.View.Unusual
+        let state = DrainStatus.Of(fs.Configured).State
         where state is DrainStatus.Stalling or DrainStatus.Expired or DrainStatus.HasFailed
-        group fs.Key by state into stuck
+        group fs.Report.Identity.Id by state into stuck
         select new HealthProblem(
             HealthLevel.Warning,
             "drain",
@@ -120,12 +120,12 @@ internal static class HealthRules
 
     private static IEnumerable<HealthProblem> OfGroups(Places places)
     {
-        var groups = ViewRules
-            .Groups(places.View, places.Now, places.OfflineAfter)
-            .Where(group => group is { Status: "on", Sums.Capacity: > 0 });
-        var full = groups
-            .Where(group => group.Sums.Used >= NearlyFull * group.Sums.Capacity)
-            .Select(group => group.Name)
+        var full = places
+            .View.Spaces.Values.SelectMany(space => space.ByGroup)
+            .Where(group => group.Value.Capacity > 0 && group.Value.Used >= NearlyFull * group.Value.Capacity)
+            .Select(group => group.Key)
+            .Where(group => places.View.Configuration.GroupStatus(group) == "on")
+            .Order(GroupOrder.Instance)
             .ToList();
         if (full.Count > 0)
             yield return new(

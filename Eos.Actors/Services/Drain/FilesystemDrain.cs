@@ -35,7 +35,7 @@ internal sealed class FilesystemDrain : DrainService
     }
 
     protected override IEnumerable<ViewState.Heard> Members(ServiceFacts facts) =>
-        facts.View.Filesystems.Values.Where(fs =>
+        facts.View.Unusual.Where(fs =>
             fs.Configured.Status is FstProtocol.ConfigStatus.Drain or FstProtocol.ConfigStatus.DrainDead
         );
 

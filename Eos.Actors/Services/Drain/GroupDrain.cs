@@ -82,7 +82,7 @@ internal sealed class GroupDrain : DrainService
         );
 
     private static IEnumerable<ViewState.Heard> InDrainingGroups(ServiceFacts facts) =>
-        from fs in facts.View.Filesystems.Values
+        from fs in facts.View.Unusual
         where fs.IsGroupDraining && facts.View.Configuration.GroupStatus(fs.Report.Identity.Group) == "drain"
         where facts.View.Configuration.IsOn(fs.Report.Identity.Space, Switch)
         select fs;

@@ -20,11 +20,19 @@ internal sealed class Absences(IEnumerable<KvRow> rows, Action<byte[], byte[]> s
         row => new Instant(BinaryPrimitives.ReadInt64BigEndian(row.Value.Span))
     );
 
-    /// <summary>Takes what a view says.</summary>
+    private ImmutableDictionary<FsId, Instant> _away = [];
+    private (ViewConfiguration, int)? _roll;
+
+    /// <summary>Takes what a view says. It looks at all filesystems only when one has come or gone.</summary>
     /// <returns>The filesystems that do not serve, and since when.</returns>
     public ImmutableDictionary<FsId, Instant> Update(Places places)
     {
-        foreach (var fs in places.View.Filesystems.Keys.Union(_since.Keys).ToList())
+        var suspects =
+            _roll == places.View.Roll
+                ? places.Doubtful.Union(_away.Keys).ToList()
+                : [.. places.View.Filesystems.Keys.Union(_since.Keys)];
+        _roll = places.View.Roll;
+        foreach (var fs in suspects)
         {
             var isAway = places.PresenceOf(fs) != Presence.Online;
             if (_since.TryGetValue(fs, out var since) && isAway == (since != Instant.Epoch))
@@ -36,6 +44,8 @@ internal sealed class Absences(IEnumerable<KvRow> rows, Action<byte[], byte[]> s
             store(NamespaceIndex.Key(fs), value);
         }
 
-        return _since.Where(fs => fs.Value != Instant.Epoch).ToImmutableDictionary();
+        return _away = suspects
+            .Where(fs => _since[fs] != Instant.Epoch)
+            .ToImmutableDictionary(fs => fs, fs => _since[fs]);
     }
 }

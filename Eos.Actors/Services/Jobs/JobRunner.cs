@@ -205,9 +205,10 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
         Facts = FactsOf(_view, _instance, _absences);
         TakeReportedDamage(_view);
-        var usable = _view
-            .Filesystems.Keys.Select(Facts.Places.Of)
-            .Aggregate(0, (sum, place) => HashCode.Combine(sum, place.Fs, place.Presence, place.IsWritable));
+        var usable = Facts
+            .Places.Doubtful.Select(Facts.Places.Of)
+            .Where(place => !place.IsWritable)
+            .Aggregate(_view.Filesystems.Count, (sum, place) => HashCode.Combine(sum, place.Fs, place.Presence));
         foreach (var run in _runs)
         {
             if (usable != _usable)
@@ -240,8 +241,9 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     private void TakeReportedDamage(ViewState view)
     {
         var reported = new HashSet<(FileId, FsId)>();
-        foreach (var (fs, heard) in view.Filesystems)
+        foreach (var heard in view.Unusual)
         {
+            var fs = heard.Report.Identity.Id;
             var damage = heard
                 .Report.Missing.Select(file => (file, CopyFault.Missing))
                 .Concat(heard.Report.Broken.Select(file => (file, CopyFault.DiskChecksum)));

@@ -40,7 +40,9 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
         _last = last;
         Receive<Look>(_ =>
             gateway.Tell(
-                new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) => new HealthOperation(head, facts))
+                new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) =>
+                    new HealthOperation(head, facts) { Stored = last.Report?.Stored }
+                )
             )
         );
         Receive<IFinal>(answer =>

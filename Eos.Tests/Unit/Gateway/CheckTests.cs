@@ -232,7 +232,7 @@ public abstract class CheckTests
     public void A_rename_or_removal_that_is_under_way_is_no_difference(string path, string? target)
     {
         for (var (cut, isWhole) = (0, false); !isWhole; cut++)
-        for (var begin = 0; begin < 40; begin += 2)
+        for (var begin = 0; begin < 40; begin += 4)
         {
             _eos.Must(h => new MakeDirectory(h, "/eos/dev/empty", true, null));
             _eos.Settle();

@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+
+namespace Eos.Views;
+
+/// <summary>
+/// The seats of a group in the order of their numbers, and its sums. They lie in short arrays: an upload reads them in
+/// one go, and a report copies only one.
+/// </summary>
+internal sealed record GroupMembers(ImmutableList<ImmutableArray<Seat>> Rows, ulong Used, ulong Capacity)
+{
+    public static readonly GroupMembers None = new([], 0, 0);
+
+    private const int LongestRow = 16;
+
+    public IEnumerable<Seat> Seats => Rows.SelectMany(row => row);
+
+    /// <summary>After one of its filesystems has changed. Null: it is not in the group.</summary>
+    public GroupMembers Change(ViewState.Heard? before, ViewState.Heard? after)
+    {
+        var (was, now) = (before?.Report.Usage, after?.Report.Usage);
+        return new GroupMembers(
+            after is null ? Without(before!.Report.Identity.Id) : With(Seat.Of(after)),
+            Used - (was?.Used ?? 0) + (now?.Used ?? 0),
+            Capacity - (was?.Capacity ?? 0) + (now?.Capacity ?? 0)
+        );
+    }
+
+    private ImmutableList<ImmutableArray<Seat>> With(Seat seat)
+    {
+        if (Rows.IsEmpty)
+            return
+            [
+                [seat.Shared(default)],
+            ];
+
+        var (number, at) = Find(seat.Fs);
+        var row = Rows[number];
+        if (at < row.Length && row[at].Fs == seat.Fs)
+            return row[at] == seat ? Rows : Rows.SetItem(number, row.SetItem(at, seat.Shared(row[at])));
+
+        row = row.Insert(at, seat.Shared(default));
+        return row.Length <= LongestRow
+            ? Rows.SetItem(number, row)
+            : Rows.SetItem(number, row[..(LongestRow / 2)]).Insert(number + 1, row[(LongestRow / 2)..]);
+    }
+
+    private ImmutableList<ImmutableArray<Seat>> Without(FsId fs)
+    {
+        var (number, at) = Find(fs);
+        return Rows[number].Length == 1 ? Rows.RemoveAt(number) : Rows.SetItem(number, Rows[number].RemoveAt(at));
+    }
+
+    /// <summary>Where the seat is, or belongs.</summary>
+    private (int Row, int At) Find(FsId fs)
+    {
+        var (low, high) = (0, Rows.Count - 1);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            if (Rows[middle][^1].Fs.Value < fs.Value)
+                low = middle + 1;
+            else
+                high = middle;
+        }
+
+        var row = Rows[low];
+        var at = 0;
+        while (at < row.Length && row[at].Fs.Value < fs.Value)
+            at++;
+        return (low, at);
+    }
+}
