@@ -1,8 +1,12 @@
+using System.Text.Json.Nodes;
 using Eos.Client;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Real nodes of one instance with all roles, each a process; they form their cluster by themselves.</summary>
+/// <summary>
+/// Real nodes of one instance, each a process; they form their cluster by themselves. They have all roles, unless the
+/// last ones have disks only.
+/// </summary>
 internal sealed class EosNodes : IAsyncDisposable
 {
     private readonly EosProcess[] _nodes;
@@ -14,12 +18,16 @@ internal sealed class EosNodes : IAsyncDisposable
     /// <summary>Two for each node, or none: then its ports of HTTP change with each start.</summary>
     private int[] _httpPorts = [];
 
+    /// <summary>How many of the nodes have all roles.</summary>
+    private int _gateways;
+
     private readonly string[] _more;
     private readonly Lazy<CommandLineInProcess> _line;
 
     private EosNodes(int count, Func<int, (string, string?)[]> environment, string[] more)
     {
         _more = more;
+        _gateways = count;
         _line = new Lazy<CommandLineInProcess>(() => new CommandLineInProcess(Places, _nodes![0].Keytab));
         _ports = FreePort.Take(count);
         _rootPorts = FreePort.Take(count);
@@ -44,7 +52,10 @@ internal sealed class EosNodes : IAsyncDisposable
     public IReadOnlyList<EosProcess> All => _nodes;
 
     /// <summary>Where the nodes are reached by the command line.</summary>
-    public IEnumerable<string> Places => _ports.Select(port => $"127.0.0.1:{port}");
+    public IEnumerable<string> Places => Enumerable.Range(0, _gateways).Select(Place);
+
+    /// <summary>The network between the actor systems; null: they speak to each other directly.</summary>
+    public Links? Links { get; private init; }
 
     /// <param name="more">Further arguments of each node, also of those that are started again.</param>
     public static Task<EosNodes> StartedAsync(int count, params string[] more) => StartedAsync(count, _ => [], more);
@@ -59,6 +70,15 @@ internal sealed class EosNodes : IAsyncDisposable
     /// <summary>The nodes keep their ports of HTTP when they are started again, as installed ones do.</summary>
     public static Task<EosNodes> StartedOnFixedPortsAsync(int count, params string[] more) =>
         StartAllAsync(new EosNodes(count, _ => [], more) { _httpPorts = FreePort.Take(2 * count) });
+
+    /// <summary>Further nodes have disks only, and all are connected by <see cref="Links"/>.</summary>
+    public static Task<EosNodes> StartedWithDiskNodesAsync(int gateways, int diskNodes, params string[] more)
+    {
+        var nodes = new EosNodes(gateways + diskNodes, _ => [], more) { _gateways = gateways, Links = new Links() };
+        foreach (var port in nodes._ports)
+            nodes.Links.Join(port);
+        return StartAllAsync(nodes);
+    }
 
     private static async Task<EosNodes> StartAllAsync(EosNodes nodes)
     {
@@ -81,8 +101,10 @@ internal sealed class EosNodes : IAsyncDisposable
                 _nodes[i]
                     .StartAsync([
                         .. Places.SelectMany(place => new[] { "--member", place }),
-                        "--set",
-                        $"akka.remote.dot-netty.tcp.port={_ports[i]}",
+                        .. i < _gateways ? [] : (string[])["--roles", "fst"],
+                        .. (Links?.SettingsOf(i) ?? [("akka.remote.dot-netty.tcp.port", $"{_ports[i]}")]).SelectMany(
+                            setting => new[] { "--set", $"{setting.Key}={setting.Value}" }
+                        ),
                         "--set",
                         $"eos.root.fst-port={_rootPorts[i]}",
                         "--set",
@@ -113,7 +135,19 @@ internal sealed class EosNodes : IAsyncDisposable
         return line is null ? $"{outcome}" : line[(line.LastIndexOf('=') + 1)..];
     }
 
-    public string Place(int node) => $"127.0.0.1:{_ports[node]}";
+    /// <summary>One of the gateways that a node with disks only is linked to, or one of the others.</summary>
+    public async Task<int> FindGatewayAsync(int diskNode, bool isLinked)
+    {
+        using var http = OwnHttp.Client($"http://{_nodes[diskNode].Status.Fst}");
+        var linked = await Eventually.Is(
+            async () => $"{JsonNode.Parse(await http.GetStringAsync("/health"))!["parts"]!["gateways"]}".Split(' '),
+            places => places.Length == 2,
+            "it has two uplinks"
+        );
+        return Places.ToList().FindIndex(place => linked.Contains(place) == isLinked);
+    }
+
+    public string Place(int node) => Links?.AddressOf(node) ?? $"127.0.0.1:{_ports[node]}";
 
     public async ValueTask DisposeAsync()
     {
@@ -121,5 +155,6 @@ internal sealed class EosNodes : IAsyncDisposable
             await _line.Value.DisposeAsync();
         foreach (var node in _nodes)
             await node.DisposeAsync();
+        Links?.Dispose();
     }
 }

@@ -7,19 +7,21 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// `./eos chaos --services`: users write, change, rename and remove files while nodes and masters are killed, and disks
-/// are damaged, filled and emptied. Nobody gives a command. In the end every acknowledged file is right and has all its
-/// copies, and no change has failed while all was well.
+/// `./eos chaos --services`: users write, change, rename and remove files while nodes and masters are killed, nodes
+/// with disks only are also stopped and cut off, and disks are damaged, filled and emptied. Nobody gives a command. In
+/// the end every acknowledged file is right and has all its copies, and no change has failed while all was well.
 /// </summary>
 internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis disks, Random chance)
 {
     private const string Calm = "no harm";
+    private const int Gateways = 3;
+    private const int DiskNodes = 2;
 
     private static readonly string[] Layouts = ["replica", "raid6"];
 
     private static readonly string[] Settings =
     [
-        "eos.fst.filesystems=3",
+        "eos.fst.filesystems=2",
         "eos.fst.headroom=0",
         "eos.services.grace=15s",
         "eos.services.interval=2s",
@@ -47,6 +49,9 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
 
     private readonly ConcurrentDictionary<string, int> _failures = [];
     private readonly SortedDictionary<string, int> _harms = [];
+
+    /// <summary>Numbers of the harms that are left of this round: none is done twice before all were done.</summary>
+    private readonly List<int> _round = [];
     private volatile string _harm = Calm;
 
     public static async Task<int> RunAsync(TimeSpan time, int seed)
@@ -58,8 +63,9 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         }
 
         Console.WriteLine($"seed {seed}");
-        await using var nodes = await EosNodes.StartedAsync(
-            3,
+        await using var nodes = await EosNodes.StartedWithDiskNodesAsync(
+            Gateways,
+            DiskNodes,
             [.. Settings.SelectMany(setting => new[] { "--set", setting })]
         );
         await using var client = new EosClient(
@@ -136,7 +142,12 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         await LetPassAsync(chance.Next(2, 6));
         (string Name, Func<Task> Run)[] harms =
         [
-            ("node killed", () => KillAsync(chance.Next(3))),
+            ("node killed", () => KillAsync(chance.Next(Gateways))),
+            ("disk node killed", () => KillAsync(ChooseDiskNode())),
+            ("disk node stopped", () => StopAsync(ChooseDiskNode())),
+            ("disk node cut off", () => CutAsync(ChooseDiskNode(), Enumerable.Range(0, nodes.All.Count))),
+            ("disk node cut from an uplink", () => CutFromGatewayAsync(ChooseDiskNode(), isLinked: true)),
+            ("disk node cut from a third gateway", () => CutFromGatewayAsync(ChooseDiskNode(), isLinked: false)),
             ("master killed", async () => await KillAsync(await FindMasterAsync())),
             ("disk emptied", disks.EmptyAsync),
             ("copies cut", disks.CutAsync),
@@ -144,7 +155,10 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             ("bits flipped in packs", disks.FlipItemsAsync),
             ("disk filled", () => disks.FillAsync(() => LetPassAsync(10))),
         ];
-        var (name, run) = harms[chance.Next(harms.Length)];
+        if (_round.Count == 0)
+            _round.AddRange(Enumerable.Range(0, harms.Length).OrderBy(_ => chance.Next()));
+        var (name, run) = harms[_round[0]];
+        _round.RemoveAt(0);
         Console.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {name}");
         _harm = name;
         _harms[name] = _harms.GetValueOrDefault(name) + 1;
@@ -159,23 +173,49 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
 
     private Task<int> FindMasterAsync() =>
         Eventually.Is(
-            async () =>
-            {
-                var master = await nodes.NsAsync(0, "ns.mgm.leader");
-                return nodes.Places.ToList().IndexOf(master);
-            },
+            async () => nodes.Places.ToList().IndexOf((await client.StatisticsAsync()).Leadership.Master),
             node => node >= 0,
             "there is a master"
         );
 
-    /// <summary>For less than the grace time, or for more.</summary>
+    private int ChooseDiskNode() => Gateways + chance.Next(DiskNodes);
+
     private async Task KillAsync(int node)
     {
-        var seconds = chance.Next(2) == 0 ? 3 : 25;
-        Console.WriteLine($"  kill -9 {nodes[node].Name} for {seconds} s");
         await nodes[node].KillAsync();
-        await LetPassAsync(seconds);
+        await LastsAsync($"kill -9 {nodes[node].Name}");
         await nodes.StartAsync(node);
+    }
+
+    private async Task StopAsync(int node)
+    {
+        await nodes[node].PauseAsync();
+        await LastsAsync($"SIGSTOP {nodes[node].Name}");
+        await nodes[node].ContinueAsync();
+    }
+
+    private async Task CutFromGatewayAsync(int node, bool isLinked) =>
+        await CutAsync(node, [await nodes.FindGatewayAsync(node, isLinked)]);
+
+    /// <summary>Its data port stays open.</summary>
+    private async Task CutAsync(int node, IEnumerable<int> from)
+    {
+        var others = from.Where(other => other != node).ToList();
+        foreach (var other in others)
+        {
+            nodes.Links![node, other].Cut();
+            nodes.Links[other, node].Cut();
+        }
+        await LastsAsync($"{nodes[node].Name} is cut from {string.Join(", ", others.Select(i => nodes[i].Name))}");
+        nodes.Links!.Heal();
+    }
+
+    /// <summary>For less than the grace time, or for more.</summary>
+    private Task LastsAsync(string fault)
+    {
+        var seconds = chance.Next(2) == 0 ? 3 : 25;
+        Console.WriteLine($"  {fault} for {seconds} s");
+        return LetPassAsync(seconds);
     }
 
     private async Task SettlesAsync(ChaosUser[] users)
