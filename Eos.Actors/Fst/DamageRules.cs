@@ -48,23 +48,20 @@ internal static class DamageRules
             }
         );
 
-    public static FilesystemStep OnMadeGood(FilesystemState s, FileId file)
-    {
-        if (!s.Bad.Contains(file))
-            return FilesystemStep.To(s);
+    public static FilesystemStep OnMadeGood(FilesystemState s, FileId file) =>
+        s.Bad.Contains(file)
+            ? FilesystemStep.To(WithoutBad(s, [file]), new FilesystemEffect.Report())
+            : FilesystemStep.To(s);
 
-        var faults = s.Faults with { Restored = s.Faults.Restored + 1 };
-        return FilesystemStep.To(
-            s with
-            {
-                Bad = s.Bad.Remove(file),
-                Unrepaired = s.Unrepaired.Remove(file),
-                Resting = s.Resting.Remove(file),
-                Faults = faults,
-            },
-            new FilesystemEffect.Report()
-        );
-    }
+    /// <summary>These copies are made good, or deleted: then they lie elsewhere, or their files are gone.</summary>
+    public static FilesystemState WithoutBad(FilesystemState s, ImmutableArray<FileId> files) =>
+        s with
+        {
+            Bad = s.Bad.Except(files),
+            Unrepaired = s.Unrepaired.RemoveRange(files),
+            Resting = s.Resting.RemoveRange(files),
+            Faults = s.Faults with { Restored = s.Faults.Restored + (ulong)files.Count(s.Bad.Contains) },
+        };
 
     public static FilesystemStep OnLeftBad(FilesystemState s, LeftBad x, Instant now) =>
         FilesystemStep.To(

@@ -77,11 +77,10 @@ public static class DropRules
             x.Files
         );
         return FilesystemStep.To(
-            s with
+            DamageRules.WithoutBad(s, x.Files) with
             {
                 Begun = s.Begun + 1,
                 Replicas = s.Replicas - Math.Min(s.Replicas, (ulong)x.Replicas),
-                Unrepaired = s.Unrepaired.RemoveRange(x.Files),
                 Notices = s.Notices.Add(message.Op, new Notice(message, facts.Now)),
             },
             new FilesystemEffect.ToDirectory(message)

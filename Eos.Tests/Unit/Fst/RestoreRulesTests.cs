@@ -10,7 +10,7 @@ public class RestoreRulesTests
     private static Capability Wanted(ulong file) => FilesystemCase.Capability(file, CapabilityOperation.Restore);
 
     [Fact]
-    public void A_bad_replica_counts_once_until_it_is_made_good()
+    public void A_bad_replica_counts_once_until_it_is_made_good_or_deleted()
     {
         var c = FilesystemCase.Booted();
         var bad = new FoundBad(
@@ -25,6 +25,8 @@ public class RestoreRulesTests
         Assert.Equal((new FstProtocol.FsFaults(1, 0, 1), 0ul), (c.State.Faults, c.State.Faults.Open));
         c.Take(bad with { Fault = ReplicaFault.Broken });
         Assert.Equal(1ul, c.State.Faults.Open);
+        c.Take(new Deleted(new DirectoryId(7), [new FileId(4), new FileId(5)], 2, null));
+        Assert.Equal(new FstProtocol.FsFaults(1, 1, 2), c.State.Faults);
     }
 
     [Fact]
