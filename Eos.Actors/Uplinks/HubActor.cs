@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Master;
@@ -40,7 +41,8 @@ internal sealed record HubParts(
 
 /// <summary>
 /// Beside each gateway: answers the heartbeats of nodes with uplinks, and tells its view and the other gateways what
-/// has changed. A node runs while any gateway hears it. Path: `/user/uplink-hub`.
+/// has changed. A node runs while any gateway hears it. Requests, orders and their answers pass the hub of a gateway
+/// that the node is linked to. Path: `/user/uplink-hub`.
 /// </summary>
 internal sealed class HubActor : ReceiveActor, IWithTimers
 {
@@ -53,6 +55,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
     /// <summary>Nodes whose gaps were asked for since the last turn.</summary>
     private readonly HashSet<Incarnation> _asked = [];
     private readonly DemandSums _demands = new();
+    private readonly ReturnWays _returns;
     private RowShares? _shares;
     private bool _isLooking;
     private bool _isWoken;
@@ -61,10 +64,15 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
     public HubActor(HubParts parts)
     {
         _parts = parts;
+        _returns = new ReturnWays(Context, parts.Clock);
         Receive<Heartbeat>(_ => IsFromNode, HandleHeartbeat);
         Receive<Relay>(_ => IsFromNode, HandleRelay);
         Receive<Gaps>(_ => IsFromNode, Fill);
-        Receive<IForDirectory>(_ => IsFromNode, message => parts.Directories.Forward(message));
+        Receive<IForDirectory>(_ => IsFromNode, message => parts.Directories.Tell(message, _returns.To(Sender)));
+        Receive<FstProtocol.IOrder>(
+            _ => IsFromNode,
+            order => parts.Views.Tell(new ViewProtocol.Deliver(order, _returns.To(Sender)) { IsPassedOn = true })
+        );
         Receive<TrafficProtocol.Demand>(demand => _demands.Hear(demand, parts.Clock.Now));
         Receive<Tick>(_ => Turn());
         Receive<InstanceProtocol.Published>(_ => Look());
@@ -138,6 +146,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
             node ??= report.From == 0 ? Add(report.Node, relayed: 0) : null;
             if (node is not null)
                 ApplyRelayed(node, report);
+            node?.NoteRelay(Sender);
             if ((node is null || node.Ledger.Last < report.To) && _asked.Add(report.Node))
                 gaps.Add(new Gap(report.Node, node?.Ledger.Last ?? 0));
         }
@@ -188,7 +197,10 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
                 node.Caller = null;
             if (++node.Silence > _parts.Settings.Silence)
                 Remove(node, "is silent");
+            else if (node.ChooseWay())
+                _parts.Views.Tell(new ViewProtocol.LinkRouted(node.Name, node.Via));
         }
+        _returns.EndUnused();
         TellOthers(heard);
         _asked.Clear();
         _demands.ForgetSilent(_parts.Clock.Now);

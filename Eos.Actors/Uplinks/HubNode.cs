@@ -10,6 +10,9 @@ internal sealed class HubNode(Incarnation node, IActorRef uplink)
 {
     private (RowShares? Shares, int Filesystems, ulong Digest) _due;
 
+    /// <summary>The hubs that have spoken of it in this interval.</summary>
+    private readonly List<IActorRef> _relays = [];
+
     public DiskLedger Ledger { get; } = new(node);
 
     /// <summary>The run as views name it.</summary>
@@ -34,6 +37,23 @@ internal sealed class HubNode(Incarnation node, IActorRef uplink)
 
     /// <summary>Of the rows that it had then.</summary>
     public ulong Digest { get; set; }
+
+    /// <summary>The hub that passes orders on to it; null: they go directly.</summary>
+    public IActorRef? Via { get; private set; }
+
+    public void NoteRelay(IActorRef hub) => _relays.Add(hub);
+
+    /// <summary>Once in an interval. A way stays while it works. Returns whether it has changed.</summary>
+    public bool ChooseWay()
+    {
+        var before = Via;
+        if (Caller is not null && CallerSilence <= 2)
+            Via = null;
+        else if (_relays.Count > 0 && (Via is null || !_relays.Contains(Via)))
+            Via = _relays[^1];
+        _relays.Clear();
+        return !Equals(before, Via);
+    }
 
     public NodeReport Since(ulong number, Instant now) => Ledger.Since(number, now + Ahead);
 

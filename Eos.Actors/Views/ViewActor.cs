@@ -14,6 +14,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
 {
     private readonly Dictionary<FsId, IActorRef> _servers = [];
     private readonly Dictionary<string, (NodePulse Pulse, HashSet<FsId> Filesystems)> _linked = [];
+    private readonly Dictionary<string, IActorRef?> _vias = [];
 
     /// <summary>Were marked as lost. Those of a linked node return with its next report, changed or not.</summary>
     private readonly HashSet<FsId> _marked = [];
@@ -47,8 +48,10 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
                 PublishNow();
         });
         Receive<ViewProtocol.LinkReported>(reported => HandleLink(reported, clock.Now));
+        Receive<ViewProtocol.LinkRouted>(routed => _vias[routed.Node] = routed.Via);
         Receive<ViewProtocol.LinkLost>(lost =>
         {
+            _vias.Remove(lost.Node);
             if (_linked.Remove(lost.Node, out var node))
                 Mark(
                     node.Filesystems.Where(fs => _state.Reported[fs].Pulse?.Node == lost.Node),
@@ -71,14 +74,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
             Sender.Tell(new ViewProtocol.Published(_state));
         });
         Receive<Terminated>(gone => _readers.Remove(gone.ActorRef));
-        Receive<ViewProtocol.Deliver>(order =>
-        {
-            if (_servers.TryGetValue(order.Order.Fs, out var server))
-                server.Tell(order.Order, order.Sender);
-            if (order.Order is FstProtocol.DropReplicas drop && IsOut(drop.Fs))
-                // nobody else will ever say so
-                order.Sender.Tell(new FstProtocol.ReplicaDropped(drop.Directory, _ops.Next(), drop.Fs, drop.Files));
-        });
+        Receive<ViewProtocol.Deliver>(Deliver);
         Receive<FstProtocol.Noted>(_ => { });
         Receive<Akka.Cluster.Tools.PublishSubscribe.SubscribeAck>(_ => { });
         Receive<ViewProtocol.Publish>(_ =>
@@ -104,6 +100,20 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     /// filesystems are actors below `/user`.
     /// </summary>
     private static bool IsOfCluster(IActorRef sender) => sender.Path.Elements is ["user", ..];
+
+    private void Deliver(ViewProtocol.Deliver x)
+    {
+        var link = _state.Reported.GetValueOrDefault(x.Order.Fs)?.Pulse?.Node;
+        // a hub takes only what comes from below `/user`, as the orders with an answer do
+        if (!x.IsPassedOn && link is not null && _vias.GetValueOrDefault(link) is { } hub)
+            hub.Tell(x.Order, x.Order is ReplicaOrder ? x.Sender : Self);
+        else if (_servers.TryGetValue(x.Order.Fs, out var server))
+            server.Tell(x.Order, x.Sender);
+
+        // nobody else will ever say so
+        if (!x.IsPassedOn && x.Order is FstProtocol.DropReplicas drop && IsOut(drop.Fs))
+            x.Sender.Tell(new FstProtocol.ReplicaDropped(drop.Directory, _ops.Next(), drop.Fs, drop.Files));
+    }
 
     private void HandleLink(ViewProtocol.LinkReported reported, Instant now)
     {

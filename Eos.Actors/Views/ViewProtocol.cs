@@ -24,7 +24,11 @@ public static class ViewProtocol
     public sealed record Published(ViewState View);
 
     /// <summary>Pass the order on to the filesystem's actor; dropped if the filesystem is not known.</summary>
-    public sealed record Deliver(FstProtocol.IOrder Order, IActorRef Sender);
+    public sealed record Deliver(FstProtocol.IOrder Order, IActorRef Sender)
+    {
+        /// <summary>It comes from another gateway, and goes to no further one.</summary>
+        internal bool IsPassedOn { get; init; }
+    }
 
     /// <summary>The node there has left, or can't be reached: its filesystems are offline until they report.</summary>
     public sealed record NodeLost(Address Node);
@@ -51,6 +55,9 @@ public static class ViewProtocol
         /// <summary>How far its clock is ahead of this node's.</summary>
         public TimeSpan Ahead { get; init; }
     }
+
+    /// <param name="Via">The hub of another gateway that passes orders on to the node; null: they go directly.</param>
+    internal sealed record LinkRouted(string Node, IActorRef? Via);
 
     /// <summary>No gateway hears that run of a node any more.</summary>
     internal sealed record LinkLost(string Node);
