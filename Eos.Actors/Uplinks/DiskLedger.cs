@@ -63,6 +63,24 @@ internal sealed class DiskLedger(Incarnation node)
         return true;
     }
 
+    /// <summary>The same with the old objects of what has not changed, which the collector need not move.</summary>
+    public NodeReport Share(NodeReport report) =>
+        report.Changed.IsEmpty || report.To <= Last
+            ? report
+            : report with
+            {
+                Changed = [.. report.Changed.Select(Share)],
+            };
+
+    private FsReport Share(FsReport report) =>
+        Find(report.Identity.Id) is { } last
+            ? report with
+            {
+                Identity = last.Identity == report.Identity ? last.Identity : report.Identity,
+                Health = last.Health == report.Health ? last.Health : report.Health,
+            }
+            : report;
+
     private void Put(FsId fs, FsReport? report, ulong number)
     {
         _disks[fs] = (number, report);

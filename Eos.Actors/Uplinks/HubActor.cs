@@ -174,6 +174,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
     {
         node.Silence = 0;
         node.Ahead = report.Clock - _parts.Clock.Now;
+        report = node.Ledger.Share(report);
         if (!node.Ledger.Apply(report))
             return;
         _parts.Views.Tell(

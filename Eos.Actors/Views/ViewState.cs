@@ -194,23 +194,26 @@ public sealed record ViewState(
         }
         var identity = heard.Report.Identity;
         var group = keys[FsConfiguration.GroupKey];
-        if (group.Length > 0)
+        if (group.Length > 0 && (group, ViewConfiguration.SpaceOf(group)) != (identity.Group, identity.Space))
             identity = identity with { Group = group, Space = ViewConfiguration.SpaceOf(group) };
         if (keys[FsConfiguration.GeotagKey] is { Length: > 0 } geotag)
             identity = identity with { Geotag = geotag };
-        var report = heard.Report with { Identity = identity, Status = keys.Status ?? heard.Report.Status };
+        var report = heard.Report;
+        if (identity != report.Identity || (keys.Status ?? report.Status) != report.Status)
+            report = report with { Identity = identity, Status = keys.Status ?? report.Status };
         if (report is { Health.Error: Errno.ReadOnly, Status: > FstProtocol.ConfigStatus.ReadOnly })
             report = report with { Status = FstProtocol.ConfigStatus.ReadOnly };
         if (keys.Headroom is { } headroom)
             report = report with { Usage = report.Usage with { Headroom = headroom } };
         var status = configuration.GroupStatus(identity.Group);
-        return heard with
+        var configured = heard with
         {
             Report = report,
             IsOn = status != "off" && configuration.IsNodeOn(identity.Node),
             IsGroupDraining = status is "drain" or "drained" or "drainfailed",
             Configured = keys,
         };
+        return configured == heard ? heard : configured;
     }
 
     /// <summary>What can be said of a filesystem that is configured and has not reported.</summary>
