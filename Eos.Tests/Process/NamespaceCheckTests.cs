@@ -4,9 +4,9 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`ns check` as a program of its own, against a real node.</summary>
+/// <summary>`ns check` against a real node.</summary>
 [Collection(AloneCollection.Name)]
-public sealed class KilledCheckTests
+public sealed class NamespaceCheckTests
 {
     [Fact]
     public async Task After_kill_9_of_check_and_node_the_next_check_goes_on_and_ranges_add_up()
@@ -44,6 +44,41 @@ public sealed class KilledCheckTests
         );
         Assert.All(halves, half => Assert.InRange(DirectoriesOf(half), 30, 900));
         Assert.Equal(DirectoriesOf(whole), halves.Sum(DirectoriesOf));
+        Assert.Matches(@"directories awake +\d\d?\n", (await node.CliAsync("ns")).Output);
+    }
+
+    [Fact]
+    public async Task Beside_users_who_rename_and_remove_it_finds_no_difference()
+    {
+        await using var node = await EosProcess.StartedAsync();
+        var rounds = 0;
+        var checks = 0;
+        var users = Task.WhenAll(Enumerable.Range(0, 6).Select(user => ChangeAsync($"/eos/dev/{user}")));
+        for (; !users.IsCompleted; Interlocked.Increment(ref checks))
+            Assert.Matches("^ns check: .* 0 differences\n$", (await node.CliAsync("ns", "check")).Output);
+        await users;
+
+        async Task ChangeAsync(string top)
+        {
+            string[] round =
+            [
+                "mkdir -p @/a/d/e @/b",
+                "touch @/a/f",
+                "mv @/a/f @/b/f",
+                "mv @/b/f @/a/f",
+                "mv @/a/f @/b/f",
+                "mv @/a/d @/b/d",
+                "mv @/b/d @/a/d",
+                "rmdir @/a/d/e",
+                "rm -r @",
+            ];
+            while (Interlocked.Increment(ref rounds) < 60 || Volatile.Read(ref checks) < 10)
+                foreach (var line in round)
+                    Assert.Equal(
+                        "",
+                        (await node.CliAsync(line.Replace("@", top, StringComparison.Ordinal).Split(' '))).Error
+                    );
+        }
     }
 
     /// <summary>The check runs only for one question at a time, and the node waits for it.</summary>
