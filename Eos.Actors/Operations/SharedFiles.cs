@@ -23,6 +23,9 @@ internal sealed class SharedFiles(OperationFacts facts, IOperationContext contex
         public bool IsStranded => SharedNames.Of(File.File).IsStranded;
     }
 
+    /// <summary>To find a file wakes no directory.</summary>
+    public bool InSleep { get; init; }
+
     /// <summary>What is against links of one file in several directories; null: nothing.</summary>
     public async Task<Refusal?> AgainstSpreadingAsync()
     {
@@ -94,12 +97,12 @@ internal sealed class SharedFiles(OperationFacts facts, IOperationContext contex
     }
 
     /// <summary>Null: it has taken its last name, or has lost it.</summary>
-    private async Task<Home?> FindAsync(DirectoryId near, string hidden)
+    public async Task<Home?> FindAsync(DirectoryId near, string hidden)
     {
         DirectoryId? at = near;
         for (var tries = 0; tries < MostTries && at is { } directory; tries++)
         {
-            var reply = await AskAsync(Lookup(directory, hidden));
+            var reply = await AskAsync(Lookup(directory, hidden) with { InSleep = InSleep });
             if (reply is DirectoryProtocol.Found { Entry: FileEntry file } && HardLinkRules.IsShared(file))
                 return new Home(directory, file);
             at = (await ReadSpotAsync(NamespaceIndex.Homes, NamespaceIndex.HomeKey(hidden)))?.Directory;

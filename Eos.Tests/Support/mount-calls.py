@@ -298,12 +298,15 @@ def calls_under_way(supervisor, mount, kills):
             os.mkdir(top)
             os.close(os.open(f"{top}/a", os.O_WRONLY | os.O_CREAT | os.O_EXCL))
             os.link(f"{top}/a", f"{top}/b")
+            os.link(f"{top}/a", f"{top}.far")
             os.symlink("a", f"{top}/c")
             os.setxattr(f"{top}/a", "user.x", b"1", os.XATTR_CREATE)
             os.rename(f"{top}/b", f"{top}/d")
             for name in "acd":
                 os.unlink(f"{top}/{name}")
             os.rmdir(top)
+            assert os.stat(f"{top}.far").st_nlink == 1
+            os.unlink(f"{top}.far")
 
     def appends(name, per_close):
         count = 0
@@ -329,13 +332,24 @@ def calls_under_way(supervisor, mount, kills):
 def close_to_open(seed, stop):
     """Until the file `stop` is there: one mount changes a file, and the other must see it."""
     chance, files, count, longest = random.Random(seed), {}, 0, 0
+    os.mkdir(f"{A}/links")
     while not os.path.exists(stop):
         began, name = time.monotonic(), f"f{chance.randrange(8)}"
         writer, reader = chance.sample([A, B], 2)
         path, new, old = f"{writer}/{name}", chance.randbytes(chance.choice([1, 5000, 300000])), files.get(name, b"")
-        way = chance.choice(["replace", "rename", "append", "patch"] if old else ["replace", "rename"])
+        way = chance.choice(["replace", "rename", "append", "patch", "link"] if old else ["replace", "rename"])
         at = {"append": len(old), "patch": chance.randint(0, len(old))}.get(way)
-        if at is None:
+        if way == "link":  # the file moves to the other directory and back
+            other = f"{writer}/links/{count}"
+            os.link(path, other)
+            write(other, new)
+            assert read(f"{reader}/{name}") == new, f"{reader}/{name} after a change by its link"
+            os.unlink(path)
+            os.link(other, path)
+            os.unlink(other)
+            assert os.stat(path).st_nlink == 1 and not os.listdir(f"{writer}/links")
+            files[name] = new
+        elif at is None:
             write(path + ".new" * (way == "rename"), new)
             if way == "rename":
                 os.rename(path + ".new", path)

@@ -18,6 +18,7 @@ public sealed class CheckVisitor : ITreeVisitor
     private readonly Action<DirectoryId, DirectoryEntry> _row;
     private readonly TotalsCheck _totals;
     private readonly ChildrenCheck _children;
+    private readonly LinkCheck _links;
     private readonly Dictionary<TreeNode, (OwnSums Sums, string Last)> _open = [];
     private readonly Dictionary<TreeNode, List<ChildEntry>> _uncompared = [];
     private readonly Queue<Task> _checks = new();
@@ -45,6 +46,7 @@ public sealed class CheckVisitor : ITreeVisitor
         _row = row;
         _totals = new TotalsCheck(context, findings, facts);
         _children = new ChildrenCheck(context, findings, facts);
+        _links = new LinkCheck(context, findings, facts);
     }
 
     /// <summary>The rows of the entries that were handed on; null: the caller compares them.</summary>
@@ -115,6 +117,8 @@ public sealed class CheckVisitor : ITreeVisitor
         if (NameOrder.Instance.Compare(last, entry.Name) >= 0)
             _findings.Differs(directory, $"has '{entry.Name}' after '{last}'");
         _open[directory] = (sums.With(entry), entry.Name);
+        if (entry is FileEntry { File.IsHardLink: true } link)
+            _checks.Enqueue(_links.RunAsync(directory, link));
         if (entry is not ChildEntry child)
             return;
 

@@ -161,6 +161,23 @@ public sealed class SpreadLinkTests
         MustBeSound();
     }
 
+    [Fact]
+    public void The_check_names_a_link_that_its_file_does_not_count()
+    {
+        _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"));
+        Assert.Empty(FaultsOfLinks());
+
+        var hidden = _eos.Ls(A).Single(HiddenNames.IsShared);
+        var link = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, $"{C}/h"))).File.Id;
+        var counted = new HardLinkProtocol.NamesCounted(default, hidden, ["f"], [link]);
+        _eos.Damage(new DirectoryId(Look(A).Id), state => LinkCounts.Apply(state, counted));
+
+        Assert.Contains(
+            $"has the hard link 'g', which is not among the names of '{hidden}'",
+            Assert.Single(FaultsOfLinks())
+        );
+    }
+
     /// <summary>Requests are cut at any step, run side by side, and are repeated or given up.</summary>
     [Fact]
     public void Whatever_is_cut_short_each_name_has_its_file_and_each_file_its_count()
@@ -190,8 +207,7 @@ public sealed class SpreadLinkTests
         }
 
         _eos.LosesNotices = false;
-        _eos.Heal();
-        _eos.MustBeOneTree();
+        MustBeSound();
         var names = directories
             .SelectMany(d => _eos.Ls(d).Where(name => !HiddenNames.IsShared(name)).Select(name => $"{d}/{name}"))
             .ToList();
@@ -241,5 +257,14 @@ public sealed class SpreadLinkTests
     {
         _eos.Heal();
         _eos.MustBeOneTree();
+        Assert.Empty(FaultsOfLinks());
+    }
+
+    private List<string> FaultsOfLinks()
+    {
+        _eos.Settle();
+        _eos.Parts.Clear();
+        Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h)));
+        return [.. _eos.Parts.SelectMany(part => part.Faults).Select(f => f.Text).Where(text => text.Contains("link"))];
     }
 }

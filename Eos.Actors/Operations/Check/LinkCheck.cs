@@ -1,0 +1,41 @@
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Compares a hard link with the names that its file has. It is counted for as long as it exists, so what differs is
+/// wrong if the link is there afterwards too.
+/// </summary>
+internal sealed class LinkCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
+{
+    /// <summary>It may have left and come back in between.</summary>
+    private const int Looks = 3;
+
+    public async Task RunAsync(TreeNode directory, FileEntry link)
+    {
+        var files = new SharedFiles(facts, context) { InSleep = true };
+        SharedFiles.Home? home = null;
+        for (var look = 0; look < Looks; look++)
+        {
+            home = await files.FindAsync(directory.Id, link.File.Link);
+            if (IsCounted(home, directory.Id, link) || !await IsThereAsync(directory.Id, link))
+                return;
+        }
+
+        var fault = home is null ? "leads to no file" : $"is not among the names of '{home.File.Name}'";
+        findings.Differs(directory, $"has the hard link '{link.Name}', which {fault}");
+    }
+
+    private static bool IsCounted(SharedFiles.Home? home, DirectoryId directory, FileEntry link) =>
+        home is not null
+        && SharedNames.Of(home.File.File) is var names
+        && (names.Away.Contains(link.File.Id) || (home.Directory == directory && names.Here.Contains(link.Name)));
+
+    private async Task<bool> IsThereAsync(DirectoryId directory, FileEntry link) =>
+        await context.AskDirectoryAsync(
+            new DirectoryProtocol.Lookup(directory, facts.NewOp(), link.Name, null) { InSleep = true }
+        )
+            is DirectoryProtocol.Found { Entry: FileEntry now }
+        && now.File.Id == link.File.Id;
+}
