@@ -26,8 +26,10 @@ public static class RemovalRules
             return c.Refuse(Errno.Busy, "is a quota node");
         if (s.Entries.Count > 0)
             return c.Refuse(Errno.NotEmpty, "directory not empty");
-        // a conversion has lost its file by now
-        return s.Opens.Values.Any(o => o.Expires > facts.Now && o.Plan.Converts is null)
+        // an open that changes a file has lost it by now, and can't be committed
+        return s.Opens.Values.Any(o =>
+            o.Expires > facts.Now && o.Plan is { Converts: null, Updates: null, Replaces: null }
+        )
             ? c.Refuse(Errno.Busy, "a file is being written in the directory")
             : Decision.Accept(new Sealed(c.StampAt(facts)), done);
     }

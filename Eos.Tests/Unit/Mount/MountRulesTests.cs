@@ -26,6 +26,21 @@ public sealed class MountRulesTests
 
     private Entry File => Assert.IsType<Status>(_eos.Do(h => new Look(h, F, MountProtocol.Rights.None))).Entry;
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_open_that_has_lost_its_file_does_not_keep_the_directory(bool isUpdate)
+    {
+        _eos.Put(F);
+        var file = new FileId(File.Id);
+        Assert.IsType<Redirect>(
+            _eos.Do(h => isUpdate ? new OpenUpdate(h, F) : new OpenWrite(h, F, null, true, null) { Replaces = file })
+        );
+        _eos.Must(h => new RemoveFile(h, F));
+
+        _eos.Must(h => new RemoveDirectory(h, D));
+    }
+
     [Fact]
     public void A_file_that_is_continued_keeps_owner_mode_and_inode()
     {
