@@ -2,10 +2,11 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace Eos.Kernel;
 
-/// <summary>CRC-32C: one machine instruction for eight bytes where the processor has it.</summary>
+/// <summary>CRC-32C: one machine instruction for eight bytes, or two for 64, where the processor has them.</summary>
 public static class Castagnoli
 {
     /// <summary>What a sum starts from; its complement at the end is the value.</summary>
@@ -17,8 +18,13 @@ public static class Castagnoli
     /// <summary>For each byte of a sum, and each value of it: what becomes of it behind a lane of zeros.</summary>
     private static readonly uint[] BehindLane = CreateTable();
 
+    public static uint Update(uint crc, ReadOnlySpan<byte> bytes) =>
+        bytes.Length >= CrcFolding.Stride && CrcFolding.IsFast
+            ? UpdateByFolding(crc, bytes)
+            : UpdateByWords(crc, bytes);
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static uint Update(uint crc, ReadOnlySpan<byte> bytes)
+    internal static uint UpdateByWords(uint crc, ReadOnlySpan<byte> bytes)
     {
         var words = MemoryMarshal.Cast<byte, ulong>(bytes);
         var rest = bytes[(words.Length * sizeof(ulong))..];
@@ -45,6 +51,15 @@ public static class Castagnoli
     }
 
     public static uint Compute(ReadOnlySpan<byte> bytes) => ~Update(Start, bytes);
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static uint UpdateByFolding(uint crc, ReadOnlySpan<byte> bytes)
+    {
+        var length = bytes.Length - (bytes.Length % CrcFolding.Stride);
+        var folded = CrcFolding.Fold(crc, bytes[..length]);
+        crc = UpdateByWords(0, MemoryMarshal.AsBytes(new ReadOnlySpan<Vector512<ulong>>(in folded)));
+        return length == bytes.Length ? crc : UpdateByWords(crc, bytes[length..]);
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static uint Add(uint crc, ulong word) =>
