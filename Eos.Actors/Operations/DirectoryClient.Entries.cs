@@ -16,6 +16,9 @@ public partial class DirectoryClient
 
         /// <inheritdoc cref="DirectoryProtocol.Found.Writer"/>
         internal FsId? Writer { get; init; }
+
+        /// <summary>What its directory has said of itself in the same answer.</summary>
+        internal DirectoryRecord? Above { get; init; }
     }
 
     /// <param name="Tree">What is in it and below.</param>
@@ -61,7 +64,7 @@ public partial class DirectoryClient
             else if (there.Entry is FileEntry file && !real.IsRoot)
                 return path.MustBeDirectory
                     ? Refuse(Errno.NotADirectory, $"{path}: is not a directory")
-                    : new FoundFile(real, there.Directory, file) { Writer = there.Writer };
+                    : new FoundFile(real, there.Directory, file) { Writer = there.Writer, Above = there.Self };
         }
 
         var ((place, reply), end) = await AskAtAsync(path, AskFor);

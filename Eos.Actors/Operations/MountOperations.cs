@@ -41,11 +41,11 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
 internal sealed class LookOperation(Look request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {
-    protected override async Task<IFinal> RunAsync(FoundEntry found)
-    {
-        if (request.Needs != Rights.None && await JudgeAsync(found) is { } denied)
-            return denied;
+    protected override Task<IFinal> RunAsync(FoundEntry found) =>
+        Task.FromResult<IFinal>(request.Needs != Rights.None && Judge(found) is { } denied ? denied : Describe(found));
 
+    private Status Describe(FoundEntry found)
+    {
         var entry = found switch
         {
             FoundDirectory directory => EntryListing.ToEntry(
@@ -71,18 +71,10 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
             : await base.FindFileOfAsync(path, link);
 
     /// <returns>Null: the caller has the rights.</returns>
-    private async Task<IFinal?> JudgeAsync(FoundEntry found)
+    private Refused? Judge(FoundEntry found)
     {
         var file = (found as FoundFile)?.Entry;
-        var directory = (found as FoundDirectory)?.Record;
-        if (directory is null)
-        {
-            var ((_, there), end) = await LookAtAsync(found.Path);
-            if (end is not null)
-                return end;
-            directory = there.Self;
-        }
-
+        var directory = (found as FoundFile)?.Above ?? ((FoundDirectory)found).Record;
         var isOwnAndEmpty =
             file is { File.Content: { Size: 0, Locations.IsEmpty: true } } && file.File.Owner.Uid == Who.Uid;
         var refusal = Check(Rights.Enter, Intent.Enter)
