@@ -167,7 +167,7 @@ public static class IndexRules
     /// <summary>What a directory is listed for itself.</summary>
     private static IEnumerable<Row> OwnRows(DirectoryState s)
     {
-        if (s.Totals.IsDue)
+        if (s.Totals.IsDue || s.Outbox.Values.Any(leaving => leaving.File.IsHardLink))
             yield return new Row(Due, Key(s.Self!.Id), []);
         if (s.Self is { IsQuotaNode: true } node && s.Life != Life.Gone)
             yield return new Row(QuotaNodes, Key(node.Id), []);

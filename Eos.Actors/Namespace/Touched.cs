@@ -15,7 +15,7 @@ public sealed record Touched
     /// <summary>Neither entries nor replicas.</summary>
     public static readonly Touched Nothing = new();
 
-    /// <summary>The directory itself: whether it is a quota node, and whether it owes its parent a report.</summary>
+    /// <summary>The directory itself: whether it is a quota node, and whether it owes another a message.</summary>
     public static readonly Touched Self = new() { IsSelf = true };
 
     /// <summary>Entries that come, go or change.</summary>

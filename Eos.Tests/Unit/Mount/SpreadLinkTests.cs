@@ -162,6 +162,27 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
+    public void A_directory_is_woken_until_the_file_knows_of_its_removed_link_even_if_it_is_gone()
+    {
+        var directory = new DirectoryId(Look(B).Id);
+        _eos.LosesNotices = true;
+        _eos.Must(h => new RemoveFile(h, $"{B}/g"));
+        _eos.Must(h => new RemoveDirectory(h, B));
+        _eos.Settle();
+        Assert.Equal([directory], Due());
+
+        _eos.LosesNotices = false;
+        _eos.Heal();
+        _eos.Settle();
+        Assert.Empty(Due());
+        Assert.Equal(["f"], _eos.Ls(A));
+
+        IEnumerable<DirectoryId> Due() =>
+            _eos.Do(context => context.ReadRowsAsync(NamespaceIndex.Due, default, default, 10))!
+                .Rows.Select(row => NamespaceIndex.DirectoryOf(row.Key.Span));
+    }
+
+    [Fact]
     public void The_check_names_a_link_that_its_file_does_not_count()
     {
         _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"));
