@@ -128,6 +128,7 @@ public static class NodeConfig
             eos.persistence {
               journal.file.file = {{Quoted(folder.Journal)}}
               snapshot-store.file.file = {{Quoted(folder.Journal)}}
+              journal.raft.plugin-dispatcher = akka.actor.default-dispatcher
               filesystem-journal-plugin = {{OwnJournal.JournalId}}
               filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
             }

@@ -100,21 +100,24 @@ public sealed class ActorGate(
             throw new EosException(Errno.TryAgain, $"filesystem {id} has stopped; try again");
 
         var advice = question is Finish or Correct ? "the outcome is not known" : "try again";
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(end, cancel);
+        limit.CancelAfter(timeout);
         try
         {
-            return await actor.Ask<object>(question, timeout, cancel).WaitAsync(end);
+            var isForDirectory = question is Correct or FstProtocol.WhoOwns;
+            return await (
+                isForDirectory
+                    ? actor.Ask<object>(question, Timeout.InfiniteTimeSpan, limit.Token)
+                    : LocalAsk.AskAsync(actor, question, limit.Token)
+            );
         }
-        catch (OperationCanceledException) when (end.IsCancellationRequested && !cancel.IsCancellationRequested)
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new EosException(Errno.TryAgain, $"filesystem {id} has stopped; {advice}");
-        }
-        catch (AskTimeoutException) when (question is Repair { Found.Replica.Capability.File: var file })
-        {
-            throw new EosException(Errno.TryAgain, $"filesystem {id} is repairing file {file}");
-        }
-        catch (AskTimeoutException)
-        {
-            throw new EosException(Errno.TryAgain, $"filesystem {id} did not answer in time; {advice}");
+            var why =
+                end.IsCancellationRequested ? $"has stopped; {advice}"
+                : question is Repair { Found.Replica.Capability.File: var file } ? $"is repairing file {file}"
+                : $"did not answer in time; {advice}";
+            throw new EosException(Errno.TryAgain, $"filesystem {id} {why}");
         }
     }
 }

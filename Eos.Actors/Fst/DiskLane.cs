@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// Runs disk jobs one after the other on the thread pool, never in an actor's turn. The one place that turns a failing
-/// disk into a message.
+/// Runs disk jobs one after the other, never in an actor's turn, and never in the way of one. The one place that turns
+/// a failing disk into a message.
 /// </summary>
 internal sealed class DiskLane
 {
@@ -17,10 +17,14 @@ internal sealed class DiskLane
     public Task<object> Run(Func<object> job, Func<Refusal, object> failed)
     {
         var next = _last.ContinueWith(
-            _ => Guarded(job, failed),
+            _ =>
+            {
+                using var absence = WorkQueue.StepAside();
+                return Guarded(job, failed);
+            },
             CancellationToken.None,
-            TaskContinuationOptions.None,
-            TaskScheduler.Default
+            TaskContinuationOptions.HideScheduler,
+            NearScheduler.Instance
         );
         _last = next;
         return next;
@@ -36,6 +40,29 @@ internal sealed class DiskLane
         {
             var fault = DiskFault.From(failure);
             return failed(new Refusal(fault.Why, fault.Message));
+        }
+    }
+
+    /// <summary>In an idle process the actor's thread does the job after its turn. Else the pool does.</summary>
+    private sealed class NearScheduler : TaskScheduler
+    {
+        public static NearScheduler Instance { get; } = new();
+
+        protected override void QueueTask(Task task)
+        {
+            if (WorkQueue.Shared.IsServedAlone)
+                WorkQueue.Shared.Add(new Job(task));
+            else
+                ThreadPool.UnsafeQueueUserWorkItem(new Job(task), preferLocal: false);
+        }
+
+        protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
+
+        protected override IEnumerable<Task> GetScheduledTasks() => throw new NotSupportedException();
+
+        private sealed class Job(Task task) : IThreadPoolWorkItem
+        {
+            public void Execute() => Instance.TryExecuteTask(task);
         }
     }
 }

@@ -163,17 +163,16 @@ public sealed class RaftJournal : WriteJournalBase
     {
         var fence = await FenceOfAsync(id).ConfigureAwait(false);
         var some = writes.GetRange(range.Start.Value, range.End.Value - range.Start.Value);
-        var answer = await _group
-            .Client.DoAsync(
-                new AppendJournal(
-                    id,
-                    fence,
-                    some[0].First - 1,
-                    [.. some.SelectMany(w => w.Events)],
-                    [.. some.SelectMany(w => w.Index)]
-                )
-            )
-            .ConfigureAwait(false);
+        var entry = new AppendJournal(
+            id,
+            fence,
+            some[0].First - 1,
+            [.. some.SelectMany(w => w.Events)],
+            [.. some.SelectMany(w => w.Index)]
+        );
+        var answered = new TaskCompletionSource<IAnswer>(); // what follows only sends messages: it needs no thread
+        _group.Client.Do(entry, within: null, answered.SetResult);
+        var answer = await answered.Task.ConfigureAwait(false);
         if (answer is not Done)
             throw CauseOf(id, answer);
     }

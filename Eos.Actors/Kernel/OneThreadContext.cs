@@ -34,11 +34,24 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
         SetSynchronizationContext(this);
         try
         {
-            return serve(request);
+            return ServeAsync(serve, request);
         }
         finally
         {
             SetSynchronizationContext(before);
+        }
+    }
+
+    /// <summary>It ends outside of the context: else whoever awaits it would go on in another thread.</summary>
+    private static async Task ServeAsync<T>(Func<T, Task> serve, T request)
+    {
+        try
+        {
+            await serve(request);
+        }
+        finally
+        {
+            SetSynchronizationContext(null);
         }
     }
 

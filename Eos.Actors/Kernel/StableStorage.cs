@@ -171,6 +171,7 @@ public static partial class StableStorage
 
     private static void Flush(int handle, string path)
     {
+        using var absence = WorkQueue.StepAside();
         if (OperatingSystem.IsMacOS() && fcntl(handle, FullFsync) == 0)
             return; // some file systems know only fsync
         while (fsync(handle) != 0)

@@ -17,9 +17,7 @@ public sealed class WorkQueue
     private const int MostInARow = 256;
 
     /// <summary>Enough for one request to pass through its actors.</summary>
-    private const int MostOnLentThread = 16;
-
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
+    private const int MostOnLentThread = 32;
 
     [ThreadStatic]
     private static WorkQueue? _served;
@@ -42,6 +40,8 @@ public sealed class WorkQueue
 
     public static WorkQueue Shared { get; } = new(Math.Max(2, Environment.ProcessorCount));
 
+    internal TimeSpan LookInterval { get; init; } = TimeSpan.FromMilliseconds(10);
+
     /// <summary>Like work of the pool itself, it must not throw.</summary>
     public void Add(IThreadPoolWorkItem work)
     {
@@ -61,6 +61,17 @@ public sealed class WorkQueue
     /// added up to its next wait. For readers of connections, which hold no lock.
     /// </summary>
     public Awaitable LendThread() => new(this, lendsThread: true);
+
+    /// <summary>
+    /// For a thread that is about to wait for a disk. If it serves a queue, other threads do until this is disposed.
+    /// </summary>
+    internal static Absence StepAside()
+    {
+        if (_served is not { } queue)
+            return default;
+        queue.Leave();
+        return new Absence(queue);
+    }
 
     /// <summary>This thread serves, no other does, and little waits here or in the pool.</summary>
     internal bool IsServedAlone =>
@@ -107,6 +118,11 @@ public sealed class WorkQueue
             Interlocked.Increment(ref _taken);
             work.Execute();
         }
+        Leave();
+    }
+
+    private void Leave()
+    {
         _served = null;
         Interlocked.Decrement(ref _threads);
         if (!_work.IsEmpty)
@@ -145,6 +161,17 @@ public sealed class WorkQueue
         }
 
         public void GetResult() { }
+    }
+
+    internal readonly ref struct Absence(WorkQueue? queue)
+    {
+        public void Dispose()
+        {
+            if (queue is null)
+                return;
+            Interlocked.Increment(ref queue._threads);
+            _served = queue;
+        }
     }
 
     private sealed class Continuation(Action action) : IThreadPoolWorkItem

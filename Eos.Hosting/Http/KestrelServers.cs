@@ -40,6 +40,8 @@ internal sealed class KestrelServers(
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
+        // while this category is on, each request gets a span and a scope that nobody reads
+        builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
         if (log is not null)
             builder.Logging.AddProvider(log);
         builder
@@ -51,25 +53,29 @@ internal sealed class KestrelServers(
                     port.AddTo(kestrel, Watch);
             });
         builder.Services.Configure<SocketTransportOptions>(sockets =>
+        {
+            // the thread of the pool that has received a request also serves it, and sends the answer
+            sockets.UnsafePreferInlineScheduling = true;
             sockets.CreateBoundListenSocket = place =>
-                (place as UsualEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place)
-        );
+                (place as UsualEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
+        });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
         server.Use(HttpConnections.RefuseOrServeAsync);
-        server.Use(ReadOnOneThread);
+        server.Use(ServeOnOneThread);
         return server;
     }
 
-    /// <summary>Not writes: the thread that syncs for many uploads would hold up the actors.</summary>
-    private static RequestDelegate ReadOnOneThread(RequestDelegate next)
+    private static RequestDelegate ServeOnOneThread(RequestDelegate next)
     {
         Func<HttpContext, Task> serve = next.Invoke;
-        return http =>
-            http.Request is { Method: "GET" or "HEAD", Headers.Upgrade.Count: 0 }
-                ? Kernel.OneThreadContext.Shared.RunAsync(serve, http)
-                : next(http);
+        return http => MayBeShort(http.Request) ? Kernel.OneThreadContext.Shared.RunAsync(serve, http) : next(http);
     }
+
+    private static bool MayBeShort(HttpRequest request) =>
+        request.ContentLength is > 0 and <= Fst.Capability.SmallBytes
+            ? request.Method == "PUT" || BatchDoor.Serves(request)
+            : request is { Method: "GET" or "HEAD", Headers.Upgrade.Count: 0 };
 
     private void Limit(KestrelServerOptions kestrel)
     {

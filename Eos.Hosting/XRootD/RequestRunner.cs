@@ -11,6 +11,9 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
 {
     private const int LateAnswerSeconds = 1800;
 
+    private const ConfigureAwaitOptions Quietly =
+        ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
+
     /// <summary>
     /// A client that hears nothing for a minute connects anew and repeats its request, which would then happen twice.
     /// So an answer that takes long is announced.
@@ -19,7 +22,7 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
     {
         var answering = ExplainAsync(request, work);
         var patience = IsAnsweredInParts(request.Code) ? Timeout.InfiniteTimeSpan : port.Settings.AnnounceAfter;
-        await ((Task)answering).WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)answering).WaitAsync(patience).ConfigureAwait(Quietly);
         if (answering.IsCompleted)
         {
             if (await answering is { } reply)
@@ -38,7 +41,9 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
         try
         {
             // Disks and logins block their thread, and the client may have to be told.
-            return await (blocks(request) ? Task.Run(work) : work());
+            if (blocks(request))
+                await Task.Yield();
+            return await work();
         }
         catch (RoutedException routed)
         {

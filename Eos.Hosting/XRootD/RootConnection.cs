@@ -54,12 +54,9 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         try
         {
             await ShakeHandsAsync(reader, writer);
+            Func<Request, Task> take = request => TakeAsync(request, reader, writer, end);
             while (_bound is null && await NextAsync(reader, idle) is { } request)
-            {
-                if (_requests?.Blocks(request) == false)
-                    await WorkQueue.Shared.LendThread();
-                await TakeAsync(request, reader, writer, end);
-            }
+                await (IsShort(request) ? OneThreadContext.Shared.RunAsync(take, request) : take(request));
             if (_bound is not null)
                 await _bound.RunAsync();
         }
@@ -75,6 +72,9 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             await CloseAsync(end);
         }
     }
+
+    /// <summary>The port for names moves only the bytes of small files.</summary>
+    private bool IsShort(Request request) => _requests is not null && (port.IsManager || !_requests.Blocks(request));
 
     /// <param name="idle">Runs while no request comes.</param>
     private async ValueTask<Request?> NextAsync(FrameReader reader, Timer idle)

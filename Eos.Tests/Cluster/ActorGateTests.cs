@@ -5,20 +5,16 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What the callers of a gate hear when its actor fails. No timeout ends within a test.</summary>
+/// <summary>What the callers of a gate hear when its actor fails, or is silent.</summary>
 public sealed class ActorGateTests : IAsyncLifetime
 {
     private static readonly TimeSpan Never = TimeSpan.FromDays(1);
     private static readonly Capability Upload = FilesystemCase.Capability(1);
 
     private readonly ActorSystem _system = ActorSystem.Create("gate", "akka.loglevel = OFF");
-    private readonly ActorGate _gate;
+    private ActorGate _gate;
 
-    public ActorGateTests()
-    {
-        var silent = _system.ActorOf(Props.Empty);
-        _gate = new ActorGate(new FsId(1), new FolderDisk("unused"), new FilesystemMeter(), silent, Never, Never);
-    }
+    public ActorGateTests() => _gate = CreateGate(Never);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -43,6 +39,30 @@ public sealed class ActorGateTests : IAsyncLifetime
         Assert.Equal((Errno.TryAgain, asksDirectory), (during.Why, during.Text.Contains("not known")));
         Assert.Equal((Errno.TryAgain, false), (after.Why, after.Text.Contains("not known")));
     }
+
+    [Theory]
+    [InlineData("begin", "did not answer in time; try again")]
+    [InlineData("hold", "did not answer in time; try again")]
+    [InlineData("commit", "did not answer in time; the outcome is not known")]
+    [InlineData("correct", "did not answer in time; the outcome is not known")]
+    public async Task A_call_to_a_silent_actor_ends_in_time(string call, string text)
+    {
+        _gate = CreateGate(TimeSpan.FromMilliseconds(20));
+        var refusal = await RefusalOfAsync(call).WaitAsync(Eventually.Patience);
+        Assert.Equal(new Refusal(Errno.TryAgain, $"filesystem 1 {text}"), refusal);
+    }
+
+    [Fact]
+    public async Task A_call_ends_when_its_caller_gives_up()
+    {
+        using var caller = new CancellationTokenSource();
+        var waiting = _gate.BeginAsync(Upload, caller.Token);
+        await caller.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Eventually.Patience));
+    }
+
+    private ActorGate CreateGate(TimeSpan timeout) =>
+        new(new FsId(1), new FolderDisk("unused"), new(), _system.ActorOf(Props.Empty), timeout, timeout);
 
     private async Task<Refusal> RefusalOfAsync(string call)
     {

@@ -65,6 +65,53 @@ public class WorkQueueTests
         }
     }
 
+    [Fact]
+    public async Task Work_goes_on_at_once_while_its_thread_waits_for_a_disk()
+    {
+        var queue = new WorkQueue(mostThreads: 1) { LookInterval = Timeout.InfiniteTimeSpan };
+        for (var round = 0; round < 100; round++) // a miscounted thread would stop the next round
+        {
+            await queue.Yield();
+            var (before, meanwhile) = (new Turn(), new Turn());
+            queue.Add(before);
+            using (WorkQueue.StepAside())
+            {
+                Assert.True(((IAsyncResult)before.Task).AsyncWaitHandle.WaitOne(Eventually.Patience));
+                queue.Add(meanwhile);
+                Assert.True(((IAsyncResult)meanwhile.Task).AsyncWaitHandle.WaitOne(Eventually.Patience));
+            }
+            await Task.Yield();
+        }
+    }
+
+    [Fact]
+    public async Task Who_waits_for_a_request_goes_on_in_its_last_thread()
+    {
+        var context = new OneThreadContext(new WorkQueue(mostThreads: 2));
+        for (var round = 0; round < 100; round++)
+        {
+            var answer = new TaskCompletionSource();
+            var last = 0;
+            var next = await Task.Run(() => new[] { WaitAsync() });
+            answer.SetResult();
+            var thread = await next[0].WaitAsync(Eventually.Patience);
+            Assert.Equal(last, thread);
+
+            async Task<int> WaitAsync()
+            {
+                await context.RunAsync(ServeAsync, answer.Task);
+                Assert.Null(SynchronizationContext.Current);
+                return Environment.CurrentManagedThreadId;
+            }
+
+            async Task ServeAsync(Task question)
+            {
+                await question;
+                last = Environment.CurrentManagedThreadId;
+            }
+        }
+    }
+
     /// <summary>Tells the context that it has run in.</summary>
     private sealed class Turn()
         : TaskCompletionSource<SynchronizationContext?>(TaskCreationOptions.RunContinuationsAsynchronously),
