@@ -55,6 +55,9 @@ public static class DigestHeader
     /// </summary>
     public static ImmutableDictionary<string, ChecksumType> ReadWanted(string header)
     {
+        if (header.Length == 0)
+            return ImmutableDictionary<string, ChecksumType>.Empty;
+
         var wanted = ImmutableDictionary.CreateBuilder<string, ChecksumType>(StringComparer.Ordinal);
         foreach (var part in header.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {

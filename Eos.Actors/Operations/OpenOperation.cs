@@ -69,6 +69,9 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
     )
     {
         var keys = Facts.View().Configuration.SpaceKeys(space);
+        if ((options.Bandwidth ?? options.IoType) is null && !IoPolicy.IsAmong(keys.Keys.Concat(attributes.Keys)))
+            return CapabilityPace.None;
+
         var users = Facts.Users();
         var plan = IoPolicy.Decide(
             new IoQuestion(

@@ -134,8 +134,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var locations = HasNoBytes(file) ? [.. Facts.View().Filesystems.Keys] : file.Content.Locations;
         var holders = ViewRules
             .Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter)
-            .Where(h => !excluded.Contains(h.Fs) && !Lost.Contains(h.Fs));
-        var ordered = Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
+            .Where(h => !excluded.Contains(h.Fs) && !Lost.Contains(h.Fs))
+            .ToList();
+        var ordered = holders is [var only] ? [only.Fs] : Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
         return HasNoBytes(file) ? [.. ordered.Take(1)] : ordered;
     }
 

@@ -64,6 +64,12 @@ public static class IoPolicy
             q.Asked.IoType ?? Word(q, "iotype") ?? ""
         );
 
+    /// <summary>False: none of these keys of a space or a directory has a say in <see cref="Decide"/>.</summary>
+    internal static bool IsAmong(IEnumerable<string> keys) =>
+        keys.Any(key =>
+            key.Contains("bandwidth", StringComparison.Ordinal) || key.Contains("iotype", StringComparison.Ordinal)
+        );
+
     /// <summary>Why a policy may not have this value; null: it may. EINVAL.</summary>
     /// <param name="name">`bandwidth`, `bandwidth:r`, `bandwidth:w.app:name`; others are not judged here.</param>
     public static Refusal? Check(string name, string value)
