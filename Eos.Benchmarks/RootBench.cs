@@ -10,6 +10,10 @@ namespace Eos.Benchmarks;
 public sealed class RootBench : IBenchmark
 {
     private const int Rounds = 5;
+
+    /// <summary>Rounds of small files that are not timed: the compiler of .NET does its work in them.</summary>
+    private const int WarmUpRounds = 12;
+
     private const int SmallFiles = 2000;
     private const int SmallSize = 4096;
     private const int Commands = 1000;
@@ -63,8 +67,12 @@ public sealed class RootBench : IBenchmark
             File.Exists(Python) && (await ServerProcess.RunAsync(Python, "-c", "import XRootD; print(1)")).Length > 0;
         if (!hasLibrary)
             Console.Error.WriteLine("vector reads are left out: they need the Debian package python3-xrootd");
-        foreach (var (name, command) in Lines.Where(line => hasLibrary || !line.Command.Contains(Python)))
+        var lines = LargeLines.Where(line => hasLibrary || !line.Command.Contains(Python));
+        foreach (var (name, command) in lines.Concat(SmallLines))
         {
+            if (SmallLines.Contains((name, command)))
+                for (var round = Rounds; round < Rounds + WarmUpRounds; round++)
+                    await TimeAsync(folder, command, targets[0], round);
             var times = targets.Select(_ => new List<double>()).ToList();
             for (var round = 0; round < Rounds; round++)
             for (var i = 0; i < targets.Count; i++)
@@ -77,7 +85,7 @@ public sealed class RootBench : IBenchmark
     }
 
     /// <summary>Commands of the shell: `$URL` is the folder `$DIR` at `$SERVER`.</summary>
-    private static readonly (string Name, string Command)[] Lines =
+    private static readonly (string Name, string Command)[] LargeLines =
     [
         ("upload", "xrdcp -f -s large $URL/large"),
         ("upload, -C adler32", "xrdcp -f -s -C adler32 large $URL/large"),
@@ -86,6 +94,11 @@ public sealed class RootBench : IBenchmark
         ("download, -C adler32", "xrdcp -f -s -C adler32 $URL/large copy"),
         ("download, -S 4", "xrdcp -f -s -S 4 $URL/large /dev/null"),
         ("100 vector reads of 1000 ranges", $"{Python} vectors.py $URL/large"),
+    ];
+
+    /// <inheritdoc cref="LargeLines"/>
+    private static readonly (string Name, string Command)[] SmallLines =
+    [
         (
             $"upload of {SmallFiles} small files",
             "xrdfs $SERVER mkdir $DIR/$ROUND && xrdcp -s -r --parallel 4 small $URL/$ROUND/"

@@ -8,7 +8,7 @@ public sealed class SmallBench : IBenchmark
     private static readonly int[] Clients = [1, 16, 64];
 
     /// <summary>The compiler of .NET has done most of its work by then.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     public string Name => "small";
 
@@ -54,8 +54,9 @@ public sealed class SmallBench : IBenchmark
         var stored = new Dictionary<HttpTarget, int>();
         foreach (var (_, target) in systems)
         {
-            stored[target] = SmallLoad.Put(target, $"{prefix}-", 16, target == systems[0].Target ? WarmUp : time).Count;
-            SmallLoad.Get(target, $"{prefix}-", stored[target], 16, time);
+            var warmUp = target == systems[0].Target ? WarmUp : time;
+            stored[target] = SmallLoad.Put(target, $"{prefix}-", 16, warmUp).Count;
+            SmallLoad.Get(target, $"{prefix}-", stored[target], 16, warmUp / 3);
         }
         foreach (var clients in Clients)
             Line($"PUT by {clients}", systems, (target, round) =>
