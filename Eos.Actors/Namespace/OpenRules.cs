@@ -9,6 +9,12 @@ namespace Eos.Namespace;
 /// <summary>Opens for writing, and their commits.</summary>
 public static class OpenRules
 {
+    /// <summary>Data servers renew an open every 10 s. One renewal in this time is stored.</summary>
+    private static readonly TimeSpan RenewalsStoredEvery = TimeSpan.FromSeconds(30);
+
+    /// <summary>Without a stored renewal for so long, its client has most likely gone, or has never come.</summary>
+    private static readonly TimeSpan SilentAfter = 3 * RenewalsStoredEvery;
+
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
         var entry = s.Entries.Find(c.Name);
@@ -71,7 +77,13 @@ public static class OpenRules
         return c.Plan.Locations.IsEmpty ? new Refusal(Errno.NoSpace, "no filesystem for the file") : null;
     }
 
-    /// <summary>Stores a later end only when half of the open's time has passed.</summary>
+    /// <summary>Whether it was opened or renewed a short time ago.</summary>
+    internal static bool IsInUse(OpenRecord open, Facts facts) =>
+        open.Expires > facts.Now && SinceStored(open, facts) < SilentAfter;
+
+    private static TimeSpan SinceStored(OpenRecord open, Facts facts) =>
+        facts.Settings.OpenExpiry - (open.Expires - facts.Now);
+
     internal static Decision Renew(DirectoryState s, RenewOpen c, Facts facts)
     {
         if (!s.Opens.TryGetValue(c.Open, out var open) || open.Expires <= facts.Now)
@@ -81,7 +93,8 @@ public static class OpenRules
             return c.Refuse(refusal);
         var done = new Done(c.Directory, c.Call.Op);
         var life = facts.Settings.OpenExpiry;
-        return open.Expires - facts.Now > life / 2
+        var since = SinceStored(open, facts);
+        return since < RenewalsStoredEvery && since < life / 2
             ? Decision.Answer(done)
             : Decision.Accept(new OpenRenewed(new Stamp(c.Call.Op, 0, facts.Now), c.Open, facts.Now + life), done);
     }

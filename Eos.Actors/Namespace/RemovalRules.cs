@@ -28,7 +28,7 @@ public static class RemovalRules
             return c.Refuse(Errno.NotEmpty, "directory not empty");
         // an open that changes a file has lost it by now, and can't be committed
         return s.Opens.Values.Any(o =>
-            o.Expires > facts.Now && o.Plan is { Converts: null, Updates: null, Replaces: null }
+            OpenRules.IsInUse(o, facts) && o.Plan is { Converts: null, Updates: null, Replaces: null }
         )
             ? c.Refuse(Errno.Busy, "a file is being written in the directory")
             : Decision.Accept(new Sealed(c.StampAt(facts)), done);

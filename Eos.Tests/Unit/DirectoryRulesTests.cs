@@ -25,7 +25,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void An_open_that_is_renewed_outlasts_its_expiry_and_is_stored_again_only_at_half_of_it()
+    public void An_open_that_is_renewed_outlasts_its_expiry_and_is_not_stored_each_time()
     {
         var open = _dir.Open("f", 1);
         Assert.Empty(_dir.Tell(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id)).Events);
@@ -37,6 +37,26 @@ public class DirectoryRulesTests
 
         _dir.Ask<FstProtocol.Committed>(_dir.CommitOf(open));
         Assert.Equal(Errno.Busy, _dir.Ask<Refused>(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id)).Why);
+    }
+
+    [Fact]
+    public void An_upload_keeps_its_directory_only_while_its_data_server_renews_it()
+    {
+        var open = _dir.Open("f", 1);
+        var stored = 0;
+        for (var i = 0; i < 60; i++)
+        {
+            _dir.Now += TimeSpan.FromSeconds(10);
+            stored += _dir.Tell(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id)).Events.Length;
+            Assert.Equal(Errno.Busy, _dir.Ask<Refused>(new Seal(DirectoryModel.Id, _dir.Call())).Why);
+        }
+        Assert.Equal(20, stored);
+
+        _dir.Now += TimeSpan.FromSeconds(89);
+        Assert.Equal(Errno.Busy, _dir.Ask<Refused>(new Seal(DirectoryModel.Id, _dir.Call())).Why);
+        _dir.Now += TimeSpan.FromSeconds(1);
+        _dir.Ask<Done>(new Seal(DirectoryModel.Id, _dir.Call()));
+        Assert.Equal(Errno.NoEntry, _dir.Ask<FstProtocol.CommitRefused>(_dir.CommitOf(open)).Why);
     }
 
     [Fact]
