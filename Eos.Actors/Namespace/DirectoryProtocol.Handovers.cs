@@ -106,12 +106,9 @@ public static partial class DirectoryProtocol
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithHandoverEnded(this);
 
         Touched IEvent.TouchedIn(DirectoryState before) =>
-            before.Outbox.GetValueOrDefault(Number) switch
-            {
-                { File.IsHardLink: true } => Touched.Self,
-                { File.Id: var file } when Lost => new() { Detached = [file] },
-                _ => Touched.Nothing,
-            };
+            Lost && before.Outbox.TryGetValue(Number, out var handover)
+                ? new() { Detached = [handover.File.Id] }
+                : Touched.Nothing;
     }
 
     /// <param name="Lock">The text of the lock; empty: it is taken away.</param>

@@ -86,7 +86,7 @@ internal static class HardLinkProtocol
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLeaving(Notice);
 
-        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
     /// <summary>The hidden file has these names. If that is one, here, it takes it. Without any it goes.</summary>

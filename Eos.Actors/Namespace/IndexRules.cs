@@ -39,6 +39,8 @@ public static class IndexRules
     public static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after)
     {
         var touched = e.TouchedIn(before);
+        if (before.Outbox.IsEmpty != after.Outbox.IsEmpty)
+            touched = touched with { IsSelf = true };
         if (touched == Touched.Nothing || IsWithoutRows(touched, before, after))
             return touched.Ghosts;
 
@@ -167,7 +169,7 @@ public static class IndexRules
     /// <summary>What a directory is listed for itself.</summary>
     private static IEnumerable<Row> OwnRows(DirectoryState s)
     {
-        if (s.Totals.IsDue || s.Outbox.Values.Any(leaving => leaving.File.IsHardLink))
+        if (s.Totals.IsDue || !s.Outbox.IsEmpty)
             yield return new Row(Due, Key(s.Self!.Id), []);
         if (s.Self is { IsQuotaNode: true } node && s.Life != Life.Gone)
             yield return new Row(QuotaNodes, Key(node.Id), []);

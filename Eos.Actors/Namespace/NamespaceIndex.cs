@@ -17,7 +17,7 @@ namespace Eos.Namespace;
 ///   stripes   file               directory          stripes, or replicas of its upload, are missing
 ///   degraded  spare, file        directory          more or fewer places than the layout has; nearest to loss first
 ///   homes     hidden name, /     directory, name    a file with hard links in other directories
-///   due       directory          nothing            the parent may not know its totals, or a file that a link has gone
+///   due       directory          nothing            the parent may not know its totals, or its outbox is not empty
 ///   quota     directory          nothing            a quota node
 /// </code>
 /// </summary>

@@ -14,7 +14,7 @@ namespace Eos.Services;
 /// </summary>
 public sealed class IndexWaker : ReceiveActor, IWithTimers
 {
-    /// <summary>Directories that owe a report: of their tree, or of a removed hard link.</summary>
+    /// <summary>Directories that owe others a report of their tree, or something of their outbox.</summary>
     public const string Reports = "due-reports";
 
     /// <summary>Directories with replicas that are not deleted yet.</summary>

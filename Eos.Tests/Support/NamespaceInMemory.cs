@@ -36,6 +36,9 @@ public sealed partial class NamespaceInMemory : IClock
 
     public bool IsLearning { get; set; }
 
+    /// <summary>Commands of directories to each other are lost, until they are said again.</summary>
+    public bool LosesCommands { get; set; }
+
     /// <summary>Files don't hear that their hard links were removed elsewhere, until that is said again.</summary>
     public bool LosesNotices { get; set; }
 
@@ -190,7 +193,7 @@ public sealed partial class NamespaceInMemory : IClock
                 : effect.Command.Done();
             Follow(from, HandoverRules.HandleReply(State(from), answer, facts));
         }
-        foreach (var effect in decision.Effects.OfType<Effect.SendCommand>())
+        foreach (var effect in decision.Effects.OfType<Effect.SendCommand>().Where(_ => !LosesCommands))
         {
             var state = State(from);
             var heard = Tell(effect.Command) switch
@@ -208,6 +211,12 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Puts a directory into a state that no rule made, and its rows with it or not.</summary>
     public void Damage(DirectoryId id, Func<DirectoryState, DirectoryState> damage) =>
         _directories[id] = damage(State(id));
+
+    /// <summary>The directories that the master would wake.</summary>
+    public IEnumerable<DirectoryId> ListDue() =>
+        _rows
+            .Scan(NamespaceIndex.Due, default, default, 10)
+            .Rows.Select(row => NamespaceIndex.DirectoryOf(row.Key.Span));
 
     /// <summary>Changes rows that no event changed.</summary>
     public void DamageRows(DirectoryId owner, IndexOp change) => _rows.Apply(owner, [change]);

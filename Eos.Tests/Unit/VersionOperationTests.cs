@@ -28,6 +28,24 @@ public class VersionOperationTests
     }
 
     [Fact]
+    public void A_directory_is_woken_until_its_version_has_arrived()
+    {
+        Make("sys.versioning", "3");
+        Put();
+        _eos.LosesCommands = true;
+        Put();
+        _eos.Settle();
+        var directory = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, "/eos/dev/d"))).Directory;
+        Assert.Equal([directory.Id], _eos.ListDue());
+
+        _eos.LosesCommands = false;
+        _eos.Heal();
+        _eos.Settle();
+        Assert.Empty(_eos.ListDue());
+        Assert.Single(_eos.Ls("/eos/dev/d/.sys.v#.f"));
+    }
+
+    [Fact]
     public void Versions_that_fall_out_wait_for_their_bytes_to_be_deleted()
     {
         Make("sys.versioning", "1");

@@ -169,17 +169,13 @@ public sealed class SpreadLinkTests
         _eos.Must(h => new RemoveFile(h, $"{B}/g"));
         _eos.Must(h => new RemoveDirectory(h, B));
         _eos.Settle();
-        Assert.Equal([directory], Due());
+        Assert.Equal([directory], _eos.ListDue());
 
         _eos.LosesNotices = false;
         _eos.Heal();
         _eos.Settle();
-        Assert.Empty(Due());
+        Assert.Empty(_eos.ListDue());
         Assert.Equal(["f"], _eos.Ls(A));
-
-        IEnumerable<DirectoryId> Due() =>
-            _eos.Do(context => context.ReadRowsAsync(NamespaceIndex.Due, default, default, 10))!
-                .Rows.Select(row => NamespaceIndex.DirectoryOf(row.Key.Span));
     }
 
     [Fact]
