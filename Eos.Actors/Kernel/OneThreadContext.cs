@@ -17,6 +17,20 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
         await Begin(serve, request);
     }
 
+    /// <summary>For an actor: the work begins outside of its turn, so it may wait for a disk.</summary>
+    public async Task<T> RunLaterAsync<T>(Func<Task<T>> work)
+    {
+        var result = default(T)!;
+        await Begin(WorkAsync, work);
+        return result;
+
+        async Task WorkAsync(Func<Task<T>> later)
+        {
+            await Task.Yield();
+            result = await later();
+        }
+    }
+
     public override void Post(SendOrPostCallback d, object? state)
     {
         var step = new Step(this, d, state);

@@ -14,26 +14,24 @@ internal sealed class CarriedFiles
     private static readonly ConditionalWeakTable<ActorSystem, CarriedFiles> All = [];
 
     /// <summary>Null: the node has no data server.</summary>
-    private volatile Servers? _servers;
+    private volatile LocalTransfers? _transfers;
 
     /// <summary>Those of the node that runs in this system.</summary>
     public static CarriedFiles Of(ActorSystem system) => All.GetOrCreateValue(system);
 
-    /// <param name="threads">Where transfers run: calls of the disk block, and an actor must not.</param>
-    public void ServeBy(LocalTransfers transfers, TaskScheduler threads) =>
-        _servers = new Servers(transfers, new TaskFactory(threads));
+    public void ServeBy(LocalTransfers transfers) => _transfers = transfers;
 
     public Task<T?> Begin<T>(Func<CarriedFiles, Task<T?>> use) =>
-        _servers?.Threads.StartNew(() => use(this)).Unwrap() ?? Task.FromResult(default(T));
+        _transfers is null ? Task.FromResult(default(T)) : OneThreadContext.Shared.RunLaterAsync(() => use(this));
 
     /// <returns>All bytes, checked. Null: this node can't serve them.</returns>
     public Task<byte[]?> ReadAsync(string capability) =>
-        _servers!.Transfers.ReadAsync(capability, TakeShare, ReadAllAsync, default);
+        _transfers!.ReadAsync(capability, TakeShare, ReadAllAsync, default);
 
     /// <returns>Null: the file does not begin on this node. Else whether it is stored, and why not.</returns>
     public async Task<TransferOutcome<FileHandle>?> WriteAsync(string capability, ReadOnlyMemory<byte> bytes) =>
-        _servers!.Transfers.AdmitWrite(capability).Value is { } to
-            ? await _servers.Transfers.WriteAsync(to, TakeShare, file => file.WriteAsync(0, bytes, default), default)
+        _transfers!.AdmitWrite(capability).Value is { } to
+            ? await _transfers.WriteAsync(to, TakeShare, file => file.WriteAsync(0, bytes, default), default)
             : null;
 
     private static async Task<byte[]?> ReadAllAsync(FileReader file)
@@ -48,6 +46,4 @@ internal sealed class CarriedFiles
     /// <exception cref="EosException">ENOMEM: too many files are open.</exception>
     private static IDisposable TakeShare(ChainGrant grant) =>
         OpenFileBudget.OfProcess.Take(grant.Capability, grant.Capability.Client?.Host ?? "", Capability.SmallBytes);
-
-    private sealed record Servers(LocalTransfers Transfers, TaskFactory Threads);
 }

@@ -312,7 +312,7 @@ public sealed class HttpDoors : IAsyncDisposable
         await StartAsync(server, cancel);
         var transfers = new LocalTransfers(files, handles.Server);
         _local = new LocalContents(door, transfers, data);
-        data.Carried?.ServeBy(transfers, TaskScheduler.Default);
+        data.Carried?.ServeBy(transfers);
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),

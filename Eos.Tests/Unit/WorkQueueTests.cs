@@ -112,6 +112,21 @@ public class WorkQueueTests
         }
     }
 
+    [Fact]
+    public async Task Work_of_an_actor_begins_after_its_turn_and_gives_its_result_or_its_failure()
+    {
+        var queue = new WorkQueue(mostThreads: 1) { LookInterval = Timeout.InfiniteTimeSpan };
+        var context = new OneThreadContext(queue);
+        await queue.Yield();
+        using var isInTurn = new ThreadLocal<bool> { Value = true };
+        var result = context.RunLaterAsync(() => Task.FromResult(isInTurn.Value ? "in the turn" : "later"));
+        isInTurn.Value = false;
+
+        Assert.Null(SynchronizationContext.Current);
+        Assert.Equal("later", await result.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<IOException>(() => context.RunLaterAsync<int>(() => throw new IOException()));
+    }
+
     /// <summary>Tells the context that it has run in.</summary>
     private sealed class Turn()
         : TaskCompletionSource<SynchronizationContext?>(TaskCreationOptions.RunContinuationsAsynchronously),
