@@ -50,7 +50,7 @@ internal sealed class DiskLane
 
         protected override void QueueTask(Task task)
         {
-            if (WorkQueue.Shared.IsServedAlone)
+            if (WorkQueue.Shared.MayKeep(owner: null))
                 WorkQueue.Shared.Add(new Job(task));
             else
                 ThreadPool.UnsafeQueueUserWorkItem(new Job(task), preferLocal: false);

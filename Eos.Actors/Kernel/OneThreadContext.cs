@@ -6,14 +6,16 @@ namespace Eos.Kernel;
 /// </summary>
 internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
 {
-    public static OneThreadContext Shared { get; } = new(WorkQueue.Shared);
+    /// <summary>For one request.</summary>
+    public OneThreadContext()
+        : this(WorkQueue.Shared) { }
 
     private WorkQueue Queue => queue;
 
-    /// <summary>For readers of connections, which hold no lock.</summary>
+    /// <summary>For a web server, which holds no lock. It may return only when the request waits for others.</summary>
     public async Task RunAsync<T>(Func<T, Task> serve, T request)
     {
-        await queue.LendThread();
+        await queue.LendThread(held: this);
         await Begin(serve, request);
     }
 
@@ -31,18 +33,8 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
         }
     }
 
-    public override void Post(SendOrPostCallback d, object? state)
-    {
-        var step = new Step(this, d, state);
-        if (queue.IsServedAlone)
-            queue.Add(step);
-        else
-            ThreadPool.UnsafeQueueUserWorkItem(static step => step.Lend(), step, preferLocal: false);
-    }
-
-    public override SynchronizationContext CreateCopy() => this;
-
-    private Task Begin<T>(Func<T, Task> serve, T request)
+    /// <summary>For a reader that has lent its thread itself, and reads on meanwhile.</summary>
+    public Task Begin<T>(Func<T, Task> serve, T request)
     {
         var before = Current;
         SetSynchronizationContext(this);
@@ -55,6 +47,17 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
             SetSynchronizationContext(before);
         }
     }
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        var step = new Step(this, d, state);
+        if (queue.MayKeep(this))
+            queue.Add(step);
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(static step => step.Lend(), step, preferLocal: false);
+    }
+
+    public override SynchronizationContext CreateCopy() => this;
 
     /// <summary>It ends outside of the context: else whoever awaits it would go on in another thread.</summary>
     private static async Task ServeAsync<T>(Func<T, Task> serve, T request)

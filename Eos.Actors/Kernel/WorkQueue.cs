@@ -22,6 +22,10 @@ public sealed class WorkQueue
     [ThreadStatic]
     private static WorkQueue? _served;
 
+    /// <summary>Who can't go on until this thread has ended its serving; null: nobody.</summary>
+    [ThreadStatic]
+    private static object? _held;
+
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _work = new();
     private readonly int _mostThreads;
     private readonly Timer _timer;
@@ -62,6 +66,9 @@ public sealed class WorkQueue
     /// </summary>
     public Awaitable LendThread() => new(this, lendsThread: true);
 
+    /// <summary>The same where a caller further up, such as a web server's loop, needs the thread back.</summary>
+    internal Awaitable LendThread(object held) => new(this, lendsThread: true) { Held = held };
+
     /// <summary>
     /// For a thread that is about to wait for a disk. If it serves a queue, other threads do until this is disposed.
     /// </summary>
@@ -73,8 +80,14 @@ public sealed class WorkQueue
         return new Absence(queue);
     }
 
+    /// <summary>
+    /// Whether this thread may go on with work that can wait for a disk. A disk that hangs must hold up nobody else.
+    /// </summary>
+    /// <param name="owner">Whose work it is, as <see cref="LendThread(object)"/> was told.</param>
+    internal bool MayKeep(object? owner) => IsServedAlone && (_held is null || _held == owner);
+
     /// <summary>This thread serves, no other does, and little waits here or in the pool.</summary>
-    internal bool IsServedAlone =>
+    private bool IsServedAlone =>
         _served == this
         && Volatile.Read(ref _threads) == 1
         && Volatile.Read(ref _added) - Volatile.Read(ref _taken) < MostKept
@@ -103,10 +116,13 @@ public sealed class WorkQueue
         Serve(first: null, MostInARow);
     }
 
-    private void ServeOnLentThread(Action first)
+    private void ServeOnLentThread(Action first, object? held)
     {
+        var before = _held;
+        _held = held ?? before;
         Interlocked.Increment(ref _threads);
         Serve(first, MostOnLentThread);
+        _held = before;
     }
 
     private void Serve(Action? first, int most)
@@ -150,12 +166,14 @@ public sealed class WorkQueue
     {
         public bool IsCompleted => lendsThread && !queue.IsIdle;
 
+        internal object? Held { get; init; }
+
         public Awaitable GetAwaiter() => this;
 
         public void OnCompleted(Action continuation)
         {
             if (lendsThread)
-                queue.ServeOnLentThread(continuation);
+                queue.ServeOnLentThread(continuation, Held);
             else
                 queue.Add(new Continuation(continuation));
         }

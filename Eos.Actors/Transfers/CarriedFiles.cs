@@ -22,7 +22,7 @@ internal sealed class CarriedFiles
     public void ServeBy(LocalTransfers transfers) => _transfers = transfers;
 
     public Task<T?> Begin<T>(Func<CarriedFiles, Task<T?>> use) =>
-        _transfers is null ? Task.FromResult(default(T)) : OneThreadContext.Shared.RunLaterAsync(() => use(this));
+        _transfers is null ? Task.FromResult(default(T)) : new OneThreadContext().RunLaterAsync(() => use(this));
 
     /// <returns>All bytes, checked. Null: this node can't serve them.</returns>
     public Task<byte[]?> ReadAsync(string capability) =>

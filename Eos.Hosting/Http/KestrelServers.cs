@@ -69,7 +69,7 @@ internal sealed class KestrelServers(
     private static RequestDelegate ServeOnOneThread(RequestDelegate next)
     {
         Func<HttpContext, Task> serve = next.Invoke;
-        return http => MayBeShort(http.Request) ? Kernel.OneThreadContext.Shared.RunAsync(serve, http) : next(http);
+        return http => MayBeShort(http.Request) ? new Kernel.OneThreadContext().RunAsync(serve, http) : next(http);
     }
 
     private static bool MayBeShort(HttpRequest request) =>

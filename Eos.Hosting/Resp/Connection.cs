@@ -204,7 +204,7 @@ internal sealed class Connection
             {
                 trouble = "ERR " + e.Message;
             }
-            await WorkQueue.Shared.LendThread();
+            await WorkQueue.Shared.LendThread(held: this);
             LastActive = Environment.TickCount64;
             foreach (var request in requests)
             {

@@ -56,7 +56,12 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             await ShakeHandsAsync(reader, writer);
             Func<Request, Task> take = request => TakeAsync(request, reader, writer, end);
             while (_bound is null && await NextAsync(reader, idle) is { } request)
-                await (IsShort(request) ? OneThreadContext.Shared.RunAsync(take, request) : take(request));
+            {
+                var isShort = IsShort(request);
+                if (isShort)
+                    await WorkQueue.Shared.LendThread();
+                await (isShort ? new OneThreadContext().Begin(take, request) : take(request));
+            }
             if (_bound is not null)
                 await _bound.RunAsync();
         }

@@ -127,6 +127,33 @@ public class WorkQueueTests
         await Assert.ThrowsAsync<IOException>(() => context.RunLaterAsync<int>(() => throw new IOException()));
     }
 
+    [Fact]
+    public async Task A_request_that_hangs_does_not_do_so_on_the_thread_that_another_has_lent()
+    {
+        var queue = new WorkQueue(mostThreads: 2);
+        for (var round = 0; round < 200; round++) // a thread is lent only while the whole process is idle
+        {
+            var (answer, disk) = (new TaskCompletionSource(), new TaskCompletionSource());
+            var hanging = new OneThreadContext(queue).Begin(HangAsync, answer.Task);
+            await Task.Run(() => new OneThreadContext(queue).RunAsync(AnswerAsync, answer))
+                .WaitAsync(Eventually.Patience);
+            disk.SetResult();
+            await hanging;
+
+            async Task HangAsync(Task question)
+            {
+                await question;
+                ((IAsyncResult)disk.Task).AsyncWaitHandle.WaitOne(2 * Eventually.Patience);
+            }
+        }
+
+        static Task AnswerAsync(TaskCompletionSource answer)
+        {
+            answer.SetResult();
+            return Task.CompletedTask;
+        }
+    }
+
     /// <summary>Tells the context that it has run in.</summary>
     private sealed class Turn()
         : TaskCompletionSource<SynchronizationContext?>(TaskCreationOptions.RunContinuationsAsynchronously),
