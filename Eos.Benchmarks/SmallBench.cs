@@ -7,7 +7,7 @@ public sealed class SmallBench : IBenchmark
 {
     private static readonly int[] Clients = [1, 16, 64];
 
-    /// <summary>The compiler of .NET has done most of its work by then.</summary>
+    /// <summary>For each node, since they share the cores: the compiler of .NET has done its work by then.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     public string Name => "small";
@@ -23,8 +23,10 @@ public sealed class SmallBench : IBenchmark
         {
             await using var eos = await SmallServer.StartEosAsync(Path.Combine(folder, "eos"), 1);
             await CompareWithRivalsAsync(eos, folder, time);
-            await using var three = await SmallServer.StartEosAsync(Path.Combine(folder, "three"), 3);
-            Compare("three nodes, two replicas", [(three.Name, three.Plain), (eos.Name, eos.Plain)], time, "again");
+            const int nodes = 3;
+            await using var three = await SmallServer.StartEosAsync(Path.Combine(folder, "three"), nodes);
+            (string, HttpTarget)[] both = [(three.Name, three.Plain), (eos.Name, eos.Plain)];
+            Compare("three nodes, two replicas", both, time, "again", nodes);
         }
         finally
         {
@@ -48,13 +50,20 @@ public sealed class SmallBench : IBenchmark
 
     /// <summary>The ratio is that of the first to the best of the others.</summary>
     /// <param name="prefix">Of the objects' names.</param>
-    private static void Compare(string title, (string Name, HttpTarget Target)[] systems, TimeSpan time, string prefix)
+    /// <param name="nodes">Of the first system.</param>
+    private static void Compare(
+        string title,
+        (string Name, HttpTarget Target)[] systems,
+        TimeSpan time,
+        string prefix,
+        int nodes = 1
+    )
     {
         Console.WriteLine($"{title}: objects a second");
         var stored = new Dictionary<HttpTarget, int>();
         foreach (var (_, target) in systems)
         {
-            var warmUp = target == systems[0].Target ? WarmUp : time;
+            var warmUp = target == systems[0].Target ? nodes * WarmUp : time;
             stored[target] = SmallLoad.Put(target, $"{prefix}-", 16, warmUp).Count;
             SmallLoad.Get(target, $"{prefix}-", stored[target], 16, warmUp / 3);
         }
