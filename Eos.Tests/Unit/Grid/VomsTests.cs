@@ -10,6 +10,12 @@ namespace Eos.Tests.Unit.Grid;
 /// <summary>Attributes in proxies that the programs of VOMS have made.</summary>
 public sealed class VomsTests : IDisposable, IClock
 {
+    /// <summary>
+    /// The critical extension of targets, with the host `elsewhere`. The option `-target` of `voms-proxy-fake` reads
+    /// the name from a stack frame that has ended, and sometimes crashes.
+    /// </summary>
+    private const string ForAnotherHost = "2.5.29.55/true~300f300da00b8609656c73657768657265";
+
     private readonly GridFiles _files = new();
 
     public Instant Now => SystemClock.Instance.Now + Ahead;
@@ -29,7 +35,7 @@ public sealed class VomsTests : IDisposable, IClock
         Assert.Empty(Read(await ProxyAsync("-fqan /atlas", signer: "ann")));
         Assert.Empty(Read(await ProxyAsync("-fqan /atlas", signer: "forged")));
         Assert.Empty(Read(await ProxyAsync("-fqan /atlas -fqan /cms")));
-        Assert.Empty(Read(await ProxyAsync("-fqan /atlas -target elsewhere")));
+        Assert.Empty(Read(await ProxyAsync($"-fqan /atlas -acextension {ForAnotherHost}")));
         Assert.Empty(Signers.AttributesOf(_files.Authority.Sign("Ann Lee").Certificate, genuine));
         Ahead = TimeSpan.FromMinutes(61);
         Assert.Empty(Read(genuine));
