@@ -144,10 +144,16 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             File.WriteAllText(node.Of(LaterMark), "");
         if (TextFile.Read(node.Of("remoting.port")) is not null)
             return;
+        var port = StatusLine.Read(node.Folder, "node.ports")?.PortOf("remoting") ?? ChooseRemotingPort(node);
+        TextFile.Write(node.Of("remoting.port"), $"{port}");
+    }
+
+    private int ChooseRemotingPort(LocalNode node)
+    {
         var port = TakesAnyPorts || node != Node(1) ? AnyPort() : UsualRemoting;
         while (IsTaken(port) || Nodes.Any(other => other.Place == $"127.0.0.1:{port}"))
             port = AnyPort();
-        TextFile.Write(node.Of("remoting.port"), $"{port}");
+        return port;
 
         static int AnyPort() => Random.Shared.Next(20_000, 30_000);
     }

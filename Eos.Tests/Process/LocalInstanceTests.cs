@@ -47,6 +47,21 @@ public sealed class LocalInstanceTests : IAsyncLifetime
         Assert.Contains("no such setting", _notices.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_node_that_has_lost_the_note_of_its_remoting_port_keeps_that_port()
+    {
+        const string Life = "says up remoting=127.0.0.1:$(cat $folder/remoting.port); idles";
+        await UpAsync(Life);
+        var node = _instance!.Node(1);
+        var place = node.Place;
+        await _instance.DownAsync();
+        File.Delete(node.Of("remoting.port"));
+
+        await UpAsync(Life);
+
+        Assert.Equal(place, node.Status?["remoting"]);
+    }
+
     private Task UpAsync(string life)
     {
         var script = $$"""
