@@ -29,6 +29,9 @@ public interface IDisk
     /// <summary>Does what the disk has to do by itself. It is called about each second.</summary>
     internal void Tend() { }
 
+    /// <summary>The kept replicas that lie here now. Null: <see cref="Tend"/> has not counted them yet.</summary>
+    internal ulong? CountReplicas() => null;
+
     /// <summary>
     /// The count of replicas if the last run has left nothing for a sweep, else null. It is given once. A writable disk
     /// is asked before anything is written to it.

@@ -48,7 +48,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
         var space = disk.Space();
         if (!space.IsReadOnly)
             disk.TakeCleanStop(); // it may have been read-only when it was attached
-        return new Measured(space, null);
+        return new Measured(space, null) { Replicas = disk.CountReplicas() };
     }
 
     private static Kept Keep(IDisk disk, FilesystemEffect.Keep x)

@@ -130,6 +130,9 @@ public static class FilesystemProtocol
     public sealed record Measured(DiskSpace Space, Refusal? Refusal)
     {
         public FstProtocol.FsSystem System { get; init; } = FstProtocol.FsSystem.None;
+
+        /// <inheritdoc cref="IDisk.CountReplicas"/>
+        internal ulong? Replicas { get; init; }
     }
 
     public sealed record Kept(TransferId Transfer, Refusal? Refusal);

@@ -24,9 +24,6 @@ public sealed partial class FolderDisk(string root) : IDisk
     private const ulong FilesPerFolder = 10_000;
     private const int Tries = 5;
 
-    /// <summary>Held while space of a disk is reserved.</summary>
-    private static readonly ConcurrentDictionary<ulong, Lock> Reserving = new();
-
     /// <summary>Folders of files whose names are known to be on stable storage.</summary>
     private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
 
@@ -45,6 +42,10 @@ public sealed partial class FolderDisk(string root) : IDisk
     IVolume IDisk.Volume => Volume;
 
     internal CleanStop Stop => LazyInitializer.EnsureInitialized(ref field, () => new CleanStop(this));
+
+    internal FreeSpace Free => field ??= new FreeSpace(this);
+
+    internal ReplicaCensus Census => LazyInitializer.EnsureInitialized(ref field, () => new ReplicaCensus(this));
 
     /// <inheritdoc />
     public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
@@ -71,12 +72,18 @@ public sealed partial class FolderDisk(string root) : IDisk
         {
             if (ReadRecord(RecordPath(file))?.Open == open)
                 throw new DiskFault(Errno.Stale, $"file {file} is stored already");
-            return BeginAnew(file, open, reserve, sum);
+            return BeginUpload(file, open, reserve, sum);
         });
 
     /// <inheritdoc />
-    public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
-        Guarded<IResumableUpload>(() =>
+    public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum)
+    {
+        Census.Doubt();
+        return BeginUpload(file, open, reserve, sum);
+    }
+
+    private FolderUpload BeginUpload(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
+        Guarded(() =>
         {
             if (_unremoved.TryRemove((file, open), out _))
                 GiveUp(file, open);
@@ -134,7 +141,7 @@ public sealed partial class FolderDisk(string root) : IDisk
         if (Volume.Exists(RecordPath(file)) && ReadRecord(RecordPath(file))?.Open != open)
             Volume.Remove(RecordPath(file));
         if (Volume.Exists(part))
-            Volume.Move(part, PathOf(file));
+            Census.Change(file, path => Volume.Move(part, path));
         Volume.Move(record, RecordPath(file));
         if (replaces) // else a power cut brings back what was broken, and that is opened first
             Volume.SyncFolder(FolderOf(file));
@@ -196,7 +203,7 @@ public sealed partial class FolderDisk(string root) : IDisk
                     lock (LockOf(file))
                     {
                         Volume.Remove(PagesPath(file));
-                        Volume.Remove(PathOf(file));
+                        Census.Change(file, Volume.Remove);
                         Volume.Remove(RecordPath(file) + NewSuffix);
                         Volume.Remove(RecordPath(file));
                     }
@@ -208,6 +215,8 @@ public sealed partial class FolderDisk(string root) : IDisk
                 Volume.SyncFolder(ofFolder.Key);
             }
 
+            if (kept < files.Count)
+                Census.Doubt();
             return kept;
         });
 
@@ -232,6 +241,7 @@ public sealed partial class FolderDisk(string root) : IDisk
             Volume.CreateFolder(aside);
             if (Volume.Exists(path))
                 Volume.Move(path, Path.Combine(aside, Path.GetFileName(path)));
+            Census.Doubt();
             return 0;
         });
 
@@ -260,34 +270,6 @@ public sealed partial class FolderDisk(string root) : IDisk
                 : null
         );
 
-    /// <summary>
-    /// Takes space of the disk, and gives it back with ENOSPC if less than the headroom is free then. Who looks has
-    /// taken his bytes already: so nobody is overlooked, in whatever process and folder of the same disk. In this
-    /// process one does it at a time, lest two who don't both fit refuse each other.
-    /// </summary>
-    /// <param name="take">Gives the bytes that it could not take.</param>
-    internal void Reserve(Func<ulong> take, Action giveBack) =>
-        Guarded(() =>
-        {
-            lock (LockOfSpace())
-            {
-                try
-                {
-                    var missing = take();
-                    var free = Volume.FindRoom(Root).Free;
-                    if (free < Headroom || free - Headroom < missing)
-                        throw new DiskFault(Errno.NoSpace, $"no room for the file: {Root} keeps {Headroom} bytes free");
-                }
-                catch
-                {
-                    giveBack();
-                    throw;
-                }
-            }
-
-            return 0;
-        });
-
     private void MakeFolder(FileId file)
     {
         CheckLabel();
@@ -297,8 +279,6 @@ public sealed partial class FolderDisk(string root) : IDisk
         Volume.CreateFolder(folder);
         _folders.TryAdd(folder, true);
     }
-
-    private Lock LockOfSpace() => Reserving.GetOrAdd(Volume.FindRoom(Root).Device, _ => new Lock());
 
     private StoredFile? TryOpen(string recordPath, string bytesPath, OpenId open)
     {

@@ -23,6 +23,7 @@ public sealed partial class FolderDisk
     public void Attach(FsId id, string uuid, bool labelled) =>
         Guarded(() =>
         {
+            Census.Doubt();
             if (!Volume.Exists(Root))
                 throw new DiskFault(
                     Errno.NoEntry,

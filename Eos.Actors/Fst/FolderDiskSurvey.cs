@@ -18,6 +18,14 @@ public sealed partial class FolderDisk
     /// <summary>The numbers of the folders, in order.</summary>
     internal List<ulong> ListFolders() => Numbers(Root, areFolders: true);
 
+    /// <summary>The numbers of the files that have bytes in the folder of that number, in order.</summary>
+    internal List<ulong> ListFiles(ulong number) =>
+        Guarded(() =>
+            FolderOf(new FileId(number * FilesPerFolder)) is var folder && Volume.Exists(folder)
+                ? Numbers(folder, areFolders: false)
+                : []
+        );
+
     /// <summary>What lies in the folder of that number; nothing if there is none.</summary>
     internal FoundFolder Survey(ulong number) => Guarded(() => Survey(FolderOf(new FileId(number * FilesPerFolder))));
 
@@ -29,6 +37,10 @@ public sealed partial class FolderDisk
                 : null
         );
 
+    void IDisk.Tend() => Census.Step();
+
+    ulong? IDisk.CountReplicas() => Census.Read();
+
     ReplicaRecord? IDisk.FindRecord(FileId file) => FindRecord(file);
 
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after)
@@ -36,7 +48,7 @@ public sealed partial class FolderDisk
         CheckLabel();
         return from number in ListFolders()
             where number >= FolderNumberOf(after)
-            from file in Numbers(FolderOf(new FileId(number * FilesPerFolder)), areFolders: false)
+            from file in ListFiles(number)
             where file > after.Value
             let record = FindRecord(new FileId(file))
             where record is not null

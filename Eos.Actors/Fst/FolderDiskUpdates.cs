@@ -80,7 +80,7 @@ public sealed partial class FolderDisk
     internal void Complete(ReplicaRecord record, ReadOnlySpan<byte> bytes)
     {
         Discard(record.File, record.Open);
-        using var upload = (FolderUpload)BeginAnew(record.File, record.Open, (ulong)bytes.Length, ChecksumType.None);
+        using var upload = BeginUpload(record.File, record.Open, (ulong)bytes.Length, ChecksumType.None);
         upload.Write(bytes, 0);
         upload.CompleteAs(record);
     }
@@ -134,7 +134,7 @@ public sealed partial class FolderDisk
     {
         var runs = record.Update!.Runs;
         var size = record.Blocks!.BlockSize;
-        lock (LockOfSpace())
+        lock (Free.Lock)
         {
             Volume.Remove(RoomPath(record.File, record.Open));
             for (var run = 0; run < runs.Length; run += 2)

@@ -176,7 +176,7 @@ internal sealed class FolderUpdate : IUpdate
             return;
         Guarded(() =>
         {
-            _disk.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { });
+            _disk.Free.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { });
             return 0;
         });
         if (copies && !IsChanged(block))

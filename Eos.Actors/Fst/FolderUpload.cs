@@ -138,7 +138,7 @@ internal sealed class FolderUpload : IResumableUpload
 
     /// <summary>ENOSPC unless there is room for the bytes up to there.</summary>
     private void Reserve(long end) =>
-        _disk.Reserve(
+        _disk.Free.Reserve(
             () =>
             {
                 var more = end - _reserved;

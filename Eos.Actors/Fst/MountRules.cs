@@ -66,11 +66,21 @@ internal static class MountRules
         return FilesystemStep.To(step.State, [new FilesystemEffect.Report(), attach, .. step.Effects]);
     }
 
+    /// <summary>
+    /// What the disk has counted puts the running number of replicas right, which knows nothing of lost ones. A sweep
+    /// adds to that number, so it has to end first.
+    /// </summary>
     public static FilesystemStep OnMeasured(FilesystemState s, Measured x)
     {
         if (x.Refusal is { } refusal)
             return Trouble(s, refusal);
-        var next = s with { Space = x.Space, System = x.System, Health = s.Booted ? HealthOf(x.Space) : s.Health };
+        var next = s with
+        {
+            Space = x.Space,
+            System = x.System,
+            Health = s.Booted ? HealthOf(x.Space) : s.Health,
+            Replicas = s.HasSwept ? x.Replicas ?? s.Replicas : s.Replicas,
+        };
         return FilesystemStep.To(next, new FilesystemEffect.Report());
     }
 

@@ -21,6 +21,7 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
     private readonly SortedSet<uint> _sparse = [];
     private IRowFile? _rows;
     private bool _hasFile;
+    private long _items;
 
     /// <summary>All frames before it are applied.</summary>
     public PackPosition Position { get; private set; }
@@ -55,6 +56,9 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
                 Set((uint)-key, PackRows.Use.Decode(value));
         _changedUses.Clear();
     }
+
+    /// <summary>Kept items, without those whose packs are gone.</summary>
+    public ulong CountKept() => (ulong)Math.Max(0, _items - Unsettled.Count());
 
     public PackUse UseOf(uint pack) => _uses.GetValueOrDefault(pack);
 
@@ -221,6 +225,7 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
     private void Set(uint pack, PackUse use)
     {
         DeadBytes += use.Dead - UseOf(pack).Dead;
+        _items += use.Items - UseOf(pack).Items;
         _uses[pack] = use;
         _changedUses.Add(pack);
         if (use.Living * 2 < use.Length || use.Living == 0)

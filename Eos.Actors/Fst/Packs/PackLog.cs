@@ -30,6 +30,7 @@ internal sealed class PackLog
     private volatile string? _indexDamage;
     private bool _isDraining;
     private bool _isOver;
+    private ulong _keptAtRest;
 
     public PackLog(FolderDisk disk, PackLimits limits)
     {
@@ -54,6 +55,13 @@ internal sealed class PackLog
 
     /// <summary>Grows whenever the index is used.</summary>
     public long Uses { get; private set; }
+
+    /// <summary>The kept items. It wakes no disk that rests.</summary>
+    public ulong CountKept()
+    {
+        lock (_state)
+            return _index?.CountKept() ?? _keptAtRest;
+    }
 
     /// <summary>Gives the index to one caller at a time. Only he may call <see cref="Keep"/> and the like.</summary>
     public T Use<T>(Func<PackIndex, T> use)
@@ -246,6 +254,7 @@ internal sealed class PackLog
     {
         _writer.Close();
         Files.Close();
+        _keptAtRest = CountKept();
         _index?.Dispose();
         _index = null;
     }

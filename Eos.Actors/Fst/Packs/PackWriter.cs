@@ -160,7 +160,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     private void Reserve(IVolumeFile file, long end)
     {
         var before = Math.Max(_reserved, _end);
-        disk.Reserve(
+        disk.Free.Reserve(
             () => file.Reserve(before, end - before) ? 0 : (ulong)(end - _end),
             () =>
             {

@@ -71,7 +71,13 @@ internal sealed class PackedDisk : IDisk, IDisposable
         _log.CheckIndex(Errno.InputOutput);
     }
 
-    void IDisk.Tend() => Guarded(_upkeep.Run);
+    void IDisk.Tend()
+    {
+        Guarded(_upkeep.Run);
+        _folder.Census.Step();
+    }
+
+    ulong? IDisk.CountReplicas() => _folder.Census.Read() + _log.CountKept();
 
     /// <remarks>An index that was made anew may show items whose marks are damaged.</remarks>
     ulong? IDisk.TakeCleanStop() =>
@@ -86,8 +92,11 @@ internal sealed class PackedDisk : IDisk, IDisposable
             ? throw new DiskFault(Errno.Stale, $"file {file} is stored already")
             : Begin(file, open, reserve, sum, () => _folder.Begin(file, open, reserve, sum));
 
-    public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
-        Begin(file, open, reserve, sum, () => _folder.BeginAnew(file, open, reserve, sum));
+    public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum)
+    {
+        _folder.Census.Doubt();
+        return Begin(file, open, reserve, sum, () => _folder.BeginAnew(file, open, reserve, sum));
+    }
 
     public IInterruptedUpload? TakeInterrupted(FileId file, OpenId open) => _folder.TakeInterrupted(file, open);
 
@@ -246,7 +255,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
             if (most == 0 || reserve > (ulong)most || _folder.Knows(file, open))
                 return beginFile();
             if (!_log.HasRoom)
-                _folder.Reserve(() => reserve, () => { });
+                _folder.Free.Reserve(() => reserve, () => { });
             return _uploading.TryAdd((file, open), true)
                 ? new PackedUpload(_log, most, sum, beginFile, () => _uploading.TryRemove((file, open), out _))
                 : throw IsBeingWritten(open);

@@ -1,0 +1,148 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Fst.FilesystemProtocol;
+
+namespace Eos.Tests.Unit.Fst;
+
+/// <summary>A disk counts the replicas that it has, whatever happens while it counts.</summary>
+public sealed class ReplicaCensusTests : IDisposable
+{
+    private const int ItemBytes = 100;
+    private const int Folders = 40;
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly HashSet<FileId> _there = [];
+    private PackedDisk _disk;
+    private ulong _opens;
+
+    public ReplicaCensusTests() => _disk = Start();
+
+    private IDisk Disk => _disk;
+
+    public void Dispose()
+    {
+        _disk.Dispose();
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Replicas_come_go_and_are_lost_during_the_count(int seed)
+    {
+        var random = new Random(seed);
+        for (var turn = 1; turn <= 300; turn++)
+        {
+            var file = new FileId((ulong)(random.Next(Folders) * 10_000 + random.Next(1, 3)));
+            var size = random.Next(3) == 0 ? ItemBytes : ItemBytes + 1;
+            switch (random.Next(12))
+            {
+                case < 5:
+                    Store(file, size, isRestored: false);
+                    break;
+                case 5:
+                    Delete(file);
+                    break;
+                case 6:
+                    Lose(file);
+                    Store(file, size, isRestored: true);
+                    break;
+                case 7:
+                    Lose(file);
+                    Delete(file);
+                    break;
+                case 8 when Disk.FindRecord(file) is { } record:
+                    Disk.Rewrite(record); // an item becomes an ordinary file
+                    break;
+                default:
+                    Disk.Tend();
+                    Disk.CountReplicas();
+                    break;
+            }
+
+            if (turn % 10 == 0)
+                Assert.Equal((ulong)_there.Count, Count());
+            if (turn % 50 != 0)
+                continue;
+            _disk.Dispose();
+            _disk = Start();
+        }
+    }
+
+    [Fact]
+    public void A_step_reads_few_folders_and_a_disk_that_is_always_in_doubt_still_gives_its_count()
+    {
+        for (var folder = 0ul; folder < Folders; folder++)
+            Store(new FileId(folder * 10_000 + 1), ItemBytes + 1, isRestored: false);
+
+        var counts = new List<ulong?>();
+        for (var step = 0; step < 4; step++)
+        {
+            Disk.Tend();
+            Disk.Delete([new FileId(2)]);
+            counts.Add(Disk.CountReplicas());
+        }
+        Assert.Equal([null, null, null, Folders], counts);
+    }
+
+    [Fact]
+    public void The_count_puts_the_running_number_right_once_the_sweep_has_added_to_it()
+    {
+        var fs = FilesystemCase.Booted();
+        fs.Take(new Measured(fs.State.Space, null) { Replicas = 5 });
+        fs.Take(new Swept(new SweepCounts(4, 0, 0, 0, 0, 0)));
+        fs.Take(new Measured(fs.State.Space, null));
+        Assert.Equal(4ul, fs.State.Replicas);
+
+        fs.Take(new Measured(fs.State.Space, null) { Replicas = 5 });
+        Assert.Equal(5ul, fs.State.Replicas);
+    }
+
+    private PackedDisk Start()
+    {
+        var disk = new PackedDisk(new FolderDisk(_folder.Path), () => ItemBytes, PackLimits.Usual);
+        disk.Attach(new FsId(1), "uuid", labelled: false);
+        return disk;
+    }
+
+    /// <summary>After the count that is under way, and the one that may be due.</summary>
+    private ulong? Count()
+    {
+        for (var step = 0; step < 12; step++)
+        {
+            Disk.CountReplicas();
+            Disk.Tend();
+        }
+        return Disk.CountReplicas();
+    }
+
+    private void Store(FileId file, int size, bool isRestored)
+    {
+        var open = new OpenId(new OpId(default, ++_opens));
+        using (
+            var upload = isRestored
+                ? Disk.BeginAnew(file, open, (ulong)size, ChecksumType.Adler32)
+                : Disk.Begin(file, open, (ulong)size, ChecksumType.Adler32)
+        )
+        {
+            upload.Write(new byte[size], 0);
+            upload.Complete(new(file, default, open, (ulong)size, upload.Sum(), default, default, 0));
+        }
+        Disk.Keep(file, open);
+        _there.Add(file);
+    }
+
+    private void Delete(FileId file)
+    {
+        Disk.Delete([file]);
+        _there.Remove(file);
+    }
+
+    private void Lose(FileId file)
+    {
+        if (File.Exists(_disk.Folder.PathOf(file)))
+            File.Delete(_disk.Folder.PathOf(file));
+    }
+}
