@@ -23,8 +23,8 @@ public static class ConversionRules
         // an earlier conversion ends: whoever began it may have died
         if (s.Current.TryGetValue(c.Name, out var current) && s.Opens[current].Plan.Converts is null)
             return c.Refuse(Errno.Busy, $"'{c.Name}' is being written");
-        if (c.Plan.Locations.Any(fs => s.Unlinked.GetValueOrDefault(fs)?.Contains(c.Plan.File) == true))
-            return c.Refuse(Errno.Busy, "earlier bytes of the file are not deleted yet");
+        if (DeletionRules.InTheWay(s, c.Plan.File, c.Plan.Locations) is { IsEmpty: false } orders)
+            return c.Refuse(Errno.Busy, "earlier bytes of the file are not deleted yet") with { Effects = orders };
 
         var open = new OpenRecord(
             new OpenId(c.Call.Op),

@@ -23,6 +23,13 @@ public static class DeletionRules
     public static ImmutableArray<Effect> Repeat(DirectoryState s, int filesPerOrder) =>
         s.Self is { } self ? [.. s.Unlinked.Select(u => Order(u.Key, self.Id, [.. u.Value.Take(filesPerOrder)]))] : [];
 
+    /// <summary>
+    /// The orders that have to be obeyed before the file can come to these filesystems again. Who waits for that has
+    /// them repeated at once: a filesystem that was away has missed them.
+    /// </summary>
+    internal static ImmutableArray<Effect> InTheWay(DirectoryState s, FileId file, params IEnumerable<FsId> places) =>
+        [.. s.UnlinkedOf(file).Intersect(places).Select(fs => Order(fs, s.Self!.Id, file))];
+
     /// <summary>A filesystem has deleted replicas.</summary>
     public static Decision ReplicaDropped(DirectoryState s, FstProtocol.ReplicaDropped c, Facts facts)
     {

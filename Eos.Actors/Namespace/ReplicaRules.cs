@@ -26,8 +26,8 @@ public static class ReplicaRules
         var content = entry.File.Content;
         if (content.Size != c.Size || content.Checksum != c.Checksum)
             return No(Errno.Invalid, "the replica is not what the directory has recorded");
-        if (s.Unlinked.GetValueOrDefault(c.Fs)?.Contains(c.Replica.File) == true)
-            return No(Errno.Busy, "an earlier replica on that filesystem is not deleted yet");
+        if (DeletionRules.InTheWay(s, c.Replica.File, c.Fs) is [var order])
+            return No(Errno.Busy, "an earlier replica on that filesystem is not deleted yet").And(order);
 
         var done = new FstProtocol.Committed(c.Op, c.Replica.File);
         var replaced = c.Replaces is { } lost && lost != c.Fs && content.Locations.Contains(lost) ? c.Replaces : null;

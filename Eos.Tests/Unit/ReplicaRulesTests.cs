@@ -221,7 +221,10 @@ public class ReplicaRulesTests
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
         _directory.Ask<Done>(new DropReplica(DirectoryModel.Id, _directory.Call(), "f", Two));
-        Assert.Equal(Errno.Busy, Refused(Attachment(Two)));
+        var refused = _directory.Tell(Attachment(Two));
+        Assert.Equal(Errno.Busy, Assert.IsType<FstProtocol.CommitRefused>(refused.Reply).Why);
+        var order = Assert.IsType<Effect.DeleteReplicas>(Assert.Single(refused.Effects)).Order;
+        Assert.Equal((Two, new FileId(10)), (order.Fs, order.Files.Single()));
         _directory.Ask<FstProtocol.Noted>(
             new FstProtocol.ReplicaDropped(
                 DirectoryModel.Id,
