@@ -117,6 +117,7 @@ internal sealed class Incarnation(
                     },
                     Http.GatewayTimeout
                 );
+                DrainedStop.AnswerFirst(system, _client, () => _roster.IsDrained);
                 var socket = SocketSettings.From(new Settings(system.Settings.Config, "eos.socket"));
                 var tickets = TicketKeys.Of(_roster.Signing);
                 _doors!.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);

@@ -31,6 +31,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     public Claim Claim => claim;
 
+    internal IGatewayLink Link => link;
+
     /// <summary>
     /// Told why a change that was made can't have its effect now: a directory, say, wants more replicas of new files
     /// than there are nodes. On any thread.

@@ -36,6 +36,16 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     /// </summary>
     public Action<string>? Notices { get; init; }
 
+    /// <summary>A request waits for its answer.</summary>
+    internal bool IsAsking
+    {
+        get
+        {
+            lock (_gate)
+                return !_pending.IsEmpty;
+        }
+    }
+
     public void Notify(string text) => Notices?.Invoke(text);
 
     /// <summary>To a gateway that is at hand.</summary>
