@@ -17,6 +17,9 @@ namespace Eos.Operations;
 public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
+    /// <summary>How long a copy off a drained node waits for a change, whose commit it would make fail.</summary>
+    private static readonly TimeSpan LeavingYield = TimeSpan.FromSeconds(5);
+
     /// <summary>Filesystems whose copies are made elsewhere, as if they did not serve.</summary>
     internal ImmutableArray<FsId> Leaving { get; init; } = [];
 
@@ -46,12 +49,15 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
             return await DropSurplusAsync(path, found, new DropRequest(file, serving, text));
 
         Context.Order([.. serving.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: false))]);
+        // of several copies, the first would change the places that the others expect
+        var yields = !Leaving.IsEmpty && plan.Restorations.Length == 1;
         var copies = plan.Restorations.Select(
             (r, i) =>
                 new ReplicaOrder(r.Target, Op, OrderKind.Copy, file.Id, text)
                 {
                     Replaces = r.Replaces,
                     Ordinal = (uint)i,
+                    Condition = yields ? new PlaceCondition(content.Locations, LeavingYield) : null,
                 }
         );
         var sequel = RepairOf(file);

@@ -31,7 +31,9 @@ public sealed class DrainedNodeTests
         Drain();
 
         Assert.IsType<Unknown>(Update());
-        Assert.Contains(_eos.Ordered, order => order is ReplicaOrder { Kind: OrderKind.Copy, Fs.Value: 3 });
+        var copy = Assert.Single(_eos.Ordered.OfType<ReplicaOrder>());
+        Assert.Equal((OrderKind.Copy, new FsId(3)), (copy.Kind, copy.Fs));
+        Assert.True(copy.Condition?.YieldFor > TimeSpan.Zero, "it would break a change that begins after the resume");
     }
 
     [Theory]
