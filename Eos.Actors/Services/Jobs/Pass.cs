@@ -12,6 +12,7 @@ internal sealed class Pass
     private Instant _begun;
     private Instant? _ended;
     private TimeSpan _rest;
+    private bool _mayRest;
     private bool _isWoken;
     private bool _wasEmpty;
     private ulong _expected;
@@ -96,8 +97,8 @@ internal sealed class Pass
     public bool IsDue(Instant now)
     {
         var interval = _wasEmpty && Source.QuietInterval > Source.Interval ? Source.QuietInterval : Source.Interval;
-        return !IsUnderWay
-            && (_isWoken || _ended is not { } ended || (now - ended >= interval && now - ended >= _rest));
+        var pause = _mayRest && _rest > interval ? _rest : interval;
+        return !IsUnderWay && (_isWoken || _ended is not { } ended || now - ended >= pause);
     }
 
     /// <summary>The source has so many new items: the next pass waits for no interval.</summary>
@@ -107,6 +108,11 @@ internal sealed class Pass
         _expected += items;
     }
 
+    /// <summary>
+    /// The next pass waits only for its interval. One that is under way may be slow because it waits for a lost node.
+    /// </summary>
+    public void EndRest() => _mayRest = false;
+
     public void Begin(Instant now)
     {
         Begun = Source;
@@ -114,6 +120,7 @@ internal sealed class Pass
         Tally = new Tally([]);
         Report = default;
         _begun = now;
+        _mayRest = true;
         _isWoken = false;
         _expected = Source.Size > 0 ? Source.Size : _expected;
     }

@@ -98,7 +98,12 @@ internal sealed class ServiceRun(
     }
 
     /// <summary>Filesystems have come or gone: what has failed may work now.</summary>
-    public void EndRests() => _ledger.EndRests();
+    public void EndRests()
+    {
+        _ledger.EndRests();
+        foreach (var pass in _passes.Values)
+            pass.EndRest();
+    }
 
     /// <summary>Gives up the running jobs. The next pass has their files again.</summary>
     public void Release()

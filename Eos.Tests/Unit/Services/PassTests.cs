@@ -1,0 +1,44 @@
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Services;
+
+namespace Eos.Tests.Unit.Services;
+
+/// <summary>When a source is read again whose pass has taken 10 s and achieved nothing.</summary>
+public sealed class PassTests
+{
+    private readonly Pass _pass = new(
+        new Source("incomplete", FileSource.Incomplete, TimeSpan.FromSeconds(5), (_, _, _) => null),
+        null,
+        At(0)
+    );
+
+    public PassTests() => _pass.Begin(At(0));
+
+    [Fact]
+    public void It_rests_ten_times_as_long()
+    {
+        _pass.End(At(10));
+
+        Assert.Equal((false, true), (_pass.IsDue(At(109)), _pass.IsDue(At(110))));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void It_waits_only_for_its_interval_if_a_filesystem_has_come_or_gone(bool isDuringThePass)
+    {
+        if (isDuringThePass)
+            _pass.EndRest();
+        _pass.End(At(10));
+        if (!isDuringThePass)
+            _pass.EndRest();
+
+        Assert.Equal((false, true), (_pass.IsDue(At(14)), _pass.IsDue(At(15))));
+        _pass.Begin(At(15));
+        _pass.End(At(25));
+        Assert.False(_pass.IsDue(At(124)));
+    }
+
+    private static Instant At(int seconds) => Instant.Epoch + TimeSpan.FromSeconds(seconds);
+}
