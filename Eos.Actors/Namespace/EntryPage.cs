@@ -45,6 +45,9 @@ public sealed class EntryPage
 {
     private ImmutableArray<byte[]> _records;
 
+    /// <summary>Of its files and directories, in the order of the records. Null: none was looked for yet.</summary>
+    private ulong[]? _numbers;
+
     internal EntryPage(PageHead head, ImmutableArray<byte[]> records)
     {
         Head = head;
@@ -84,6 +87,23 @@ public sealed class EntryPage
     }
 
     internal IEnumerable<DirectoryEntry> Entries => Records.Select(EntryRecord.Read);
+
+    /// <summary>The file and the directory with that number. Only the first call reads other records too.</summary>
+    internal IEnumerable<DirectoryEntry> WithNumber(ulong number)
+    {
+        var records = Records;
+        var numbers = _numbers ??= [.. Entries.Select(NumberOf)];
+        for (var at = -1; (at = Array.IndexOf(numbers, number, at + 1)) >= 0; )
+            yield return EntryRecord.Read(records[at]);
+    }
+
+    private static ulong NumberOf(DirectoryEntry entry) =>
+        entry switch
+        {
+            FileEntry file => file.File.Id.Value,
+            ChildEntry child => child.Id.Value,
+            _ => 0,
+        };
 
     internal static EntryPage FromRecords(ImmutableArray<byte[]> records)
     {
@@ -125,7 +145,11 @@ public sealed class EntryPage
     }
 
     /// <summary>Its records leave memory; only of what is stored.</summary>
-    internal void Unload() => _records = Key != 0 ? default : _records;
+    internal void Unload()
+    {
+        if (Key != 0)
+            (_records, _numbers) = (default, null);
+    }
 
     internal void Rest() => WasTouched = false;
 

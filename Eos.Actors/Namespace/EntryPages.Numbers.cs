@@ -19,14 +19,14 @@ public sealed partial class EntryPages
     {
         if (_numbers is { IsRead: true } numbers)
             return numbers.Find(file) is { } known ? (FileEntry?)Find(known.Name) : null;
-        return Search([file.Value], head => head.Files).OfType<FileEntry>().FirstOrDefault(f => f.File.Id == file);
+        return WithNumber(file.Value, head => head.Files).OfType<FileEntry>().FirstOrDefault();
     }
 
     public ChildEntry? ChildOf(DirectoryId child)
     {
         if (_numbers is { IsRead: true } numbers)
             return numbers.Find(child) is { } known ? (ChildEntry?)Find(known.Name) : null;
-        return Search([child.Value], head => head.Children).OfType<ChildEntry>().FirstOrDefault(c => c.Id == child);
+        return WithNumber(child.Value, head => head.Children).OfType<ChildEntry>().FirstOrDefault();
     }
 
     /// <summary>Those of the files that are here and have a replica on that filesystem.</summary>
@@ -41,6 +41,7 @@ public sealed partial class EntryPages
             return wanted;
         }
         return Search([.. wanted.Select(f => f.Value).Order()], head => head.Files)
+            .SelectMany(page => page.Entries)
             .OfType<FileEntry>()
             .Where(f => wanted.Contains(f.File.Id) && f.File.Content.Locations.Contains(fs))
             .Select(f => f.File.Id)
@@ -71,8 +72,11 @@ public sealed partial class EntryPages
     private EntryPages With(EntryNumbers? numbers) =>
         ReferenceEquals(numbers, _numbers) ? this : new EntryPages(_pages, Count, numbers);
 
-    /// <summary>Entries of the pages that may have one of the numbers, which are sorted.</summary>
-    private IEnumerable<DirectoryEntry> Search(ulong[] numbers, Func<PageHead, IdRange> rangeOf)
+    private IEnumerable<DirectoryEntry> WithNumber(ulong number, Func<PageHead, IdRange> rangeOf) =>
+        Search([number], rangeOf).SelectMany(page => page.WithNumber(number));
+
+    /// <summary>The pages that may have one of the numbers, which are sorted.</summary>
+    private List<EntryPage> Search(ulong[] numbers, Func<PageHead, IdRange> rangeOf)
     {
         var pages = new List<EntryPage>();
         foreach (var page in _pages)
@@ -85,6 +89,6 @@ public sealed partial class EntryPages
         }
         if (pages.Exists(p => !p.IsHere))
             throw new PagesAwayException([.. pages.Where(p => !p.IsHere)]);
-        return pages.SelectMany(p => p.Entries);
+        return pages;
     }
 }
