@@ -50,7 +50,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task After_a_crash_an_upload_whose_file_was_renamed_away_is_kept_by_the_word_of_the_directory_that_has_it_now()
+    public async Task After_a_crash_an_upload_whose_file_was_renamed_away_is_kept_by_the_word_of_its_new_directory()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         await Actors.Terminate();
