@@ -9,18 +9,16 @@ public class OpenFilesSimulation
     {
         var commits = 0;
         var services = new HashSet<string>();
-        string[] usual = ["repair", "fsck", "scan", "drain", "groupdrain", "clone", "converter", "lru"];
-        HashSet<string> all = [.. usual, "balancer", "groupbalancer", "geobalancer"];
-        // some services have work in few stories, and each change of the product tells other ones
-        for (var seed = 1ul; seed <= 30 || (seed <= 200 && !services.IsSupersetOf(all)); seed++)
+        for (var seed = 3ul; seed <= 32; seed++) // thirty stories; a group is drained only in the last
         {
             var film = OpenFilesFilm.Show(seed);
-            commits += seed <= 30 ? film.Model.Commits : 0;
+            commits += film.Model.Commits;
             services.UnionWith(film.World.Work.Select(kind => kind.Split(' ')[0]));
         }
 
         Assert.InRange(commits, 300, int.MaxValue);
-        Assert.Superset(all, services);
+        string[] all = ["repair", "fsck", "scan", "drain", "groupdrain", "clone", "converter", "lru"];
+        Assert.Superset(new HashSet<string>([.. all, "balancer", "groupbalancer", "geobalancer"]), services);
     }
 
     [Fact]
