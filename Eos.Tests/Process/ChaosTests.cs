@@ -18,7 +18,7 @@ public class ChaosTests(ITestOutputHelper output)
     public async Task Three_nodes_under_a_nemesis_stay_linearizable_and_a_node_that_was_stopped_serves_again_within_half_a_minute()
     {
         var pause = new LongPause(Tell).RunAsync(TimeSpan.FromSeconds(15), victims: 1);
-        var result = await ProcessChaos.RunAsync(3, TimeSpan.FromSeconds(25), Tell, enough: 1000);
+        var result = await ProcessChaos.RunAsync(3, TimeSpan.FromSeconds(25), Tell);
         Assert.True(await pause);
         Assert.True(result.Fault is null, result.Fault);
         Assert.True(result.Acknowledged > 1000, $"only {result.Acknowledged} operations were acknowledged");

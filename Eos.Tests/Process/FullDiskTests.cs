@@ -211,11 +211,11 @@ public sealed class FullDiskTests
     [FullDiskFact]
     public async Task A_group_whose_disk_others_have_filled_goes_on_with_its_reserve()
     {
-        using var mount = new TinyMount(96);
+        using var mount = new TinyMount(48);
         await using var node = new EosProcess();
         Directory.CreateDirectory(node.Data);
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "qdb"), mount.Path);
-        await node.StartAsync("--set", "eos.qdb.reserve=32MiB", "--set", "eos.qdb.state.keep.interval=200ms");
+        await node.StartAsync("--set", "eos.qdb.reserve=16MiB", "--set", "eos.qdb.state.keep.interval=200ms");
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
         using var http = new HttpFiles();
         Assert.Equal(0, (await line.RunAsync(["mkdir", "-p", Names])).Code);

@@ -24,8 +24,7 @@ internal static class ProcessChaos
         Patience: TimeSpan.FromSeconds(2)
     );
 
-    /// <param name="enough">The run goes on, up to six times as long, until more operations are acknowledged.</param>
-    public static async Task<Result> RunAsync(int nodes, TimeSpan time, Action<string> tell, long enough = 0)
+    public static async Task<Result> RunAsync(int nodes, TimeSpan time, Action<string> tell)
     {
         var root = Environment.UserName == "root";
         await using var group = new QdbProcesses(nodes, ["eos.raft.keep-entries=20000"], smallDisk: root ? 512 : 0);
@@ -35,13 +34,13 @@ internal static class ProcessChaos
             $"{nodes} nodes lead and follow after {clock.Elapsed.TotalSeconds:0.0} s; the disk that is filled is {group.SmallDisk?.Kind ?? "none: mounting one takes root"}"
         );
         var history = new History();
-        using var end = new CancellationTokenSource();
+        using var end = new CancellationTokenSource(time);
         var clients = Enumerable.Range(0, Clients).Select(_ => new HistoryClient(history, group.Ports, Work)).ToList();
         var runs = clients.Select(c => c.RunAsync(end.Token)).ToList();
         var nemesis = new ProcessNemesis(group, Random.Shared.Next(), what =>
             tell($"{clock.Elapsed.TotalSeconds, 6:0.0} s  {history.Acknowledged, 8} acknowledged  {what}")
         );
-        await Task.WhenAll(nemesis.RunAsync(end.Token), EndAsync(end, time, () => history.Acknowledged > enough));
+        await nemesis.RunAsync(end.Token);
         await Task.WhenAll(runs);
         clients.ForEach(c => c.Dispose());
         group.Heal();
@@ -64,14 +63,5 @@ internal static class ProcessChaos
             fault = e.Message + "\n" + string.Join('\n', group.Nodes.Select(n => $"-- {n.Name}\n{n.Transcript()}"));
         }
         return new Result(fault ?? history.Fault(), acknowledged, history.Unknown, gaps, nemesis.Done);
-    }
-
-    private static async Task EndAsync(CancellationTokenSource end, TimeSpan time, Func<bool> isEnough)
-    {
-        var clock = Stopwatch.StartNew();
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while (clock.Elapsed < (isEnough() ? time : 6 * time))
-            await pace.WaitForNextTickAsync();
-        await end.CancelAsync();
     }
 }
