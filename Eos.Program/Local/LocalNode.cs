@@ -86,7 +86,7 @@ internal sealed partial record LocalNode(string Folder)
     /// </summary>
     private bool IsNode(int pid)
     {
-        var words = TextFile.Read($"/proc/{pid}/cmdline")?.Split('\0') ?? [];
+        var words = ProcessWords.Of(pid);
         if (Array.LastIndexOf(words, "--data") is not (>= 0 and var at) || at + 1 == words.Length)
             return words.Contains("server") && File.Exists(Of("lock")) && Holds(pid, Of("lock"));
         var from = Path.IsPathRooted(words[at + 1]) ? "/" : new FileInfo($"/proc/{pid}/cwd").LinkTarget ?? "/";

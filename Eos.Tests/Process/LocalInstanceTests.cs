@@ -62,6 +62,51 @@ public sealed class LocalInstanceTests : IAsyncLifetime
         Assert.Equal(place, node.Status?["remoting"]);
     }
 
+    [Fact]
+    public async Task A_node_is_not_missed_in_the_moment_in_which_its_process_becomes_another_program()
+    {
+        await UpAsync(
+            """
+            [ -e $folder/node.status ] || says up
+            echo >> $folder/starts
+            exec bash "$0" "$@"
+            """
+        );
+        var node = _instance!.Node(1);
+        var starts = new FileInfo(node.Of("starts"));
+
+        for (; !starts.Exists || starts.Length < 200; starts.Refresh())
+            Assert.NotNull(node.Pid);
+    }
+
+    [CompilerFact]
+    public async Task A_node_has_not_stopped_while_one_of_its_threads_is_left()
+    {
+        const string Source = """
+            #include <pthread.h>
+            #include <signal.h>
+            #include <stdlib.h>
+            #include <unistd.h>
+            static void *linger(void *unused) { sleep(1); unlink("lingers"); _exit(0); }
+            int main(void) {
+                sigset_t stop; int got; pthread_t last;
+                sigemptyset(&stop); sigaddset(&stop, SIGTERM); sigprocmask(SIG_BLOCK, &stop, 0);
+                if (system("touch lingers; echo 'node1 roles=- state=up' > part; mv part node.status")) return 1;
+                sigwait(&stop, &got); pthread_create(&last, 0, linger, 0); pthread_exit(0);
+            }
+            """;
+        await File.WriteAllTextAsync(_folder.Of("life.c"), Source);
+        var made = await Child.RunAsync("cc", ["-pthread", "-o", _folder.Of("life"), _folder.Of("life.c")]);
+        Assert.True(made.Code == 0, $"{made}");
+        await UpAsync("""cd $folder; exec ../life "$@" """);
+        var mark = _instance!.Node(1).Of("lingers");
+        Assert.True(File.Exists(mark));
+
+        await _instance.DownAsync();
+
+        Assert.False(File.Exists(mark));
+    }
+
     private Task UpAsync(string life)
     {
         var script = $$"""

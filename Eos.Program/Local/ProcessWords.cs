@@ -1,0 +1,32 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace Eos.Program;
+
+/// <summary>The command line of another process, on Linux.</summary>
+internal static class ProcessWords
+{
+    private const uint KernelThread = 0x0020_0000;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// None: it has ended. Linux also shows none while a process becomes another program, and while its last threads
+    /// end and still have its files and ports. Both are waited for.
+    /// </summary>
+    public static string[] Of(int pid)
+    {
+        for (var watch = Stopwatch.StartNew(); ; Thread.Sleep(1))
+        {
+            if (TextFile.Read($"/proc/{pid}/cmdline") is { } text)
+                return text.Split('\0');
+            if (!IsProgram(pid) || watch.Elapsed > Patience)
+                return [];
+        }
+    }
+
+    private static bool IsProgram(int pid) =>
+        TextFile.Read($"/proc/{pid}/stat")?.Split(") ")[^1].Split(' ') is { Length: > 17 } fields
+        && (State: fields[0], Threads: fields[17]) is not ("Z" or "X", "1")
+        && (uint.Parse(fields[6], CultureInfo.InvariantCulture) & KernelThread) == 0;
+}
