@@ -7,6 +7,7 @@ public sealed class SqliteFile : IDisposable
 {
     private const int NoCheckpointOnClose = 1006; // SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE
     private const int PagesWritten = 9; // SQLITE_DBSTATUS_CACHE_WRITE
+    private const int ShareOfFreeSpace = 8;
     private static readonly object TemporaryFolder = new();
 
     private readonly sqlite3 _handle;
@@ -84,6 +85,23 @@ public sealed class SqliteFile : IDisposable
     {
         var code = raw.sqlite3_db_status(_handle, PagesWritten, out var pages, out _, 1);
         return code == raw.SQLITE_OK ? pages : throw Failure(code);
+    }
+
+    /// <summary>
+    /// Whether a write-ahead file of so many bytes is to be moved into the database. On a disk with little room that is
+    /// early: the move needs room as well, and the file is then written from its beginning.
+    /// </summary>
+    /// <param name="usual">The size at which it is moved where there is room.</param>
+    internal bool IsCheckpointDue(long ahead, long usual)
+    {
+        try
+        {
+            return ahead >= usual || ahead >= new DriveInfo(Path).AvailableFreeSpace / ShareOfFreeSpace;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false; // the next write meets the same disk, and tells
+        }
     }
 
     /// <summary>

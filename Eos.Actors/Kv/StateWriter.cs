@@ -298,11 +298,11 @@ internal sealed class StateWriter : IDisposable
     }
 
     /// <summary>All is committed already: when the disk is full, a later one moves it.</summary>
-    /// <param name="from">Bytes of the write-ahead file from which on it is moved.</param>
+    /// <param name="from">Bytes of the write-ahead file from which on it is moved, on a disk with room.</param>
     private void Checkpoint(SqliteFile db, long from)
     {
         var wal = new FileInfo(_file + "-wal");
-        if (!wal.Exists || wal.Length < from)
+        if (!wal.Exists || !db.IsCheckpointDue(wal.Length, from))
             return;
         try
         {

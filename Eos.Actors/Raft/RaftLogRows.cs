@@ -230,13 +230,13 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     }
 
     /// <summary>
-    /// Outside of a transaction. Moves the write-ahead file into the database when it has so many bytes, or when
+    /// Outside of a transaction. Moves the write-ahead file into the database when that is due, or when
     /// <see cref="Vacuum"/> has given all that it will: those pages leave the database only then.
     /// </summary>
     public void Checkpoint(long after, bool givesMore)
     {
         _ahead += db.TakePagesWritten() * PageSize;
-        if (_ahead < after && (!_gave || givesMore))
+        if (!db.IsCheckpointDue(_ahead, after) && (!_gave || givesMore))
             return;
         db.Run("PRAGMA wal_checkpoint(PASSIVE)");
         _gave = false;

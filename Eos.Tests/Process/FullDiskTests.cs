@@ -215,7 +215,7 @@ public sealed class FullDiskTests
         await using var node = new EosProcess();
         Directory.CreateDirectory(node.Data);
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "qdb"), mount.Path);
-        await node.StartAsync("--set", "eos.qdb.reserve=16MiB", "--set", "eos.qdb.state.keep.interval=200ms");
+        await node.StartAsync("--set", "eos.qdb.reserve=3MiB", "--set", "eos.qdb.state.keep.interval=200ms");
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
         using var http = new HttpFiles();
         Assert.Equal(0, (await line.RunAsync(["mkdir", "-p", Names])).Code);
