@@ -51,6 +51,21 @@ public class ConversionTests
     }
 
     [Fact]
+    public void A_conversion_to_where_old_bytes_wait_is_refused_and_their_deletion_is_ordered_again()
+    {
+        var open = _directory
+            .Ask<FileOpened>(new OpenFile(DirectoryModel.Id, _directory.Call(), "f", true, DirectoryModel.Striped(10)))
+            .Open;
+        _directory.Ask<FstProtocol.Committed>(_directory.CommitOf(open));
+
+        var refused = _directory.Tell(Conversion());
+
+        Assert.Equal(Errno.Busy, Assert.IsType<Refused>(refused.Reply).Why);
+        var order = Assert.IsType<Effect.DeleteReplicas>(Assert.Single(refused.Effects)).Order;
+        Assert.Equal((new FsId(3), File.Id), (order.Fs, order.Files.Single()));
+    }
+
+    [Fact]
     public void The_new_places_take_over_at_once_and_the_old_bytes_go()
     {
         _directory.Put("f", 10);
