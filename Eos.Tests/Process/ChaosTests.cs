@@ -10,23 +10,16 @@ namespace Eos.Tests.Processes;
 [Collection(AloneCollection.Name)]
 public class ChaosTests(ITestOutputHelper output)
 {
-    /// <summary>
-    /// The nemesis, and beside it an instance whose leader stands still for longer than any lease lasts, because both
-    /// mostly wait. `./eos chaos` runs for longer, `--pause` stops another node as well.
-    /// </summary>
     [Fact]
-    public async Task Three_nodes_under_a_nemesis_stay_linearizable_and_a_node_that_was_stopped_serves_again_within_half_a_minute()
+    public async Task Three_nodes_under_a_nemesis_stay_linearizable()
     {
-        var pause = new LongPause(Tell).RunAsync(TimeSpan.FromSeconds(15), victims: 1);
-        var result = await ProcessChaos.RunAsync(3, TimeSpan.FromSeconds(25), Tell);
-        Assert.True(await pause);
+        var result = await ProcessChaos.RunAsync(3, TimeSpan.FromSeconds(25), output.WriteLine);
         Assert.True(result.Fault is null, result.Fault);
         Assert.True(result.Acknowledged > 1000, $"only {result.Acknowledged} operations were acknowledged");
-
-        void Tell(string line)
-        {
-            lock (output)
-                output.WriteLine(line);
-        }
     }
+
+    /// <summary>It stands still longer than any lease lasts. `./eos chaos --pause` stops another node too.</summary>
+    [Fact]
+    public async Task A_leader_that_was_stopped_serves_again_within_half_a_minute() =>
+        Assert.True(await new LongPause(output.WriteLine).RunAsync(TimeSpan.FromSeconds(15), victims: 1));
 }
