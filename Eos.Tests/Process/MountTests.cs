@@ -120,7 +120,8 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             { flock $B/l true; echo $((SECONDS - killed)) > waited; } & waiting=$!
 
             for d in $(seq 20); do mkdir -p tree/$d; (cd tree/$d; seq 100 | split -l 1); done
-            tar -c tree | tar -x -C $A; tar -c tree | tar -d -C $A; rm -rf $A/tree
+            mkdir $A/tree; ls -d tree/* | xargs -P 20 -I D bash -o pipefail -c 'tar -c D | tar -x -C $A'
+            tar -c tree | tar -d -C $A; ls -d $A/tree/* | xargs -P 20 -n 1 rm -rf; rmdir $A/tree
             wait $waiting; test $(cat waited) -ge 20; is l "$(eos ls $E)"
             """
         );
