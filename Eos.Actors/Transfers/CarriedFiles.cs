@@ -43,7 +43,7 @@ internal sealed class CarriedFiles
         return await file.ReadAsync(bytes, 0, default) is (var read, null) && read == bytes.Length ? bytes : null;
     }
 
-    /// <exception cref="EosException">ENOMEM: too many files are open.</exception>
+    /// <exception cref="EosException">Too many files are open.</exception>
     private static IDisposable TakeShare(ChainGrant grant) =>
         OpenFileBudget.OfProcess.Take(grant.Capability, grant.Capability.Client?.Host ?? "", Capability.SmallBytes);
 }

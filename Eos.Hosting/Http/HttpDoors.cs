@@ -334,13 +334,16 @@ public sealed class HttpDoors : IAsyncDisposable
         var waiting = _waiting = new WaitingFiles(root.ResumeTimeout);
         var grants = new CopyGrants();
         if (!settings.EncryptsContents)
-            _localFiles = new(fs => data.Find(fs) is not null, session => Serve(session, LocalFiles.FirstHandle));
+            _localFiles = new(
+                fs => data.Find(fs) is not null,
+                session => Serve(session, LocalFiles.FirstHandle, Math.Min(root.MaxFiles, LocalFiles.MostFiles))
+            );
         return new RootPort(
             root,
             isManager: false,
             settings.ClientTimeout,
             settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
-            session => Serve(session, firstHandle: 0),
+            session => Serve(session, firstHandle: 0, root.MaxFiles),
             log
         )
         {
@@ -348,7 +351,7 @@ public sealed class HttpDoors : IAsyncDisposable
             NeedsTls = settings.EncryptsContents,
         };
 
-        DataRequests Serve(RootSession session, int firstHandle) =>
+        DataRequests Serve(RootSession session, int firstHandle, int mostFiles) =>
             new(
                 session,
                 files,
@@ -357,7 +360,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 OpenFileBudget.OfProcess,
                 data.Gateway,
                 grants,
-                root.MaxFiles,
+                mostFiles,
                 settings.PeerTimeout,
                 firstHandle
             );

@@ -21,7 +21,7 @@ internal sealed partial class DataRequests
             session.Manager = manager;
         session.Opened.Add(request);
         if (_files.Count >= mostFiles)
-            return Reply.Error(RootError.NoMemory, $"a client may have {mostFiles} files open");
+            return Reply.Error(RootError.OverQuota, $"a client may have {mostFiles} files open");
         var capability = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
         var share = budget.Take(capability, this);
         var reply = default(Reply);

@@ -23,6 +23,9 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
     /// <summary>Handles from here on are of files. Lower ones are of the answers to commands.</summary>
     public const int FirstHandle = int.MinValue;
 
+    /// <summary>More are redirected: they come on top of what the same client may have open at the data port.</summary>
+    public const int MostFiles = 32;
+
     private readonly Lock _lock = new();
 
     /// <summary>The files of `xrdcp`, by handle.</summary>

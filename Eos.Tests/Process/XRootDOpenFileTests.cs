@@ -91,6 +91,34 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
         Assert.Contains("OpenFailedQuota", (await one.Node.CliAsync("ns", "stat")).Output);
     }
 
+    [XRootDPeerFact]
+    public async Task A_program_that_forgets_to_close_is_told_so_and_leaves_files_to_others_of_its_user()
+    {
+        // open files get a quarter of this memory: 2 048 readers, and one client half of them
+        await using var node = new EosProcess { Environment = [("DOTNET_GCHeapHardLimit", "0x10000000")] };
+        await node.StartAsync();
+        var tools = new XRootDTools(node.Status.Values["root"]);
+        await File.WriteAllTextAsync(_folder.Of("f"), "small");
+        await Eventually.Is(
+            () => tools.TryCopyAsync("-f", _folder.Of("f"), tools.Url("/eos/dev/f")),
+            copied => copied.Code == 0,
+            "it stores"
+        );
+
+        await RunAsync(
+            """
+            import subprocess
+            files = [client.File()]
+            while (status := files[-1].open(sys.argv[1] + "f")[0]).ok:
+                files.append(client.File())
+            assert subprocess.check_output(["xrdcp", "-s", sys.argv[1] + "f", "-"]) == b"small"
+            assert "too many open files: those of this client" in status.message, status.message
+            assert len(files) - 1 == 1024 + 32, len(files)
+            """,
+            tools
+        );
+    }
+
     [XRootDFact]
     public async Task Files_are_appended_to_an_archive()
     {
@@ -168,10 +196,10 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     private async Task<string> CatAsync(string name) => (await one.Node.CliAsync("cat", $"/eos/dev/{name}")).Output;
 
     /// <summary>The program ends without closing anything.</summary>
-    private async Task RunAsync(string program)
+    private async Task RunAsync(string program, XRootDTools? tools = null)
     {
         var text = $"{Prelude}{program}\nos._exit(0)";
-        var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", text, Tools.Url("/eos/dev/")]);
+        var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", text, (tools ?? Tools).Url("/eos/dev/")]);
         Assert.True(outcome.Code == 0, $"{outcome}");
     }
 }

@@ -24,7 +24,9 @@ internal sealed class OpenFileBudget(long mostDescriptors, long mostBytes)
     /// <summary>What is taken is given back when the result is disposed.</summary>
     /// <param name="capability">Of the open; null: it is none, and will be refused.</param>
     /// <param name="buffers">Bytes that the port keeps for the file.</param>
-    /// <exception cref="EosException">ENOMEM, as XRootD says it.</exception>
+    /// <exception cref="EosException">
+    /// EDQUOT: the client has too many. Else ENOMEM, for which XRootD's library tries another server.
+    /// </exception>
     public IDisposable Take(Capability? capability, object client, long buffers = 0)
     {
         // readers of stripes, and writers, have connections to the other places
@@ -38,28 +40,28 @@ internal sealed class OpenFileBudget(long mostDescriptors, long mostBytes)
     /// <inheritdoc cref="Take(Capability?, object, long)"/>
     public IDisposable Take(uint uid, object client, int descriptors, long bytes)
     {
-        (object Key, double Part, string Who)[] shares =
+        (object Key, double Part, string Who, Errno Why)[] shares =
         [
-            (client, 0.5, "this client"),
-            (uid, 0.75, $"user {uid}"),
-            (this, 1, "this node"),
+            (client, 0.5, "this client", Errno.QuotaExceeded),
+            (uid, 0.75, $"user {uid}", Errno.OutOfMemory),
+            (this, 1, "this node", Errno.OutOfMemory),
         ];
         lock (_taken)
         {
-            foreach (var (key, part, who) in shares)
+            foreach (var (key, part, who, why) in shares)
             {
                 var taken = _taken.GetValueOrDefault(key);
                 if (taken.Descriptors + descriptors > mostDescriptors * part)
-                    throw TooMany($"{who} may have {(long)(mostDescriptors * part)}");
+                    throw TooMany(why, $"{who} may have {(long)(mostDescriptors * part)}");
                 if (taken.Bytes + bytes > mostBytes * part)
-                    throw TooMany($"those of {who} may take {(long)(mostBytes * part) >> 20} MiB of memory");
+                    throw TooMany(why, $"those of {who} may take {(long)(mostBytes * part) >> 20} MiB of memory");
             }
             Add([client, uid, this], descriptors, bytes);
         }
         return new Share(() => Add([client, uid, this], -descriptors, -bytes));
     }
 
-    private static EosException TooMany(string why) => new(Errno.OutOfMemory, $"too many open files: {why}");
+    private static EosException TooMany(Errno why, string limit) => new(why, $"too many open files: {limit}");
 
     private void Add(object[] keys, int descriptors, long bytes)
     {

@@ -233,7 +233,8 @@ public sealed partial class DataTests : IAsyncLifetime
         var read = await port.StoreAsync(11, "x"u8.ToArray());
         using var client = await RootClient.OpenedAsync(port.RootPort);
         Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Open, ForReading, PathOf(read))).Status);
-        Assert.Equal("a client may have 1 files open", (await client.AskAsync(Open, ForReading, PathOf(read))).Message);
+        var refused = await client.AskAsync(Open, ForReading, PathOf(read));
+        Assert.Equal((3021, "a client may have 1 files open"), (refused.Number, refused.Message));
         await client.AskAsync(Close, "00000000");
         Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Open, ForReading, PathOf(read))).Status);
     }
