@@ -12,6 +12,9 @@ internal sealed class ActorLife
     /// <summary>Is cancelled when the actor stops, and at once while it is stopped.</summary>
     public CancellationToken End => _present.Token;
 
+    /// <summary>An actor that has failed may have left jobs here. The next one boots when they are done.</summary>
+    public DiskLane Lane { get; } = new();
+
     public void NoteStart()
     {
         if (_present.IsCancellationRequested)

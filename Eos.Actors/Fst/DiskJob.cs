@@ -23,7 +23,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
                 no => new Measured(default, no)
             ),
             FilesystemEffect.Keep x => new(() => Keep(disk, x), no => new Kept(x.Transfer, no)),
-            FilesystemEffect.Discard x => new(() => Discard(disk, x), no => new Discarded(no)),
+            FilesystemEffect.Discard x => new(() => Discard(disk, x), no => new Discarded(no) { Order = x }),
             FilesystemEffect.List { Order: var x } => new(
                 () => OrderResult.Of(x) with { Listed = [.. disk.ListRecords(x.File).Take((int)x.Limit)] },
                 no => OrderResult.Of(x, no.Why, no.Text)
@@ -60,6 +60,6 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
     private static Discarded Discard(IDisk disk, FilesystemEffect.Discard x)
     {
         disk.Discard(x.File, x.Open);
-        return new Discarded(null);
+        return new Discarded(null) { Order = x };
     }
 }

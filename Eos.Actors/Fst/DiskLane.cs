@@ -8,6 +8,7 @@ namespace Eos.Fst;
 /// </summary>
 internal sealed class DiskLane
 {
+    private readonly Lock _appending = new();
     private Task _last = Task.CompletedTask;
 
     /// <summary>
@@ -16,6 +17,7 @@ internal sealed class DiskLane
     /// </summary>
     public Task<object> Run(Func<object> job, Func<Refusal, object> failed)
     {
+        using var alone = _appending.EnterScope();
         var next = _last.ContinueWith(
             _ =>
             {

@@ -29,7 +29,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 
     private static readonly TimeSpan TendInterval = TimeSpan.FromSeconds(1);
 
-    private readonly DiskLane _lane = new();
+    private readonly DiskLane _lane;
     private readonly Dictionary<TransferId, IActorRef> _waiting = [];
     private readonly LoadGauge _load;
     private IActorRef _restorer = ActorRefs.Nobody;
@@ -46,6 +46,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     {
         _parts = parts;
         _settings = settings;
+        _lane = parts.Meter.Life.Lane;
         _session = parts.Sessions();
         _incarnation = (ulong)parts.Clock.Now.Nanoseconds;
         _load = new LoadGauge(parts.Meter, parts.Clock.Now);
@@ -86,6 +87,12 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         });
         Command<DeleteTick>(_ => StartDeletions());
         Command<Deleted[]>(results => Array.ForEach(results, Handle));
+        Command<Discarded>(x =>
+        {
+            if (x is { Order.IsLeftover: true, Refusal: { } refusal })
+                Log.Warning("sweep of filesystem {0}: {1}", parts.Identity.Id, refusal.Text);
+            Handle(x);
+        });
         Command<TendTick>(_ => Tend());
         Command<Tended>(OnTended);
         Command<InstanceProtocol.Published>(p =>

@@ -137,7 +137,10 @@ public static class FilesystemProtocol
 
     public sealed record Kept(TransferId Transfer, Refusal? Refusal);
 
-    public sealed record Discarded(Refusal? Refusal);
+    public sealed record Discarded(Refusal? Refusal)
+    {
+        internal FilesystemEffect.Discard? Order { get; init; }
+    }
 
     /// <param name="Replicas">Kept replicas among them.</param>
     public sealed record Deleted(DirectoryId Directory, ImmutableArray<FileId> Files, int Replicas, Refusal? Refusal);
@@ -155,6 +158,9 @@ public static class FilesystemProtocol
     public sealed record AskIdle(ImmutableArray<FstProtocol.Held> Opens);
 
     public sealed record Idle(ImmutableArray<FstProtocol.Held> Opens);
+
+    /// <summary>Uploads that were cut off, and updates that were given up.</summary>
+    internal sealed record Leftovers(ImmutableArray<FstProtocol.Held> Opens);
 
     /// <summary>A directory does not want what was found.</summary>
     /// <param name="Uncounted">Those of the files that are replicas: the sweep leaves them out of its count.</param>

@@ -43,7 +43,11 @@ public abstract record FilesystemEffect
 
     public sealed record Keep(TransferId Transfer, FileId File, OpenId Open) : FilesystemEffect;
 
-    public sealed record Discard(FileId File, OpenId Open) : FilesystemEffect;
+    public sealed record Discard(FileId File, OpenId Open) : FilesystemEffect
+    {
+        /// <summary>The sweep has found the bytes.</summary>
+        internal bool IsLeftover { get; init; }
+    }
 
     public sealed record Delete(DirectoryId Directory, ImmutableArray<FileId> Files) : FilesystemEffect;
 
@@ -92,6 +96,9 @@ public static class FilesystemRules
     );
 
     public static FilesystemStep Next(FilesystemState s, object input, FilesystemFacts facts) =>
+        DiscardRules.Noted(Decide(s, input, facts));
+
+    private static FilesystemStep Decide(FilesystemState s, object input, FilesystemFacts facts) =>
         input switch
         {
             Begin x => TransferRules.Begin(s, x.Capability, facts),
@@ -115,7 +122,8 @@ public static class FilesystemRules
             FstProtocol.CommitRefused x => TransferRules.OnRefused(s, x, facts),
             FstProtocol.CommitUnknown x => TransferRules.OnUnknown(s, x, facts),
             Kept x => FoldRules.OnKept(s, x, facts),
-            Discarded x => x.Refusal is { } refusal ? MountRules.Trouble(s, refusal) : FilesystemStep.To(s),
+            Discarded x => DiscardRules.OnDiscarded(s, x),
+            Leftovers x => DiscardRules.OnLeftovers(s, x),
             FstProtocol.DropReplicas x => DropRules.Order(s, x, facts),
             FstProtocol.OrderSweep x => OnSweepOrdered(s, x),
             FstProtocol.OrderBoot x => MountRules.OnBootOrdered(s, x),

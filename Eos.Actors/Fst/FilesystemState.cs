@@ -120,6 +120,9 @@ public sealed record FilesystemState(
     internal ImmutableDictionary<FileId, ReplicaFault> Unrepaired { get; init; } =
         ImmutableDictionary<FileId, ReplicaFault>.Empty;
 
+    /// <summary>Ordered, and not done yet.</summary>
+    internal ImmutableList<FilesystemEffect.Discard> Discarding { get; init; } = [];
+
     public Returns Returns { get; init; } = Returns.None;
 
     internal ImmutableDictionary<TransferId, FailedFold> FailedFolds { get; init; } =

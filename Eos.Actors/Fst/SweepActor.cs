@@ -158,6 +158,9 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
             case SweepEffect.Delete x:
                 Context.Parent.Tell(x.Found);
                 break;
+            case SweepEffect.Discard x:
+                Context.Parent.Tell(new FilesystemProtocol.Leftovers(x.Opens));
+                break;
             case SweepEffect.Ask x:
                 _directories.Tell(x.Question, Self);
                 break;

@@ -11,10 +11,6 @@ internal static class SweepJob
                 foreach (var path in x.Paths)
                     disk.SetAside(path);
                 break;
-            case SweepEffect.Discard x:
-                foreach (var held in x.Opens)
-                    disk.Discard(held.File, held.Open);
-                break;
             case SweepEffect.Keep x:
                 foreach (var held in x.Opens)
                     disk.Keep(held.File, held.Open);

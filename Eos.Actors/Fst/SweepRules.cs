@@ -11,6 +11,7 @@ public abstract record SweepEffect
 
     public sealed record SetAside(ImmutableArray<string> Paths) : SweepEffect;
 
+    /// <inheritdoc cref="Delete"/>
     public sealed record Discard(ImmutableArray<FstProtocol.Held> Opens) : SweepEffect;
 
     public sealed record Keep(ImmutableArray<FstProtocol.Held> Opens) : SweepEffect;

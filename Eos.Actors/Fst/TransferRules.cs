@@ -265,6 +265,8 @@ public static class TransferRules
             && s.Transfers.Values.Any(other => other.Restores && other.Capability.File == c.File)
         )
             return new Refusal(Errno.Busy, $"filesystem {fs} is making a copy of file {c.File}");
+        if (DiscardRules.Hinders(s, c))
+            return new Refusal(Errno.Busy, $"filesystem {fs} is removing earlier bytes of file {c.File}");
         if (s.Health.Error == Errno.ReadOnly)
             return new Refusal(Errno.ReadOnly, $"filesystem {fs}: {s.Health.Text}");
         return facts.StatusOf(s) < FstProtocol.ConfigStatus.WriteOnce

@@ -43,6 +43,8 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
 
     private protected IActorRef Actor { get; private set; } = ActorRefs.Nobody;
 
+    private protected FilesystemMeter Meter { get; private set; } = null!;
+
     private protected ActorGate Gate { get; private set; } = null!;
 
     public Task InitializeAsync()
@@ -105,7 +107,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
         Directories = new Collector(Actors);
         _views = new Collector(Actors);
         GateOfRestorer = new Collector(Actors);
-        var meter = new FilesystemMeter();
+        var meter = Meter = new FilesystemMeter();
         var parts = new FilesystemParts(
             FilesystemCase.Identity,
             ConfigStatus.ReadWrite,
@@ -181,9 +183,14 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
 
     private protected async Task<FsReport> ReportUntil(Func<FsReport, bool> wanted)
     {
+        var clock = System.Diagnostics.Stopwatch.StartNew();
         while (true)
-            if (await _views.Next<FsReport>() is var report && wanted(report))
+        {
+            var report = await _views.Next<FsReport>();
+            if (wanted(report))
                 return report;
+            Assert.True(clock.Elapsed < Eventually.Patience, $"no such report in time; the last was {report}");
+        }
     }
 
     private protected Task FilesUntil(int count) =>

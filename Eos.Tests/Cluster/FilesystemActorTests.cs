@@ -85,6 +85,26 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     }
 
     [Fact]
+    public async Task The_next_actor_boots_when_the_disk_has_done_what_a_failed_one_has_ordered()
+    {
+        await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
+        var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Patience);
+        using var slow = new ManualResetEventSlim();
+        _ = Meter.Life.Lane.Run(() => slow.Wait(Eventually.Patience), refusal => refusal);
+        child.Tell(Kill.Instance);
+
+        await Eventually.Is(BootsAsync, boots => boots, "the next one runs");
+        await Eventually.Stays(BootsAsync, TimeSpan.FromMilliseconds(500), "it has booted beside the job");
+        slow.Set();
+        await Eventually.Is(BeginAsync, failure => failure is null, "it takes transfers");
+
+        async Task<bool> BootsAsync() => (await BeginAsync())?.Message.Contains("booting") == true;
+
+        Task<Exception?> BeginAsync() =>
+            Record.ExceptionAsync(() => Gate.BeginAsync(FilesystemCase.Capability(2), CancellationToken.None));
+    }
+
+    [Fact]
     public async Task An_order_to_delete_survives_a_restart_until_it_is_noted()
     {
         await KeptAsync(5);

@@ -39,13 +39,16 @@ public static class Eventually
     }
 
     /// <summary>Looks again and again for that long whether something that should not happen has happened.</summary>
-    public static async Task Stays(Func<bool> condition, TimeSpan time, string otherwise)
+    public static async Task Stays(Func<Task<bool>> condition, TimeSpan time, string otherwise)
     {
         var clock = System.Diagnostics.Stopwatch.StartNew();
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(25));
-        do Assert.True(condition(), otherwise);
+        do Assert.True(await condition(), otherwise);
         while (clock.Elapsed < time && await pace.WaitForNextTickAsync());
     }
+
+    public static Task Stays(Func<bool> condition, TimeSpan time, string otherwise) =>
+        Stays(() => Task.FromResult(condition()), time, otherwise);
 
     public static Task True(Func<bool> condition, string what) =>
         Is(() => Task.FromResult(condition()), ok => ok, what);

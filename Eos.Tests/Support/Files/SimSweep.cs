@@ -46,6 +46,9 @@ internal sealed class SimSweep(SimServers world, SimFilesystem fs)
             case SweepEffect.Delete x:
                 fs.Handle(x.Found);
                 break;
+            case SweepEffect.Discard x:
+                fs.Handle(new FilesystemProtocol.Leftovers(x.Opens));
+                break;
             case SweepEffect.Tell x:
                 fs.Handle(x.Message);
                 break;
