@@ -128,6 +128,8 @@ public static class ReplicaRules
             return new Refusal(Errno.TryAgain, "the places of the file have changed meanwhile");
         if (!s.Current.TryGetValue(entry.Name, out var id) || s.Opens[id] is not { Plan.Updates: not null } update)
             return null;
+        if (update.File != entry.File.Id) // of a file that a rename has replaced
+            return null;
 
         var began = update.Expires - facts.Settings.OpenExpiry;
         return facts.Now - began < condition.YieldFor ? new Refusal(Errno.Busy, "the file is being written") : null;

@@ -21,6 +21,11 @@ public class OpenFilesSimulation
         Assert.Superset(new HashSet<string>([.. all, "balancer", "groupbalancer", "geobalancer"]), services);
     }
 
+    [Theory]
+    [InlineData(194ul)] // a refused copy is discarded late
+    [InlineData(1378ul)] // a rename replaces a file that is being updated, by one that needs repair
+    public void A_rare_story_ends_well(ulong seed) => Assert.NotEqual(0, OpenFilesFilm.Show(seed).Model.Commits);
+
     [Fact]
     public void A_seed_tells_the_same_story_again()
     {
