@@ -212,6 +212,11 @@ public static partial class GatewayProtocol
         /// <summary>For an append: the file's <see cref="AppendMarks"/>.</summary>
         internal string Appends { get; init; } = "";
 
+        /// <summary>
+        /// A place of an upload has stopped taking files while the directory was asked. Another open gets other places.
+        /// </summary>
+        internal bool IsOutdated { get; init; }
+
         /// <summary>The file to read, if that was asked for.</summary>
         internal Entry? Entry { get; init; }
 

@@ -176,6 +176,7 @@ public static partial class GatewayWire
         w.Text(40, m.Appends);
         w.Part(41, EntryShape, m.Entry);
         w.Bytes(42, m.Bytes.Span);
+        w.Flag(43, m.IsOutdated);
     }
 
     private static Redirect ReadRedirect(FieldReader r) =>
@@ -196,5 +197,6 @@ public static partial class GatewayWire
             Appends = r.Text(40),
             Entry = r.OptionalPart(41, EntryShape),
             Bytes = r.Bytes(42),
+            IsOutdated = r.Flag(43),
         };
 }

@@ -14,6 +14,8 @@ namespace Eos.Client;
 /// <param name="timeout">For each namespace operation; null: for ever. Transfers take as long as they take.</param>
 public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? timeout = null) : IAsyncDisposable
 {
+    private const int MostOpens = 3;
+
     private readonly Lazy<Transfer> _transfer = new(() => new Transfer(link.Transfer));
     private readonly Lazy<Suspects> _suspects = new(() => new Suspects(link.Transfer.Avoid, SystemClock.Instance));
 
@@ -156,12 +158,24 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         );
 
     /// <summary>Where to write; not to the filesystems that are excluded.</summary>
-    public Task<Redirect> OpenWriteAsync(
+    public async Task<Redirect> OpenWriteAsync(
         string path,
         PutOptions options,
         ImmutableArray<FsId>? excluded = null,
         CancellationToken cancel = default
-    ) => AskAsync<Redirect>(head => options.ToRequest(head, path) with { Excluded = excluded ?? [] }, cancel);
+    )
+    {
+        // The gateway can't choose anew: a directory gives the same places to the same operation.
+        for (var opens = 1; ; opens++)
+        {
+            var redirect = await AskAsync<Redirect>(
+                head => options.ToRequest(head, path) with { Excluded = excluded ?? [] },
+                cancel
+            );
+            if (!redirect.IsOutdated || opens == MostOpens)
+                return redirect;
+        }
+    }
 
     /// <summary>Where to change the bytes of a file that is there.</summary>
     public Task<Redirect> OpenUpdateAsync(string path, CancellationToken cancel = default) =>

@@ -24,8 +24,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     /// <summary>EOS's, in MB a second.</summary>
     private const ulong UsualScanRate = 100;
 
-    /// <summary>Whoever was sent here just before the views knew that it leaves has begun by then.</summary>
-    private static readonly TimeSpan LeaveGrace = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LeaveLook = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan TendInterval = TimeSpan.FromSeconds(1);
 
@@ -76,14 +75,15 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         Command<Leave>(x =>
         {
             Handle(x);
-            Timers.StartSingleTimer("leave", new LeaveTick(Sender), LeaveGrace);
+            // whoever was sent here just before the views knew that it leaves has begun by then
+            Timers.StartSingleTimer("leave", new LeaveTick(Sender), settings.LeaveTimeout / 4);
         });
         Command<LeaveTick>(tick =>
         {
             if (_state.Transfers.IsEmpty)
                 tick.Asker.Tell(new Left());
             else
-                Timers.StartSingleTimer("leave", tick, LeaveGrace);
+                Timers.StartSingleTimer("leave", tick, LeaveLook);
         });
         Command<DeleteTick>(_ => StartDeletions());
         Command<Deleted[]>(results => Array.ForEach(results, Handle));

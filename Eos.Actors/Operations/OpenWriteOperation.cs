@@ -356,6 +356,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         )
         {
             Locations = plan.Locations,
+            IsOutdated = !plan.Locations.All(Facts.Places.IsWritable),
             ServerKeys = Facts.KeysOf(places[0]),
             Warning = Placement.Weakness(
                 PlacementRequest.For(choice.Space, plan.Layout, 0, 0),

@@ -82,15 +82,15 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// A node that ends in good order first hands the leadership over; its member serves the rest of the node until
-    /// that has ended too.
+    /// A node that ends in good order hands the leadership over: after its last transfers, whose commits would wait
+    /// for that, and before its directories. Its member serves the rest of the node until that has ended too.
     /// </summary>
     private void Farewell()
     {
         var self = Self;
         var patience = Qdb.HandOverTimeout;
         var shutdown = CoordinatedShutdown.Get(Context.System);
-        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, $"{Qdb.Group}: another leads", () =>
+        shutdown.AddTask(CoordinatedShutdown.PhaseServiceStop, $"{Qdb.Group}: another leads", () =>
             Ask(new RaftNodeProtocol.Retire())
         );
         shutdown.AddTask(EndPhase, $"{Qdb.Group}: the member ends", () => Ask(new End()));

@@ -33,6 +33,9 @@ internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter
         return isDeclared || Overdue.Contains(fs) ? Presence.Dead : Presence.Away;
     }
 
+    public bool IsWritable(FsId fs) =>
+        View.Filesystems.TryGetValue(fs, out var heard) && ViewRules.IsWritable(heard, Now, OfflineAfter);
+
     public FilePlace Of(FsId fs)
     {
         var place = new FilePlace(fs, PresenceOf(fs));

@@ -8,9 +8,19 @@ public sealed class NodeLossTests
 {
     private const int Files = 12;
 
-    /// <summary>On a busy machine directories may take long to answer elsewhere: requests wait for them.</summary>
+    /// <summary>
+    /// On a busy machine directories may take long to answer elsewhere, and transfers to end: both are waited for.
+    /// </summary>
     private static Task<EosNodes> StartedAsync() =>
-        EosNodes.StartedAsync(3, "--set", "eos.http.gateway-timeout=2m", "--set", "eos.fst.report-interval=5s");
+        EosNodes.StartedAsync(
+            3,
+            "--set",
+            "eos.http.gateway-timeout=2m",
+            "--set",
+            "eos.fst.report-interval=5s",
+            "--set",
+            "eos.fst.leave-timeout=4s"
+        );
 
     [Fact]
     public async Task After_a_node_was_killed_no_upload_and_no_download_through_the_others_fails()
@@ -37,16 +47,23 @@ public sealed class NodeLossTests
         using var stop = new CancellationTokenSource();
         var stored = new int[4];
         var writers = Enumerable.Range(0, stored.Length).Select(WriteAsync).ToArray();
-        await Eventually.True(() => stored.All(n => n >= Files), "all write");
+        await AllWriteAsync("all write");
 
         using var clock = new MachineClock();
         Assert.Equal(0, await nodes[1].StopAsync());
         Assert.InRange(clock.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(15));
 
-        var before = stored.ToArray();
-        await Eventually.True(() => stored.Zip(before).All(n => n.First > n.Second + Files), "all write on");
+        await AllWriteAsync("all write on");
         await stop.CancelAsync();
         await Task.WhenAll(writers);
+
+        // a writer that has failed says why
+        async Task AllWriteAsync(string what)
+        {
+            var before = stored.ToArray();
+            var written = Eventually.True(() => stored.Zip(before).All(n => n.First > n.Second + Files), what);
+            await await Task.WhenAny([written, .. writers]);
+        }
 
         async Task WriteAsync(int writer)
         {

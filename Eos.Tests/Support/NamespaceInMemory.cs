@@ -65,6 +65,9 @@ public sealed partial class NamespaceInMemory : IClock
 
     public List<IForDirectory> Told { get; } = [];
 
+    /// <summary>Happens before a directory takes a message.</summary>
+    public Action<IForDirectory> Hearing { get; set; } = _ => { };
+
     /// <summary>What filesystems were ordered.</summary>
     public List<FstProtocol.IOrder> Ordered { get; } = [];
 
@@ -158,6 +161,7 @@ public sealed partial class NamespaceInMemory : IClock
     public object? Tell(IForDirectory message)
     {
         Told.Add(message);
+        Hearing(message);
         if (message is DirectoryProtocol.ICommand command)
             _unanswered.MayCome(command.Call);
         var facts = new Facts(Now, DirectoryModel.Settings);

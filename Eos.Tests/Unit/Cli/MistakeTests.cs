@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Eos.Cli;
 using Eos.Cli.Shell;
 using Eos.Client;
@@ -197,7 +196,7 @@ public class MistakeTests
         await using var session = new Session(
             terminal,
             options => new EosClient(
-                new Link(_eos),
+                new LinkInMemory(_eos),
                 options.Claim with
                 {
                     Uid = 0,
@@ -213,27 +212,5 @@ public class MistakeTests
             inShell: false,
             CancellationToken.None
         );
-    }
-
-    /// <summary>The gateway is the namespace in memory.</summary>
-    private sealed class Link(NamespaceInMemory eos) : IGatewayLink
-    {
-        public TransferSettings Transfer { get; } =
-            TransferSettings.From(new Settings(Settings.Reference, "eos.client.transfer"));
-
-        public async IAsyncEnumerable<IReply> AskAsync(
-            IRequest request,
-            [EnumeratorCancellation] CancellationToken cancel
-        )
-        {
-            await Task.CompletedTask;
-            eos.Parts.Clear();
-            var answer = eos.Do(request);
-            foreach (var part in eos.Parts.ToList())
-                yield return part;
-            yield return answer;
-        }
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -1,0 +1,25 @@
+using System.Runtime.CompilerServices;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support;
+
+/// <summary>The gateway is the namespace in memory.</summary>
+internal sealed class LinkInMemory(NamespaceInMemory eos) : IGatewayLink
+{
+    public TransferSettings Transfer { get; } =
+        TransferSettings.From(new Settings(Settings.Reference, "eos.client.transfer"));
+
+    public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await Task.CompletedTask;
+        eos.Parts.Clear();
+        var answer = eos.Do(request);
+        foreach (var part in eos.Parts.ToList())
+            yield return part;
+        yield return answer;
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
