@@ -101,7 +101,10 @@ internal sealed class HandleClient : SimClient
 
     private async Task ChangeAsync(FileChange change)
     {
-        if (!_handle!.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
+        // A commit for another writer is accepted. Whether its answer arrives shows when its turn is over.
+        if (_handle!.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
+            await _handle.ExpectAsync(0, 0, default);
+        if (!_handle.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
             Learn(); // another writer may have had it committed
         var stored = _writer.Stored;
         var refusal = await (
