@@ -13,7 +13,7 @@ internal sealed class CleanStop(FolderDisk disk)
 {
     private const string Prefix = "replicas=";
 
-    /// <summary>Opens that may have files which are neither kept nor discarded.</summary>
+    /// <summary>Opens that may have files which are neither kept nor discarded; true: begun in this run.</summary>
     private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _unsettled = new();
 
     /// <summary>Those of earlier runs are among them.</summary>
@@ -40,13 +40,19 @@ internal sealed class CleanStop(FolderDisk disk)
         foreach (var folder in survey)
         {
             foreach (var record in folder.Complete)
-                _unsettled[(record.File, record.Open)] = true;
+                _unsettled.TryAdd((record.File, record.Open), false);
             foreach (var part in folder.Partial)
-                _unsettled[(part.File, part.Open)] = true;
+                _unsettled.TryAdd((part.File, part.Open), false);
             yield return folder;
         }
         _knowsAll = true;
     }
+
+    /// <summary>What earlier runs have left of these files. Until a survey has ended, folders are listed.</summary>
+    public IEnumerable<(FileId File, OpenId Open)> LeftoversOf(IReadOnlyCollection<FileId> files) =>
+        (
+            _knowsAll ? _unsettled.Keys : files.DistinctBy(FolderDisk.FolderNumberOf).SelectMany(disk.ListPartsBeside)
+        ).Where(left => files.Contains(left.File) && !_unsettled.GetValueOrDefault(left));
 
     /// <summary>The disk may be another one, or an older state of itself.</summary>
     public void Forget() => _knowsAll = _isTaken = false;

@@ -178,11 +178,21 @@ public sealed partial class FolderDisk(string root) : IDisk
     }
 
     /// <inheritdoc />
-    public int Delete(IReadOnlyCollection<FileId> files) =>
+    public int Delete(IReadOnlyCollection<FileId> files) => Delete(files, _ => true);
+
+    /// <param name="mayBeKept">False: the folder has nothing of that file, unless an open has left it.</param>
+    internal int Delete(IReadOnlyCollection<FileId> all, Func<FileId, bool> mayBeKept) =>
         Guarded(() =>
         {
             CheckLabel();
-            foreach (var (file, open) in _updates.Keys.Union(_unkept.Keys).Where(left => files.Contains(left.File)))
+            // left alone, a sweep might keep them: their directory may only know that the file has gone elsewhere
+            var unsettled = _updates
+                .Keys.Union(_unkept.Keys)
+                .Where(left => all.Contains(left.File))
+                .Union(Stop.LeftoversOf(all))
+                .ToList();
+            var files = all.Where(file => mayBeKept(file) || unsettled.Exists(left => left.File == file)).ToList();
+            foreach (var (file, open) in unsettled)
                 Discard(file, open);
             var kept = 0;
             foreach (var ofFolder in files.GroupBy(FolderOf))

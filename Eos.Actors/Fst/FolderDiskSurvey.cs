@@ -26,6 +26,14 @@ public sealed partial class FolderDisk
                 : []
         );
 
+    /// <summary>The opens that have bytes under their own names in the folder of that file.</summary>
+    internal IEnumerable<(FileId File, OpenId Open)> ListPartsBeside(FileId file)
+    {
+        foreach (var name in Volume.Exists(FolderOf(file)) ? FilesIn(FolderOf(file)) : [])
+            if (TryParsePart(name, out var part))
+                yield return (part.File, part.Open);
+    }
+
     /// <summary>What lies in the folder of that number; nothing if there is none.</summary>
     internal FoundFolder Survey(ulong number) => Guarded(() => Survey(FolderOf(new FileId(number * FilesPerFolder))));
 

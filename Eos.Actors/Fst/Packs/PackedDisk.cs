@@ -137,7 +137,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
             _folder.CheckLabel();
             var items = files.Where(DropItems).ToHashSet();
             // a folder is listed for files that it has not kept, and synced
-            var kept = _folder.Delete([.. files.Where(file => !items.Contains(file) || _folder.Knows(file))]);
+            var kept = _folder.Delete(files, file => !items.Contains(file) || _folder.Knows(file));
             SyncDrops(files);
             return Math.Min(files.Count, kept + items.Count);
         });
