@@ -161,7 +161,8 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Reset());
         await MustAsync($"fs config {space.Filesystems[0]} configstatus=off");
         await SetAsync("service config repair grace=", "0", "900");
-        await SaysAsync("service=repair state=running queued=[1-6] running=2", "service ls -m");
+        // what the service has from other sources waits behind the two blocked jobs, and is counted too
+        await SaysAsync(@"service=repair state=running queued=[1-9]\d* running=2", "service ls -m");
 
         await Instance.MoveMasterAsync();
         Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Set());
