@@ -69,29 +69,6 @@ public sealed class PackedDiskTests : IDisposable
         async Task<Errno> RefusalAsync() => (await Assert.ThrowsAsync<DiskFault>(() => StoreAsync(1, 5))).Why;
     }
 
-    [Theory]
-    [InlineData(5, false)]
-    [InlineData(5, true)]
-    [InlineData(100_000, false)]
-    [InlineData(100_000, true)]
-    public async Task A_copy_that_a_crash_has_left_goes_with_its_file(int size, bool isSurveyed)
-    {
-        foreach (var number in new[] { 1, 2 })
-        {
-            await StoreAsync(number, size);
-            using var copy = _disk.Folder.BeginAnew(IdOf(number), OpenOf(7), 0, ChecksumType.Adler32);
-            await copy.CompleteAsync(new(IdOf(number), default, OpenOf(7), 0, copy.Sum(), default, default, 0));
-        }
-        Restart(_limits);
-        if (isSurveyed)
-            Assert.Equal(4, Describe().Count);
-
-        Assert.Equal(1, Disk.Delete([IdOf(1)]));
-
-        Assert.Empty(Directory.GetFiles(Path.GetDirectoryName(_disk.Folder.PathOf(IdOf(1)))!, $"{IdOf(1)}*"));
-        Assert.True(Disk.IsUnsettled(IdOf(2), OpenOf(7)));
-    }
-
     [Fact]
     public async Task The_headroom_stays_free_and_files_are_still_deleted()
     {

@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>
+/// How to store a file. <paramref name="Size"/>: bytes to come, if known. <paramref name="Checksum"/> null: the
+/// directory's default.
+/// </summary>
+public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, ChecksumType? Checksum = null)
+{
+    /// <summary>EOS's query keys, as `eos.space` and `eos.layout.nstripes`.</summary>
+    public ImmutableSortedDictionary<string, string> Query { get; init; } = NoOptions;
+
+    /// <summary>Permission bits of the file; null: the usual ones.</summary>
+    internal uint? Mode { get; init; }
+
+    internal Opening Opening { get; init; }
+
+    /// <inheritdoc cref="OpenWrite.Beside"/>
+    internal ImmutableArray<FsId> Beside { get; init; } = [];
+
+    /// <summary>Bytes that are kept to be sent again; null: as the settings say.</summary>
+    internal long? Replay { get; init; }
+
+    /// <inheritdoc cref="OpenWrite.OfNewKey"/>
+    internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
+
+    /// <inheritdoc cref="OpenWrite.Continues"/>
+    internal bool Continues { get; init; }
+
+    /// <summary>
+    /// Stores the bytes without a connection if their first place is on this node, else gives null. A place that fails
+    /// is a <see cref="TransferFault"/>.
+    /// </summary>
+    internal Func<Redirect, Stream, Task<Stored>?>? StoreHere { get; init; }
+
+    /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
+    public FileId? Replaces { get; init; }
+
+    internal OpenWrite ToRequest(Head head, string path) =>
+        new(head, path, Size, Overwrite, Checksum)
+        {
+            Options = Query,
+            Replaces = Replaces,
+            Mode = Mode,
+            Opening = Opening,
+            Beside = Beside,
+            OfNewKey = OfNewKey,
+            Continues = Continues,
+        };
+}
