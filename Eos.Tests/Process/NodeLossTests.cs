@@ -8,19 +8,9 @@ public sealed class NodeLossTests
 {
     private const int Files = 12;
 
-    /// <summary>
-    /// On a busy machine directories may take long to answer elsewhere, and transfers to end: both are waited for.
-    /// </summary>
+    /// <summary>On a busy machine directories may take long to answer elsewhere: requests wait for them.</summary>
     private static Task<EosNodes> StartedAsync() =>
-        EosNodes.StartedAsync(
-            3,
-            "--set",
-            "eos.http.gateway-timeout=2m",
-            "--set",
-            "eos.fst.report-interval=5s",
-            "--set",
-            "eos.fst.leave-timeout=4s"
-        );
+        EosNodes.StartedAsync(3, "--set", "eos.http.gateway-timeout=2m", "--set", "eos.fst.report-interval=5s");
 
     [Fact]
     public async Task After_a_node_was_killed_no_upload_and_no_download_through_the_others_fails()

@@ -157,12 +157,13 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         var space = await NewSpaceAsync("replica", 0, 1);
         await space.PutManyAsync(8, 70_000); // small files would start all at once
         var spares = await space.AddAsync(0, [2, 3]);
+        // what earlier tests have left would wait behind the blocked jobs, and be counted
+        await SaysAsync("service=repair state=idle queued=0 running=0", "service ls -m");
         await SetAsync("service config repair ntx=", "2", "64");
         Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Reset());
         await MustAsync($"fs config {space.Filesystems[0]} configstatus=off");
         await SetAsync("service config repair grace=", "0", "900");
-        // what the service has from other sources waits behind the two blocked jobs, and is counted too
-        await SaysAsync(@"service=repair state=running queued=[1-9]\d* running=2", "service ls -m");
+        await SaysAsync("service=repair state=running queued=[1-6] running=2", "service ls -m");
 
         await Instance.MoveMasterAsync();
         Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Set());
