@@ -29,6 +29,10 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
     private protected IEnumerable<FsId> Restarting =>
         ViewRules.Drained(Facts.View()).Where(fs => Facts.Places.PresenceOf(fs) == Presence.Away);
 
+    /// <summary>Whether one of those that the open has missed serves by now: the client's next try finds it.</summary>
+    private protected bool HasReturned(IEnumerable<FsId> missed) =>
+        missed.Except(Lost).Any(fs => Facts.Places.PresenceOf(fs) == Presence.Online);
+
     /// <summary>Whether one of them refuses connections: then <see cref="Lost"/> has it.</summary>
     protected async Task<bool> HasLostAsync(ImmutableArray<FsId> filesystems)
     {

@@ -163,10 +163,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             && file.Content.Locations.Any(fs => !excluded.Contains(fs) && !Facts.View().Filesystems.ContainsKey(fs))
         )
             return new Unknown(Op, $"{path}: the filesystems that have it are not known yet");
-        if (
-            !isReadable
-            && JustLost.Union(Restarting).Any(fs => file.Content.Locations.Contains(fs) && !excluded.Contains(fs))
-        )
+        var missed = file.Content.Locations.Except(holders).Except(excluded);
+        if (!isReadable && (JustLost.Union(Restarting).Intersect(missed).Any() || HasReturned(missed)))
             return new Unknown(Op, $"{path}: the filesystems that have it were lost just now");
         if (!isReadable)
             return new Refused(

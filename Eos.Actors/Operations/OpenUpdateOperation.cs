@@ -140,9 +140,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return others;
 
         var mayWait = request.Opening == Opening.Transfer && content.Size <= SoonCopied;
-        return mayWait && others.Length >= content.Layout.Needed && await ReplaceLostAsync(real, drained)
-            ? null
-            : serving;
+        if (!mayWait || others.Length < content.Layout.Needed)
+            return serving;
+        return await ReplaceLostAsync(real, drained) is Arranged { Work.IsEmpty: false } ? null : serving;
     }
 
     /// <summary>The client waits while places may only be unknown here, or away for a moment. Null: they do.</summary>
@@ -167,8 +167,11 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return null;
 
         var isRestarting = Restarting.Any(missing.Contains);
-        if (online < content.Layout.Needed || !await ReplaceLostAsync(real, []))
-            return isRestarting ? new Unknown(Op, text) : Refuse(Errno.TryAgain, text);
+        var replacing = online < content.Layout.Needed ? null : await ReplaceLostAsync(real, []);
+        if (replacing is not Arranged { Work.IsEmpty: false })
+            return isRestarting || HasReturned(missing) || IsWorthAnotherTry(replacing, content.Layout, least)
+                ? new Unknown(Op, text)
+                : Refuse(Errno.TryAgain, text);
         if (request.Opening != Opening.Transfer)
             return null; // its first commit waits for them
         return content.Size <= SoonCopied || isRestarting
@@ -176,20 +179,28 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             : Refuse(Errno.Busy, $"{text}; others are being made");
     }
 
-    /// <summary>False: no other filesystem can take their place.</summary>
+    /// <summary>No copy was ordered, which is not always for want of a place.</summary>
+    private bool IsWorthAnotherTry(IFinal? replacing, LayoutId layout, int least) =>
+        replacing switch
+        {
+            Arranged => layout.Stripes >= least, // it has all its places by now: the copy of an earlier try is there
+            Refused => JustLost.Any(),
+            _ => replacing is Unknown,
+        };
+
+    /// <summary>Looks at the file anew, and orders copies in place of those that do not serve.</summary>
     /// <param name="drained">Filesystems that count as lost, although they may serve.</param>
-    private async Task<bool> ReplaceLostAsync(EosPath file, ImmutableArray<FsId> drained)
+    private Task<IFinal> ReplaceLostAsync(EosPath file, ImmutableArray<FsId> drained)
     {
         var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true)
         {
             Excluded = [.. Lost, .. drained],
         };
-        var answer = await new AdjustOperation(adjust, HeldFileOperation.Finder, Facts)
+        return new AdjustOperation(adjust, HeldFileOperation.Finder, Facts)
         {
             Patience = TimeSpan.Zero,
             Leaving = drained,
         }.RunAsync(Context);
-        return answer is Arranged { Work.IsEmpty: false };
     }
 
     /// <summary>The replicas that serve. The first takes the bytes: the same for all handles of a file.</summary>

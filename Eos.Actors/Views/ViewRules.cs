@@ -174,9 +174,11 @@ public static class ViewRules
             ? filesystems
             : [.. filesystems.OrderByDescending(fs => s.Filesystems.GetValueOrDefault(fs)?.IsHere)];
 
-    /// <summary>Filesystems that were lost so lately that they may come back.</summary>
+    /// <summary>Filesystems that were lost so lately that they may come back, or are back and boot.</summary>
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>
-        s.Unusual.Where(h => h.LostAt is { } at && now - at < patience).Select(h => h.Report.Identity.Id);
+        s
+            .Unusual.Where(h => (h.LostAt ?? h.WasLostAt) is { } at && now - at < patience)
+            .Select(h => h.Report.Identity.Id);
 
     /// <summary>The filesystems of nodes that are drained for a restart, whether they serve or not.</summary>
     internal static ImmutableArray<FsId> Drained(ViewState s) =>

@@ -77,6 +77,9 @@ public sealed record ViewState(
 
         public bool IsLost => LostAt is not null;
 
+        /// <summary>It is back and boots: since when it was lost.</summary>
+        internal Instant? WasLostAt { get; init; }
+
         /// <summary>It runs in this process.</summary>
         public bool IsHere { get; init; }
 
@@ -100,6 +103,7 @@ public sealed record ViewState(
             Ahead = ahead,
             ClockOffset = last is not null && last.Ahead > ahead ? last.Ahead : ahead,
             LostAt = report.Health.Boot == FstProtocol.BootStatus.Down ? now : null,
+            WasLostAt = WasLostAt(last, report),
             IsHere = isHere,
         };
         return With(id, heard);
@@ -109,11 +113,20 @@ public sealed record ViewState(
     internal ViewState Apply(FstProtocol.FsReport report, NodePulse pulse)
     {
         var id = report.Identity.Id;
-        if (Compare(Reported.GetValueOrDefault(id), report) > 0)
+        var last = Reported.GetValueOrDefault(id);
+        if (Compare(last, report) > 0)
             return this;
         var now = pulse.Last.At;
         var lostAt = report.Health.Boot == FstProtocol.BootStatus.Down ? now : default(Instant?);
-        return With(id, new Heard(report, now) { Pulse = pulse, LostAt = lostAt });
+        return With(
+            id,
+            new Heard(report, now)
+            {
+                Pulse = pulse,
+                LostAt = lostAt,
+                WasLostAt = WasLostAt(last, report),
+            }
+        );
     }
 
     /// <summary>The filesystem ages from now on, although its node is heard.</summary>
@@ -150,6 +163,9 @@ public sealed record ViewState(
     /// <summary>With this configuration, unless it has a newer one.</summary>
     public ViewState AtLeast(ViewConfiguration configuration) =>
         Configuration.Version >= configuration.Version ? this : Apply(configuration);
+
+    private static Instant? WasLostAt(Heard? known, FstProtocol.FsReport report) =>
+        report.Health.Boot == FstProtocol.BootStatus.Booting ? known?.LostAt ?? known?.WasLostAt : null;
 
     /// <summary>Above 0: the known report is the newer one.</summary>
     private static int Compare(Heard? known, FstProtocol.FsReport report) =>

@@ -183,8 +183,11 @@ public sealed partial class NamespaceInMemory
         public Task<IdProtocol.Reserved> ReserveNumbersAsync(IdProtocol.Reserve request) =>
             Task.FromResult(new IdProtocol.Reserved(request.Counter, request.UpTo, request.Op));
 
-        public Task<ImmutableArray<FsId>> FindRefusingAsync(ImmutableArray<ReplicaPlace> places) =>
-            Task.FromResult(places.Select(place => place.Fs).Where(eos.Refusing.Contains).ToImmutableArray());
+        public Task<ImmutableArray<FsId>> FindRefusingAsync(ImmutableArray<ReplicaPlace> places)
+        {
+            eos.Probing();
+            return Task.FromResult(places.Select(place => place.Fs).Where(eos.Refusing.Contains).ToImmutableArray());
+        }
 
         public void Order(ImmutableArray<FstProtocol.IOrder> orders) => eos.Ordered.AddRange(orders);
 

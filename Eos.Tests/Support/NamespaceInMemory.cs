@@ -83,6 +83,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Filesystems whose data ports refuse connections. The view is not told.</summary>
     public HashSet<FsId> Refusing { get; } = [];
 
+    /// <summary>Happens while data ports are tried.</summary>
+    public Action Probing { get; set; } = () => { };
+
     /// <summary>Directories that answer nobody who has no patience.</summary>
     public HashSet<DirectoryId> Silent { get; } = [];
 

@@ -1,0 +1,128 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Gateway;
+
+/// <summary>A file lacks a place when an open begins, and gets one before the open is answered.</summary>
+public sealed class ReturningPlaceTests
+{
+    private const string Path = "/eos/dev/f";
+    private static readonly FsId First = new(1);
+
+    private readonly NamespaceInMemory _eos = new();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_change_goes_on_with_the_replica_that_has_come_meanwhile(bool isNew)
+    {
+        Store("replica", 2);
+        _eos.AddFilesystem(3);
+        Lose(First, _eos.Settings.LossPatience);
+        var attach = Attach(new FsId(3));
+        AtSecondLookup(isNew ? () => _eos.Tell(attach) : () => _eos.AddFilesystem(1));
+
+        Assert.IsType<Unknown>(Update());
+        Assert.Contains(new FsId(isNew ? 3u : 1u), Assert.IsType<Redirect>(Update()).Locations);
+    }
+
+    [Fact]
+    public void A_change_waits_for_a_lost_filesystem_that_could_take_a_new_replica()
+    {
+        Store("replica", 2);
+        _eos.AddFilesystem(3);
+        Lose(First, _eos.Settings.LossPatience);
+        Lose(new FsId(3), _eos.Settings.LossPatience / 2);
+
+        Assert.IsType<Unknown>(Update());
+        _eos.Now += _eos.Settings.LossPatience / 2;
+        _eos.AddFilesystem(2);
+        Assert.Equal(Errno.TryAgain, Assert.IsType<Refused>(Update()).Why);
+    }
+
+    [Fact]
+    public void A_change_is_refused_at_once_if_its_layout_wants_no_further_replica()
+    {
+        Store("plain", 1);
+        _eos.AddFilesystem(2);
+        _eos.AddFilesystem(3);
+        _eos.Tell(Attach(new FsId(2)));
+        Lose(First, _eos.Settings.LossPatience);
+
+        Assert.Equal(Errno.TryAgain, Assert.IsType<Refused>(Update()).Why);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Stripes_that_return_while_ports_are_tried_are_used(bool reads)
+    {
+        Store("raid6", 6);
+        for (var fs = 1u; fs <= 3; fs++)
+            Lose(new FsId(fs), TimeSpan.Zero);
+        _eos.Probing = () => Array.ForEach([1u, 2u, 3u], _eos.AddFilesystem);
+
+        Assert.IsType<Unknown>(reads ? Read() : Update());
+        Assert.IsType<Redirect>(reads ? Read() : Update());
+    }
+
+    [Fact]
+    public void Who_waits_for_a_lost_filesystem_waits_on_while_it_boots_but_no_longer_than_before()
+    {
+        Store("plain", 1);
+        Lose(First, _eos.Settings.LossPatience / 2);
+        ReportBooting();
+        ReportBooting();
+
+        Assert.IsType<Unknown>(Read());
+        Assert.IsType<Unknown>(Update());
+        Assert.IsType<Unknown>(_eos.Do(head => new OpenWrite(head, "/eos/dev/g", 3, true, null)));
+        _eos.Now += _eos.Settings.LossPatience / 2;
+        ReportBooting();
+        Assert.Equal(Errno.NetworkUnreachable, Assert.IsType<Refused>(Read()).Why);
+    }
+
+    private void Store(string layout, uint places)
+    {
+        for (var fs = 2u; fs <= places; fs++)
+            _eos.AddFilesystem(fs);
+        _eos.Instance.Set("global", "/config/eosdev/space/default#policy.layout", layout);
+        _eos.Instance.Set("global", "/config/eosdev/space/default#policy.nstripes", $"{places}");
+        _eos.Put(Path);
+    }
+
+    private void Lose(FsId fs, TimeSpan ago) => _eos.View = _eos.View.WithLost([fs], _eos.Now - ago);
+
+    private void ReportBooting()
+    {
+        var report = _eos.View.Filesystems[First].Report;
+        var booting = new FstProtocol.FsHealth(FstProtocol.BootStatus.Booting, Errno.None, "booting");
+        _eos.View = _eos.View.Apply(report with { Health = booting, Sequence = report.Sequence + 1 }, _eos.Now);
+    }
+
+    private FstProtocol.AttachReplica Attach(FsId fs)
+    {
+        var found = Assert.IsType<FileInformation>(_eos.Do(head => new Inform(head, Path)));
+        var (file, content) = (found.File, found.File.Content);
+        var held = new FstProtocol.Held(file.Id, file.Open);
+        return new(found.Parent, _eos.Head().Op, held, fs, content.Size, content.Checksum, "f", null);
+    }
+
+    /// <summary>A change looks at the file again to have a replica made.</summary>
+    private void AtSecondLookup(Action happen)
+    {
+        var lookups = 0;
+        _eos.Hearing = message =>
+        {
+            if (message is DirectoryProtocol.Lookup { Name: "f" } && ++lookups == 2)
+                happen();
+        };
+    }
+
+    private IFinal Read() => _eos.Do(head => new OpenRead(head, Path));
+
+    private IFinal Update() => _eos.Do(head => new OpenUpdate(head, Path));
+}
