@@ -152,35 +152,6 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task A_new_master_goes_on_and_no_copy_is_made_twice()
-    {
-        var space = await NewSpaceAsync("replica", 0, 1);
-        await space.PutManyAsync(8, 70_000); // small files would start all at once
-        var spares = await space.AddAsync(0, [2, 3]);
-        // what earlier tests have left would wait behind the blocked jobs, and be counted
-        await SaysAsync("service=repair state=idle queued=0 running=0", "service ls -m");
-        await SetAsync("service config repair ntx=", "2", "64");
-        Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Reset());
-        await MustAsync($"fs config {space.Filesystems[0]} configstatus=off");
-        await SetAsync("service config repair grace=", "0", "900");
-        await SaysAsync("service=repair state=running queued=[1-6] running=2", "service ls -m");
-
-        await Instance.MoveMasterAsync();
-        Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Set());
-        await space.WholeAsync(space.Filesystems[0]);
-        await Eventually.True(
-            () =>
-                spares.Sum(fs =>
-                    Instance
-                        .DiskOf(fs)
-                        .Survey()
-                        .Sum(folder => folder.Kept.Count + folder.Complete.Count + folder.Partial.Count)
-                ) == 8,
-            "nothing else lies on the disks"
-        );
-    }
-
-    [Fact]
     public async Task A_clone_is_a_queue_of_jobs_whose_failures_have_reasons()
     {
         var space = await NewSpaceAsync("plain", 0);

@@ -20,7 +20,7 @@ namespace Eos.Tests.Support;
 /// Two whole nodes in this process with quick services, and data servers that look like further nodes. Each test makes
 /// a space with filesystems of its own.
 /// </summary>
-public sealed class ServiceInstance : IAsyncLifetime
+public class ServiceInstance : IAsyncLifetime
 {
     private static readonly string[] Quick =
     [
@@ -31,7 +31,6 @@ public sealed class ServiceInstance : IAsyncLifetime
         "eos.master.move-timeout=60s",
         "eos.services.tick=100ms",
         "eos.services.interval=200ms",
-        "eos.services.review-interval=2s",
         "eos.services.order-lease=2s",
         "eos.views.publish-interval=50ms",
         "eos.gateway.learning=0s",
@@ -57,11 +56,18 @@ public sealed class ServiceInstance : IAsyncLifetime
 
     public EosClient Client { get; private set; } = null!;
 
+    /// <summary>How often the repair walks through all files.</summary>
+    protected virtual string ReviewInterval => "2s";
+
     private ActorSystem System => _nodes.System(0);
 
     public async Task InitializeAsync()
     {
-        _nodes = await HostedNodes.StartedAsync(2, "qdb,mgm", Quick);
+        _nodes = await HostedNodes.StartedAsync(
+            2,
+            "qdb,mgm",
+            [.. Quick, $"eos.services.review-interval={ReviewInterval}"]
+        );
         var gateway = await FindAsync("gateway");
         _eos = new EosHandles(
             ClusterSharding.Get(System).ShardRegion(DirectorySharding.TypeName),
