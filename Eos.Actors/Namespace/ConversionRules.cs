@@ -21,7 +21,7 @@ public static class ConversionRules
         if (entry.File.Content.Locations.IsEmpty && !entry.File.IsOffline())
             return c.Refuse(Errno.NoDevice, $"'{c.Name}' has no bytes to store in another way");
         // an earlier conversion ends: whoever began it may have died
-        if (s.Current.TryGetValue(c.Name, out var current) && s.Opens[current].Plan.Converts is null)
+        if (WriterRules.IsBeingWritten(s, c.Name))
             return c.Refuse(Errno.Busy, $"'{c.Name}' is being written");
         if (DeletionRules.InTheWay(s, c.Plan.File, c.Plan.Locations) is { IsEmpty: false } orders)
             return c.Refuse(Errno.Busy, "earlier bytes of the file are not deleted yet") with { Effects = orders };

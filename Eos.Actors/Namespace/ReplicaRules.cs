@@ -126,9 +126,7 @@ public static class ReplicaRules
             return null;
         if (!entry.File.Content.Locations.ToHashSet().SetEquals(condition.Places))
             return new Refusal(Errno.TryAgain, "the places of the file have changed meanwhile");
-        if (!s.Current.TryGetValue(entry.Name, out var id) || s.Opens[id] is not { Plan.Updates: not null } update)
-            return null;
-        if (update.File != entry.File.Id) // of a file that a rename has replaced
+        if (WriterRules.FindOpen(s, entry.Name) is not { Plan.Updates: not null } update)
             return null;
 
         var began = update.Expires - facts.Settings.OpenExpiry;

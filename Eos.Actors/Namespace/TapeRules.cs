@@ -135,7 +135,7 @@ internal static class TapeRules
             return c.Refuse(Errno.Invalid, "it has no copy on tape");
         if (c.Step == TapeStep.Evict && file.Holders() > 1)
             return Change(c, facts, [(TapeCopy.EvictCounterKey, Number(file.Holders() - 1))]);
-        if (s.Current.ContainsKey(c.Name) && !file.Content.Locations.IsEmpty)
+        if (WriterRules.FindOpen(s, c.Name) is not null && !file.Content.Locations.IsEmpty)
             return c.Refuse(Errno.Busy, "it is being written");
         if (c.Fs is { } only && !file.Content.Locations.Contains(only))
             return c.Refuse(Errno.NoEntry, $"it has no replica on filesystem {only}");
