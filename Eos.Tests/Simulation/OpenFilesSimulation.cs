@@ -23,6 +23,7 @@ public class OpenFilesSimulation
 
     [Theory]
     [InlineData(194ul)] // a refused copy is discarded late
+    [InlineData(908ul)] // LRU removes a file that has replaced one which is being updated
     [InlineData(1378ul)] // a rename replaces a file that is being updated, by one that needs repair
     [InlineData(2509ul)] // a write begins while the draft is being committed for another writer
     [InlineData(2585ul)] // a crash leaves a copy beside an item, and the file is deleted before the sweep

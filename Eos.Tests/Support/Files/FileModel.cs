@@ -72,10 +72,16 @@ internal sealed class FileModel
     public bool HasSurplus(string name) =>
         Find(name)!.Content is var content && content.Locations.Length > content.Layout.Stripes;
 
-    /// <summary>A client's open of that name may still commit.</summary>
-    public bool IsOpen(string name) =>
-        FolderOf(name).Current.TryGetValue(Path.GetFileName(name), out var open)
-        && FolderOf(name).Opens[open].Plan.Converts is null;
+    /// <summary>A client's open of that name.</summary>
+    public DirectoryProtocol.OpenRecord? FindOpen(string name) =>
+        FolderOf(name).Current.TryGetValue(Path.GetFileName(name), out var id)
+        && FolderOf(name).Opens[id] is { Plan.Converts: null } open
+            ? open
+            : null;
+
+    /// <summary>That open may still commit. An update can't when another file has taken the name.</summary>
+    public bool IsBeingWritten(string name) =>
+        FindOpen(name) is { } open && (open.Plan.Updates is null || open.File == Files[name].Id);
 
     public void Expire(string name, FsId[] places, Instant jobBegun)
     {
@@ -100,6 +106,7 @@ internal sealed class FileModel
         Assert.True(_intents.TryGetValue(commit.Open, out var intent), $"{name} is committed for nobody");
         var (writer, from, to) = intent;
         var file = commit.IsUpdate ? Files[name] : Files[name] = new ModelFile(commit.File);
+        Assert.True(file.Id == commit.File, $"the update of file {commit.File} is committed to {name}, another one");
         file.Bytes = _versions[commit.Open] = FileChange.Apply(file.Bytes, writer.Changes[from..to]);
         file.Version = commit.Open;
         file.Written = _world.Eos.Now;

@@ -134,7 +134,7 @@ internal sealed class FileNemesis
     /// <summary>Fsck deletes no copy of a file while the open of a dead writer lasts.</summary>
     private IEnumerable<string> LeftoversOf(SimNode node)
     {
-        var open = _model.Files.Where(file => _services is not null && _model.IsOpen(file.Key));
+        var open = _model.Files.Where(file => _services is not null && _model.FindOpen(file.Key) is not null);
         var files = _world.Eos.FilesOn(node.Id).Concat(open.Select(file => file.Value.Id)).ToList();
         var items = node
             .Inspector.Survey()

@@ -84,7 +84,8 @@ internal sealed class ServiceAudit
             _ => null,
         };
 
-    private Seen Look(string name) => new(name, _model.Find(name)!, _model.CountGoodCopies(name), _model.IsOpen(name));
+    private Seen Look(string name) =>
+        new(name, _model.Find(name)!, _model.CountGoodCopies(name), _model.IsBeingWritten(name));
 
     private void Judge(SimJob job, Seen before)
     {
