@@ -111,10 +111,15 @@ public static class EntryRules
             null when c.MustExist => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
             null => MakeEmpty(s, c, facts),
             _ when c.NewMode is not null => c.Refuse(Errno.Exists, $"'{c.Name}' exists"),
-            FileEntry { File.IsLink: true } link => Decision.Answer(LinkMet.Of(c, link.File)),
+            FileEntry { File.IsLink: true } link => TouchLink(s, c, link),
             FileEntry file => TouchExisting(s, c, file, facts),
             _ => c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory"),
         };
+
+    private static Decision TouchLink(DirectoryState s, TouchFile c, FileEntry link) =>
+        AccessRules.Check(c.Call.Caller, s.Self!, Intent.Enter) is { } denied
+            ? c.Refuse(denied)
+            : Decision.Answer(LinkMet.Of(c, link.File));
 
     private static Decision TouchExisting(DirectoryState s, TouchFile c, FileEntry file, Facts facts) =>
         AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file) is { } denied

@@ -22,6 +22,24 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
             Prop.ForAll(Arb.From(Gen.ArrayOf(TreeCommand.Any, Commands), Shorter), RunAsync)
         );
 
+    [Theory]
+    [InlineData("/c")]
+    [InlineData("/a/missing")]
+    public Task A_link_in_a_closed_directory_is_not_followed(string target) =>
+        RunAsync([
+            new(TreeVerb.MakeDirectory, 0, "/b", "", ""),
+            new(TreeVerb.Touch, 4007, "/c", "", ""),
+            new(TreeVerb.MakeLink, 4007, "/b/c", target, ""),
+            new(TreeVerb.ChangeMode, 0, "/b", "", "700"),
+            new(TreeVerb.SetAttribute, 4007, "/b/c", "", "x"),
+            new(TreeVerb.RemoveAttribute, 4007, "/b/c", "", ""),
+            new(TreeVerb.ChangeMode, 4007, "/b/c", "", "777"),
+            new(TreeVerb.ChangeOwner, 4007, "/b/c", "", "4007"),
+            new(TreeVerb.Touch, 4007, "/b/c", "", ""),
+            new(TreeVerb.List, 4007, "/b/c", "", ""),
+            new(TreeVerb.Look, 4007, "/b/c", "", ""),
+        ]);
+
     /// <summary>A sequence that fails is told without the commands that do not matter.</summary>
     private static IEnumerable<TreeCommand[]> Shorter(TreeCommand[] commands) =>
         Enumerable

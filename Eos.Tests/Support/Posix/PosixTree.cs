@@ -308,9 +308,9 @@ internal sealed class PosixTree
         for (var i = 0; i < names.Length; i++)
         {
             var isLast = i == names.Length - 1;
-            if ((!isLast || looks) && !May(user, at, 0b001))
-                throw new No(Errno.AccessDenied);
             var node = at.Entries.GetValueOrDefault(names[i]);
+            if ((!isLast || looks || (follow && node is Link)) && !May(user, at, 0b001))
+                throw new No(Errno.AccessDenied);
             if (node is Link link && (!isLast || follow))
                 return Find(user, link.Target + "/" + string.Join('/', names[(i + 1)..]), follow, looks, links + 1);
             if (isLast)
