@@ -29,8 +29,11 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which the hard links of a file may lie in several directories.</summary>
     public const int OfSpreadLinks = 4;
 
-    /// <summary>A release that adds a level keeps the highest one of the release before it as its lowest.</summary>
-    public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..4")!;
+    /// <summary>The first format with checksums on metadata rows and store ids in disk labels.</summary>
+    public const int VerifiedMetadata = 5;
+
+    /// <summary>Each range includes the highest level of the previous release.</summary>
+    public static Levels OfThisBuild { get; } = Parse("messages 1..4, formats 3..5")!;
 
     /// <summary>The format from which on rows of indexes are short, and pages and snapshots are compressed.</summary>
     public const int CompactMetadata = 4;

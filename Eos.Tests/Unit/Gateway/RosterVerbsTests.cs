@@ -71,7 +71,7 @@ public sealed class RosterVerbsTests
 
     [Theory]
     [InlineData(2, "upgrade to the version in between")]
-    [InlineData(5, "start the version that 'eos upgrade finish' was run with")]
+    [InlineData(6, "start the version that 'eos upgrade finish' was run with")]
     public void A_format_that_is_too_old_or_too_new_is_refused_with_its_cure(int format, string cure) =>
         Assert.Contains(cure, Later.Check(format, "it")!.Text);
 
