@@ -184,10 +184,16 @@ public static class HandoverRules
         return decision with { Until = leaves?.Number };
     }
 
-    private static ImmutableArray<string> VersionsToDrop(DirectoryState s, FileEntry newest, int keep, Facts facts) =>
-        keep == VersionRules.All
-            ? []
-            : VersionRules.Superfluous(s.Entries.All.OfType<FileEntry>().Append(newest), keep, facts.Now);
+    /// <summary>Nobody's permissions are checked here, so only what Eos has made a version may go.</summary>
+    private static ImmutableArray<string> VersionsToDrop(DirectoryState s, FileEntry newest, int keep, Facts facts)
+    {
+        if (keep == VersionRules.All)
+            return [];
+        var versions = s
+            .Entries.All.OfType<FileEntry>()
+            .Where(one => EntryRoles.OfFile(EntryRole.VersionDirectory, one.Name, one.File) == EntryRole.FileVersion);
+        return VersionRules.Superfluous(versions.Append(newest), keep, facts.Now);
+    }
 
     /// <summary>The name with the file's number behind it, shortened so that both fit.</summary>
     private static string WithNumber(string name, FileId file)

@@ -16,6 +16,11 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
         var (path, refused) = await ParseFileAsync(request.Path, Errno.Exists);
         if (refused is not null)
             return refused;
+        var (parent, missing) = await ResolveAsync(path.Parent);
+        if (missing is not null)
+            return missing;
+        if (ReservedNames.CheckTarget(parent.Path.Child(path.Name)) is { } reserved)
+            return Refuse(reserved);
         var target = request.Target;
         if (EntryNumber.IsOne(target))
         {
@@ -55,6 +60,8 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
         var (directory, missing) = await KnowAsync(path.Parent, links);
         if (missing is not null)
             return missing;
+        if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)
+            return Refuse(reserved);
         var (choice, bad) = LayoutPolicy.FindSpace(
             Facts.QuestionOf(directory.Record.Attributes) with
             {
@@ -74,7 +81,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
                 NewMode = request.NewMode,
                 Special = request.Special,
                 SetIds = request.SetIds,
-                MustExist = mustExist,
+                MustExist = mustExist || ReservedNames.MustExist(path),
             },
             links
         );

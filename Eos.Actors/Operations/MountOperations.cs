@@ -136,7 +136,8 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         var (directory, missing) = await KnowAsync(to.Parent);
         if (missing is not null)
             return missing;
-        if ((Limits.ChangeFile(file.Path) ?? Limits.ChangeFile(directory.Path.Child(to.Name))) is { } limit)
+        var link = directory.Path.Child(to.Name);
+        if ((Limits.ChangeFile(file.Path) ?? Limits.ChangeFile(link) ?? ReservedNames.CheckTarget(link)) is { } limit)
             return Refuse(limit);
         var space = SpaceAttributes.SpaceOf(directory.Record.Attributes) is { Length: > 0 } named
             ? named

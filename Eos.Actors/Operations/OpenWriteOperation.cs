@@ -73,6 +73,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var intent = found.Entry is null ? Intent.Create : Intent.Update;
         if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, intent, found.Entry)) is { } denied)
             return Refuse(denied, path);
+        if (ReservedNames.CheckWrite(real) is { } reserved)
+            return Refuse(reserved);
         return found.Entry switch
         {
             ChildEntry => Refuse(Errno.IsADirectory, $"{path}: is a directory"),
@@ -89,6 +91,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (directory, missing) = await KnowEffectiveAsync(path.Parent, links);
         if (missing is not null)
             return missing;
+        if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)
+            return Refuse(reserved);
         var (choice, chosen, refusal) = Choose(directory.Record, options);
         while (refusal is null && await HasLostAsync(chosen))
             (choice, chosen, refusal) = Choose(directory.Record, options);
@@ -120,7 +124,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, request.Overwrite, plan)
             {
                 IsSmall = IsSmall(options),
-                MustExist = mustExist,
+                MustExist = mustExist || ReservedNames.MustExist(path),
             },
             links
         );

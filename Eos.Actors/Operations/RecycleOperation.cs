@@ -24,6 +24,21 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     protected Task<T> AsKeeperAsync<T>(Func<DirectoryProtocol.Call, Task<T>> change) =>
         Facts.OwnIds.UseAsync(Caller.Root, change);
 
+    /// <summary>Why the caller could not remove the contents of a tree one by one. Null: it could.</summary>
+    private protected async Task<Refusal?> CheckContentsAsync(string path, EosPath real, DirectoryId directory)
+    {
+        if (Caller.IsRoot)
+            return null;
+        var check = new RemovalCheck(() => Caller);
+        var walk = new TreeWalk(Context, check, () => Caller.Root, Facts)
+        {
+            LearnAsync = LearnLinkAsync,
+            Limit = LimitBelow(EosPath.OfOwn(path), real),
+        };
+        await walk.RunAsync([new TreeNode(path, 0, directory, null, null)]);
+        return check.Denied;
+    }
+
     /// <summary>A tree leaves its directory for the bin, as one thing.</summary>
     /// <param name="owner">In whose bin it comes to lie.</param>
     protected async Task<Result<RecycleKey>> RecycleTreeAsync(

@@ -6,8 +6,9 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Whether a caller might remove all that is in a tree, one by one. Versions belong to their files. The walk ends after
-/// the first refusal.
+/// Whether a caller might remove all that is in a tree, one by one. The walk runs as root, because versions belong to
+/// their files whatever their directory allows. Anything else in a version directory is checked as usual. The walk ends
+/// after the first refusal.
 /// </summary>
 internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
 {
@@ -16,16 +17,22 @@ internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
 
     public bool HasEnough => Denied is not null;
 
-    public TreeStep Plan(TreeNode directory) =>
-        directory.Entry is { } entry && HiddenNames.IsVersions(entry.Name) ? TreeStep.Skip : TreeStep.Descend;
+    public TreeStep Plan(TreeNode directory) => TreeStep.Descend;
 
     public void Enter(TreeNode directory)
     {
-        if (directory is { Parent.Self: { } above, Entry: { } entry })
-            Judge(above, entry, directory.Path);
+        if (RoleOf(directory) == EntryRole.VersionDirectory)
+            return;
+        if (directory is { Parent: { } parent, Entry: { } entry })
+            CheckEntry(parent, entry);
+        Deny(AccessRules.Check(caller(), directory.Self!, Intent.Read), directory.Path);
     }
 
-    public void File(TreeNode directory, FileEntry file) => Judge(directory.Self!, file, directory.PathOf(file.Name));
+    public void File(TreeNode directory, FileEntry file)
+    {
+        if (EntryRoles.OfFile(RoleOf(directory), file.Name, file.File) != EntryRole.FileVersion)
+            CheckEntry(directory, file);
+    }
 
     public void Leave(TreeNode directory) { }
 
@@ -33,11 +40,16 @@ internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
 
     public Task PauseAsync() => Task.CompletedTask;
 
-    private void Judge(DirectoryRecord directory, DirectoryEntry entry, string path)
+    private static EntryRole RoleOf(TreeNode directory) =>
+        EntryRoles.OfName(directory.Entry?.Name ?? EosPath.OfOwn(directory.Path).Name);
+
+    private void CheckEntry(TreeNode directory, DirectoryEntry entry)
     {
-        if (AccessRules.Check(caller(), directory, Intent.Delete, entry) is { } denied)
-            Deny(denied, path);
+        if (RoleOf(directory) == EntryRole.VersionDirectory)
+            Deny(AccessRules.Check(caller(), directory.Self!, Intent.Read), directory.Path);
+        Deny(AccessRules.Check(caller(), directory.Self!, Intent.Delete, entry), directory.PathOf(entry.Name));
     }
 
-    private void Deny(Refusal why, string path) => Denied ??= why with { Text = $"{path}: {why.Text}" };
+    private void Deny(Refusal? why, string path) =>
+        Denied ??= why is null ? null : why with { Text = $"{path}: {why.Text}" };
 }

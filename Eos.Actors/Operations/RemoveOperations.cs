@@ -113,7 +113,10 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return await RecycleFileAsync(real, found, file, Call, versions);
     }
 
-    /// <summary>They come into the bin as a tree of their own.</summary>
+    /// <summary>
+    /// They come into the bin as a tree of their own. A directory that only has such a name stays, unless the caller
+    /// may remove its contents.
+    /// </summary>
     /// <returns>Null: it has none.</returns>
     private async Task<Result<RecycleKey?>> RecycleVersionsAsync(
         EosPath path,
@@ -128,8 +131,11 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         Learn(parent.Directory, child);
         if (await AskAsync(Lookup(child.Id, "")) is not DirectoryProtocol.Found self)
             return new(null, null);
+        var versions = path.Parent.Child(name);
+        if (await CheckContentsAsync(versions.ToString(), versions, child.Id) is not null)
+            return new(null, null);
         var (key, end) = await WithOwnIdAsync(call =>
-            RecycleTreeAsync(path.Parent.Child(name), parent, child, self, file.File.Owner, call)
+            RecycleTreeAsync(versions, parent, child, self, file.File.Owner, call)
         );
         return new(end is null ? key : null, end);
     }

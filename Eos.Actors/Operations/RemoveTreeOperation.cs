@@ -103,19 +103,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     }
 
     /// <summary>A tree goes to the bin as one thing, if all that is in it might be removed. Null: it might.</summary>
-    private async Task<Refusal?> CheckTreeAsync(string path, EosPath real, DirectoryId directory)
-    {
-        if (Caller.IsRoot)
-            return null;
-        var check = new RemovalCheck(() => Caller);
-        var walk = new TreeWalk(Context, check, () => Caller, Facts)
-        {
-            LearnAsync = LearnLinkAsync,
-            Limit = LimitBelow(EosPath.OfOwn(path), real),
-        };
-        await walk.RunAsync([new TreeNode(path, 0, directory, null, null)]);
-        return Limits.TakeTree(real) ?? check.Denied;
-    }
+    private async Task<Refusal?> CheckTreeAsync(string path, EosPath real, DirectoryId directory) =>
+        Limits.TakeTree(real) ?? await CheckContentsAsync(path, real, directory);
 
     /// <returns>Null: the bin does not take it, neither the directory nor the one above it says so.</returns>
     private async Task<IFinal?> RecycleAsync(EosPath path, DirectoryProtocol.Found parent, ChildEntry child)

@@ -32,6 +32,8 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
         var moved = target.Path.Child(path.Name);
         if ((Limits.ChangeFile(real) ?? Limits.ChangeFile(moved)) is { } limit)
             return Refuse(limit);
+        if (ReservedNames.CheckTarget(moved) is { } reserved)
+            return Refuse(reserved);
 
         var source = found.Directory;
         var order = new MoveOrder(path, source, path.Name, target.Directory, path.Name, Overwrite: false);

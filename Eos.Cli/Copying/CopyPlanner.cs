@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -166,6 +167,8 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
                 foreach (var row in part.Rows)
                 {
                     var relative = row.Path[from.Path.Length..].TrimStart('/');
+                    if (to.Kind == PlaceKind.Remote && relative.Split('/').Any(HiddenNames.IsInternal))
+                        continue;
                     if (row.File is not { } file)
                         _directories.Add(to.Below(relative));
                     else

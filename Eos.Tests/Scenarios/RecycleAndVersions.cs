@@ -149,7 +149,9 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     {
         await Ok($"attr set sys.versioning=3 {D}");
         await Ok($"attr set user.tag=x {D}");
-        await Ok($"mkdir {D}/.sys.v#.x");
+        await Fails($"mkdir {D}/.sys.v#.x");
+        await Ok($"touch {D}/x");
+        await Ok($"file version {D}/x");
         Assert.DoesNotContain("sys.versioning", await Ok($"attr ls {D}/.sys.v#.x"));
     }
 

@@ -219,6 +219,16 @@ public sealed partial class NamespaceInMemory : IClock
     public void Damage(DirectoryId id, Func<DirectoryState, DirectoryState> damage) =>
         _directories[id] = damage(State(id));
 
+    /// <summary>Gives an entry any name in its directory, as clients of earlier releases could.</summary>
+    public void RenameUnchecked(string path, string name)
+    {
+        var from = EosPath.OfOwn(path);
+        var parent = Assert.IsType<DirectoryInformation>(Do(h => new Inform(h, $"{from.Parent}"))).Directory.Id;
+        var call = new DirectoryProtocol.Call(_ops.Next(), 0, Caller.Root);
+        Assert.IsType<DirectoryProtocol.Done>(Tell(new DirectoryProtocol.Rename(parent, call, from.Name, name, false)));
+        ForgetWays();
+    }
+
     /// <summary>The directories that the master would wake.</summary>
     public IEnumerable<DirectoryId> ListDue() =>
         _rows

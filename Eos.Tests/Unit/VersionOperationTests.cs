@@ -94,7 +94,8 @@ public class VersionOperationTests
         Make("sys.versioning", "3");
         var name = new string('n', 248);
         Assert.Equal(Errno.NameTooLong, _eos.Refusal(h => new OpenWrite(h, $"/eos/dev/d/{name}", 1, true, null)));
-        _eos.Put("/eos/dev/d/.sys.v#.f");
+        _eos.Put("/eos/dev/d/plain");
+        _eos.RenameUnchecked("/eos/dev/d/plain", ".sys.v#.f");
         Assert.Equal(Errno.NotADirectory, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/d/f", 1, true, null)));
     }
 

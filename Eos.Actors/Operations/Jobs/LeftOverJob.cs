@@ -29,12 +29,14 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
     }
 
     /// <summary>
-    /// Parts are files of the directory's owner, with numbers as names, or what S3 has put there. Any other directory
-    /// stays: a user could give such a name to a directory that he may not empty.
+    /// Parts are what S3 has put there, or numbered files of the owner of a directory with its parent's mode. Any other
+    /// directory stays: a user may have given such a name to a directory that he may not empty.
     /// </summary>
     private async Task<Refusal?> RemovePartsAsync(EosPath path)
     {
         if (await FindAsync(path) is not (FoundDirectory { Record: var folder }, _) || folder.Times.Changed > oldest)
+            return null;
+        if (!IsOfS3(folder) && (await KnowAsync(path.Parent)).Value?.Record.Mode != folder.Mode)
             return null;
 
         var parts = new List<FileEntry>();

@@ -110,9 +110,9 @@ public sealed class HardLinkTests
         _eos.Put("/eos/dev/far");
 
         Assert.Equal(Errno.Busy, _eos.Refusal(h => new RemoveFile(h, hidden)));
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, $"{D}/near", hidden, true)));
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, "/eos/dev/far", hidden, true)));
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => new MakeLink(h, hidden, "near", true)));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new Rename(h, $"{D}/near", hidden, true)));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new Rename(h, "/eos/dev/far", hidden, true)));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeLink(h, hidden, "near", true)));
 
         Assert.Equal(_file, Look("b").Id);
         MustBeSound();

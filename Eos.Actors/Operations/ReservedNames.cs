@@ -1,0 +1,43 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Only Eos gives an entry a role other than current, because it removes some of those with its own permissions. All
+/// paths here have no symbolic links. Null means that the name is allowed.
+/// </summary>
+internal static class ReservedNames
+{
+    /// <summary>For a new directory, or a file that is written. Clients may stage their own uploads.</summary>
+    public static Refusal? CheckCreate(EosPath path) =>
+        EntryRoles.OfName(path.Name) == EntryRole.StagedUpload ? CheckParents(path) : CheckTarget(path);
+
+    /// <summary>The same for a file. The target of hard links may be written, but only if it exists.</summary>
+    public static Refusal? CheckWrite(EosPath path) => MustExist(path) ? null : CheckCreate(path);
+
+    public static bool MustExist(EosPath path) => EntryRoles.OfName(path.Name) == EntryRole.HardLinkTarget;
+
+    /// <summary>For the name of a link, or the new name of an entry.</summary>
+    public static Refusal? CheckTarget(EosPath path) =>
+        EntryRoles.OfName(path.Name) == EntryRole.Current
+            ? CheckParents(path)
+            : new Refusal(Errno.NotPermitted, $"{path}: the name is reserved");
+
+    public static Refusal? CheckRename(EosPath from, EosPath to, DirectoryEntry moved) =>
+        EntryRoles.OfName(from.Name) switch
+        {
+            EntryRole.ObjectVersion when moved is FileEntry => new Refusal(
+                Errno.NotPermitted,
+                $"{from}: an S3 version can't be renamed"
+            ),
+            EntryRole.StagedUpload when moved is FileEntry => CheckCreate(to),
+            _ => CheckTarget(to),
+        };
+
+    private static Refusal? CheckParents(EosPath path) =>
+        path.Names.Any(name => EntryRoles.OfName(name) == EntryRole.VersionDirectory)
+            ? new Refusal(Errno.NotPermitted, $"{path}: only Eos stores files in a version directory")
+            : null;
+}
