@@ -61,7 +61,7 @@ public static class EntryRules
         var (leaves, effects) = HandoverRules.Displaced(s, target, c.Displaces, c.Call.Op, source, facts);
         var renamed = new EntryRenamed(c.StampAt(facts), c.From, c.To) { Leaves = leaves };
         var decision = Decision.Accept(renamed, c.Done(), [.. effects]);
-        return decision with { Until = leaves?.Number };
+        return KeyHistory.Keep(s, c.To, decision) with { Until = leaves?.Number };
     }
 
     /// <summary>What is against an entry taking the place of another; null: nothing, or there is no other.</summary>
@@ -98,11 +98,9 @@ public static class EntryRules
             return c.Refuse(shared);
 
         var link = EmptyFile(s, c.Call, c.File, LinkMode, default, facts) with { Link = c.Target };
-        return Decision.Accept(
-            new FileMade(c.StampAt(facts), c.Name, link),
-            c.Done(),
-            old is FileEntry replaced ? [.. DeletionRules.OrdersFor(c.Directory, replaced.File)] : []
-        );
+        var (_, orders) = HandoverRules.Displaced(s, old, null, c.Call.Op, new FileEntry(c.Name, link), facts);
+        var made = Decision.Accept(new FileMade(c.StampAt(facts), c.Name, link), c.Done(), [.. orders]);
+        return KeyHistory.Keep(s, c.Name, made);
     }
 
     public static Decision TouchFile(DirectoryState s, TouchFile c, Facts facts) =>

@@ -76,7 +76,7 @@ public static class HandoverRules
 
     /// <summary>
     /// Where an entry goes whose name another one takes, and what is to be done about it. Nothing leaves: it is
-    /// removed, or there was none.
+    /// removed, stays as an S3 version (<see cref="KeyHistory"/>), or there was none.
     /// </summary>
     public static (Handover? Leaves, IEnumerable<Effect> Effects) Displaced(
         DirectoryState s,
@@ -87,7 +87,7 @@ public static class HandoverRules
         Facts facts
     )
     {
-        if (old is not FileEntry replaced || s.Self is not { } self)
+        if (old is not FileEntry replaced || s.Self is not { } self || KeyHistory.NameToKeep(s, replaced) is not null)
             return (null, []);
         var successorFile = successor is FileEntry { File.Id: var id } ? id : default;
         var leaves = LeavingAs(plan, s, replaced, op, successorFile, facts);

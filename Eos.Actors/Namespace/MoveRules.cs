@@ -183,7 +183,8 @@ public static class MoveRules
         var replaced = s.Entries.Find(held.Name);
         var (leaves, effects) = HandoverRules.Displaced(s, replaced, held.Displaces, held.Op, entry, facts);
         var finished = new MoveFinished(stamp, held.Name, entry) { Leaves = leaves };
-        return Decision.Accept(finished, reply, [.. effects, .. settling]) with { Until = leaves?.Number };
+        var decision = Decision.Accept(finished, reply, [.. effects, .. settling]);
+        return KeyHistory.Keep(s, held.Name, decision) with { Until = leaves?.Number };
     }
 
     /// <summary>

@@ -129,22 +129,17 @@ public static class OpenRules
                 [.. open.Plan.LeftBehind(c.Locations).Select(fs => DeletionRules.Order(fs, c.Directory, c.File))]
             );
 
-        var replaced = entry as FileEntry;
-        var leaves =
-            replaced is not null && open.Plan.Versions is { } plan
-                ? HandoverRules.ToVersions(s, replaced, plan, c.Op, c.File, facts)
-                : null;
-        var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified)
-        {
-            Leaves = leaves,
-        };
-        if (leaves is not null)
-            return Decision.Accept(committed, answer, HandoverRules.Order(s, leaves)) with { Until = leaves.Number };
-        return Decision.Accept(
-            committed,
-            answer,
-            replaced is null ? [] : [.. DeletionRules.OrdersFor(c.Directory, replaced.File)]
-        );
+        var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified);
+        if (entry is not FileEntry replaced)
+            return Decision.Accept(committed, answer);
+        if (KeyHistory.NameToKeep(s, replaced) is not null)
+            return KeyHistory.Keep(s, open.Name, Decision.Accept(committed, answer));
+        if (open.Plan.Versions is not { } plan)
+            return Decision.Accept(committed, answer, [.. DeletionRules.OrdersFor(c.Directory, replaced.File)]);
+
+        var leaves = HandoverRules.ToVersions(s, replaced, plan, c.Op, c.File, facts);
+        var decision = Decision.Accept(committed with { Leaves = leaves }, answer, HandoverRules.Order(s, leaves));
+        return decision with { Until = leaves.Number };
     }
 
     /// <summary>The same client goes on changing what it has just written.</summary>

@@ -18,13 +18,20 @@ public partial class DirectoryClient
     /// <param name="Path">The way there without symbolic links.</param>
     /// <param name="Links">Links followed so far.</param>
     /// <param name="QuotaAbove">The deepest quota node above it, and how many names deep that lies.</param>
-    protected record Place(DirectoryId Directory, EosPath Path, int Links, (DirectoryId Node, int Depth)? QuotaAbove);
+    protected record Place(DirectoryId Directory, EosPath Path, int Links, (DirectoryId Node, int Depth)? QuotaAbove)
+    {
+        /// <summary>A directory above it is a bucket that keeps versions, or has kept them.</summary>
+        internal bool HasVersioningAbove { get; init; }
+    }
 
     /// <summary>A directory that was found by its path, and what it says of itself.</summary>
     protected sealed record KnownPlace(Place Found, DirectoryRecord Record) : Place(Found)
     {
         /// <summary>The quota node that accounts for what is in the directory.</summary>
         public DirectoryId? DeepestQuotaNode => Record.IsQuotaNode ? Record.Id : QuotaAbove?.Node;
+
+        /// <summary>It is, or lies in, a bucket that may have S3 versions.</summary>
+        internal bool HasVersioning => HasVersioningAbove || Record.Attributes.ContainsKey(ObjectAttributes.Versioning);
 
         /// <summary>Its path.</summary>
         public EosPath DeepestQuotaPath =>
@@ -116,6 +123,7 @@ public partial class DirectoryClient
         var way = path;
         var at = DirectoryId.Root;
         var quotaAbove = default((DirectoryId, int)?);
+        var hasVersioning = false;
         var walks = 1;
         for (var depth = 0; depth < way.Names.Length; depth++)
         {
@@ -127,6 +135,7 @@ public partial class DirectoryClient
                     return NotThere(path);
                 at = DirectoryId.Root;
                 quotaAbove = null;
+                hasVersioning = false;
                 depth = -1;
                 continue;
             }
@@ -138,6 +147,7 @@ public partial class DirectoryClient
                 case ChildEntry child:
                     if (point.Record.IsQuotaNode)
                         quotaAbove = (at, depth);
+                    hasVersioning |= point.Record.Attributes.ContainsKey(ObjectAttributes.Versioning);
                     _seeds[child.Id] = child.Seed;
                     at = child.Id;
                     break;
@@ -147,6 +157,7 @@ public partial class DirectoryClient
                         return new(end);
                     at = DirectoryId.Root;
                     quotaAbove = null;
+                    hasVersioning = false;
                     depth = -1;
                     break;
                 case FileEntry:
@@ -155,7 +166,7 @@ public partial class DirectoryClient
                     return NotThere(path);
             }
         }
-        return new Place(at, way, links, quotaAbove);
+        return new Place(at, way, links, quotaAbove) { HasVersioningAbove = hasVersioning };
     }
 
     /// <summary>Null: this node has not seen it lately.</summary>

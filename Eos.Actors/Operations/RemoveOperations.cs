@@ -29,11 +29,38 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (request.IsForced && !Who.IsRoot)
             return Refuse(Errno.NotPermitted, $"{path}: only root passes by the recycle bin");
         var real = home.Path.Child(path.Name);
+        if (home.HasVersioning && !request.IsForced && await KeepVersionAsync(real) is { } kept)
+            return kept;
         var (takes, wrong) = request.IsForced ? default : RecycleBin.Takes(Policy, Bin, real, home.Record);
         if (wrong is not null)
             return Refuse(wrong, path);
         return await AnnounceAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
             ?? (takes ? await RecycleAsync(path, real) : await RemoveAsync(path));
+    }
+
+    /// <summary>
+    /// An S3 version is removed only by its id. The current one gets a delete marker on top. Null: the file is none.
+    /// </summary>
+    private async Task<IFinal?> KeepVersionAsync(EosPath real)
+    {
+        var ((_, found), end) = await LookAtAsync(real, Op);
+        if (end is not null || found.Earlier is DirectoryProtocol.Done)
+            return end ?? new Done(Op);
+        if (found.Entry is not FileEntry entry)
+            return null;
+        if (EntryRoles.OfName(entry.Name).IsObjectHistory())
+            return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it by S3 with its version id");
+        if (!KeyHistory.HasVersionId(entry))
+            return null;
+        if ((request.Only ?? entry.File.Id) != entry.File.Id)
+            return Refuse(Errno.Stale, $"{real}: is another file by now");
+        if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, entry)) is { } denied)
+            return Refuse(denied, real);
+
+        var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
+        var change = new KeyChange(KeyAction.Remove, BucketVersioning.Enabled) { Expects = entry.File.Open };
+        var key = EntryRoles.VisibleName(entry.Name);
+        return await ChangeAtAsync(real.Parent, real, at => new KeyCommands.AlterKey(at, Call, key, change, marker));
     }
 
     /// <summary>Causes the event, if the file is there and may be removed. Null: the removal goes on.</summary>
@@ -164,6 +191,18 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
         if (found.Entry is not ChildEntry child)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         var left = await RemoveDirectoryAsync(path.ToString(), found.Self, child, Call);
+        if (left is { Why: Errno.NotEmpty } && await RemoveFolderMarkerAsync(child.Id))
+            left = await RemoveDirectoryAsync(path.ToString(), found.Self, child, Call);
         return left is null ? new Done(Op) : Refuse(left);
     }
+
+    /// <summary>A folder marker of S3 stands for its directory. It goes with it, unless it is a kept version.</summary>
+    /// <returns>It was the only entry, and is gone.</returns>
+    private async Task<bool> RemoveFolderMarkerAsync(DirectoryId directory) =>
+        await AskAsync(new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), "", 2))
+            is DirectoryProtocol.Page { Entries: [FileEntry only] }
+        && EntryRoles.OfName(only.Name) == EntryRole.FolderMarker
+        && !KeyHistory.HasVersionId(only)
+        && await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory, call, only.Name))
+            is DirectoryProtocol.Done;
 }

@@ -10,7 +10,8 @@ namespace Eos.Operations;
 /// <summary>
 /// `rm -r`: files and directories go side by side, a directory after what is in it. What can't be removed is told, and
 /// stays with all above it; the rest goes on. Only the topmost removal carries the request's operation id, the others
-/// are safe to repeat. Where the recycle bin takes what is removed, the whole tree goes there as one.
+/// are safe to repeat. Where the recycle bin takes what is removed, the whole tree goes there as one. S3
+/// versions go only with their whole bucket: inside one, files are removed as by `rm`, and their history stays.
 /// </summary>
 public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts),
@@ -21,6 +22,10 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     /// <summary>Files that may have an action for their removal. Actions run one after the other.</summary>
     private readonly Queue<(TreeNode Directory, FileEntry File)> _toAnnounce = new();
+
+    /// <summary>Files that need all the steps of `rm`, which run one after the other too.</summary>
+    private readonly Queue<(TreeNode Directory, FileEntry File)> _toRemoveAlone = new();
+    private bool _keepsHistory;
     private WorkflowEvents? _events;
     private TreeReport _report = null!;
     private DirectoryRecord _above = null!;
@@ -48,19 +53,29 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (await CheckRightsAsync(path, real, found.Self, child) is { } denied)
             return denied;
-        return await RecycleAsync(real, found, child) ?? await RemoveTreeAsync(path, real, found.Self, child);
+        var (above, missing) = await KnowAsync(real.Parent);
+        if (missing is not null)
+            return missing;
+        _keepsHistory = above.HasVersioning && !request.IsForced;
+        return (_keepsHistory ? null : await RecycleAsync(real, found, child))
+            ?? await RemoveTreeAsync(path, real, found.Self, child);
     }
 
     private async Task<IFinal> RemoveFileAsync(EosPath path)
     {
-        var file = new RemoveFile(request.Head, path.ToString())
+        var removed = await RunRemoveFileAsync(request.Head, path);
+        _report.Files++;
+        return removed is Done ? _report.Done : removed;
+    }
+
+    private Task<IFinal> RunRemoveFileAsync(Head head, EosPath path)
+    {
+        var file = new RemoveFile(head, path.ToString())
         {
             IsForced = request.IsForced,
             SkipsWorkflows = request.SkipsWorkflows,
         };
-        var removed = await new RemoveFileOperation(file, Who, Facts).RunAsync(Context);
-        _report.Files++;
-        return removed is Done ? _report.Done : removed;
+        return new RemoveFileOperation(file, Who, Facts).RunAsync(Context);
     }
 
     private async Task<IFinal> RemoveTreeAsync(EosPath path, EosPath real, DirectoryRecord above, ChildEntry top)
@@ -82,6 +97,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         };
         await walk.RunAsync([new TreeNode(path.ToString(), 0, top.Id, null, null)]);
         await AnnounceAsync();
+        await RemoveAloneAsync();
         await _removals.WhenAllAsync();
         await _report.SendAsync();
         return _report.Done;
@@ -129,7 +145,11 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         return end ?? new TreeDone(Op, 0, 1, 0, Errno.None) { RestoreKey = key.ToString() };
     }
 
-    TreeStep ITreeVisitor.Plan(TreeNode directory) => TreeStep.Descend;
+    /// <summary>`rm` of a file takes care of its versions.</summary>
+    TreeStep ITreeVisitor.Plan(TreeNode directory) =>
+        _keepsHistory && EntryRoles.OfName(directory.Entry?.Name ?? "") == EntryRole.VersionDirectory
+            ? TreeStep.Skip
+            : TreeStep.Descend;
 
     /// <summary>
     /// A directory below the top that has its own word about the bin goes there as a tree of its own.
@@ -140,7 +160,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (directory.Parent is not { } parent)
             return;
         parent.Pending++;
-        if (request.IsForced)
+        if (request.IsForced || _keepsHistory)
             return;
         var (takes, wrong) = RecycleBin.Takes(Policy, Bin, RealPathOf(directory), directory.Self!);
         directory.IsClosed = takes || wrong is not null;
@@ -154,8 +174,13 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     void ITreeVisitor.File(TreeNode directory, FileEntry file)
     {
+        var role = EntryRoles.OfName(file.Name);
+        if (_keepsHistory && role.IsObjectHistory())
+            return;
         directory.Pending++;
-        if (_events is null || file.File.IsLink)
+        if (_keepsHistory && role != EntryRole.HardLinkTarget)
+            _toRemoveAlone.Enqueue((directory, file));
+        else if (_events is null || file.File.IsLink)
             _removals.Start(RemoveFileAsync(directory, file.Name));
         else
             _toAnnounce.Enqueue((directory, file));
@@ -175,6 +200,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     async Task ITreeVisitor.PauseAsync()
     {
         await AnnounceAsync();
+        await RemoveAloneAsync();
         if (_toRecycle.Count > 0)
             await RecycleBelowAsync();
         while (Context.OpenQuestions >= Facts.Settings.WalkWidth)
@@ -202,6 +228,22 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             }
             Fail(directory, new Refusal(failure.Why, failure.Text));
             FinishIn(directory, hasFailed: true);
+        }
+    }
+
+    private async Task RemoveAloneAsync()
+    {
+        while (_toRemoveAlone.TryDequeue(out var next))
+        {
+            var (directory, file) = next;
+            var path = RealPathOf(directory).Child(file.Name);
+            var removed = await WithOwnIdAsync(call => RunRemoveFileAsync(HeadOf(call), path));
+            var left = removed is Refused { Why: Errno.NoEntry } ? null : JobResult.Of(removed).Failure;
+            if (left is not null)
+                Fail(directory, left);
+            else if (removed is Done)
+                _report.Files++;
+            FinishIn(directory, hasFailed: left is not null);
         }
     }
 
@@ -288,6 +330,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             : await RemoveDirectoryAsync(directory.Path, _above, _top, Call);
         if (left is null)
             _report.Directories++;
+        else if (left.Why == Errno.NotEmpty && _keepsHistory)
+            Fail(directory, left with { Text = $"{left.Text}; S3 versions stay until they are removed by their ids" });
         else if (left.Why != Errno.NoEntry)
             Fail(directory, left);
         if (directory.Parent is { } parent)

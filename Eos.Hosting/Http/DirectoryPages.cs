@@ -28,7 +28,7 @@ internal static class DirectoryPages
     private static readonly Form Html = new(
         "text/html; charset=utf-8",
         HeadOf,
-        (entry, _) => HiddenNames.IsHidden(entry.Name) ? "" : RowOf(entry),
+        (entry, _) => RowOf(entry),
         "</table>\n"
     );
 
@@ -49,6 +49,7 @@ internal static class DirectoryPages
         var form = FormOf(call);
         await using var entries = call
             .Client.ListAsync(call.Name, detailed: form != Text, call.Cancel)
+            .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
             .GetAsyncEnumerator(call.Cancel);
         var more = await entries.MoveNextAsync(); // a refusal comes with the first page, before anything is sent
         call.Response.ContentType = form.Type;

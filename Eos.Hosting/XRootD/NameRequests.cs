@@ -140,6 +140,8 @@ internal sealed partial class NameRequests(
         {
             if (await IsItselfAsync(caller, path.Path, entry, cancel))
                 return Reply.Error(Errno.NotADirectory, $"{path.Path} is not a directory");
+            if (!EntryRoles.OfName(entry.Name).IsListed())
+                continue;
             if ((isDetailed ? await FollowAsync(caller, path.Path, entry, cancel) : entry) is { } shown)
                 list.Add(shown);
             if (list.Length >= PartLength)

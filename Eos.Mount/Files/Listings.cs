@@ -40,7 +40,7 @@ internal sealed class Listings(Leases leases)
         );
         var page = new ListedPage(
             asked,
-            listing.Entries.RemoveAll(entry => HiddenNames.IsHidden(entry.Name)),
+            listing.Entries.RemoveAll(entry => !EntryRoles.OfName(entry.Name).IsListed()),
             listing is { More: true, Entries: [.., var last] } ? last.Name : null
         );
         leases.Take(directory, asked);

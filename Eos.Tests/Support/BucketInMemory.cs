@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
+using Eos.Operations;
 using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -28,6 +30,14 @@ internal sealed class BucketInMemory
     public DirectoryRecord Record => Assert.IsType<DirectoryInformation>(Eos.Do(h => new Inform(h, Path))).Directory;
 
     public KeyAddress At(string key) => new(Path, _id ??= Record.Id, key);
+
+    /// <summary>Changes a setting of the bucket as its owner does by S3.</summary>
+    public void Configure(string key, string value, string path = Path)
+    {
+        var owner = new VirtualIdentity(new Caller(Owner, Owner), "owner", "localhost", Proof.AccessKey);
+        var request = new ChangeAttributes(Eos.Head(Owner), path, NoOptions.Add(key, value), "", false);
+        Assert.IsType<Done>(Eos.Do(new OwnershipOperation(request, owner, Eos.Facts).RunAsync));
+    }
 
     /// <summary>Stores an object whose size tells it from others.</summary>
     public IFinal TryPut(string key, ulong size, params (string Key, string Value)[] attributes)

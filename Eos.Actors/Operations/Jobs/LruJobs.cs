@@ -188,11 +188,12 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
         {
             if (_last.Directory != directory)
                 _last = (directory, Counts(directory));
-            if (!_last.Counts)
+            var role = EntryRoles.OfFile(EntryRoles.OfName(directory.Entry?.Name ?? ""), file.Name, file.File);
+            if (!_last.Counts || role.IsObjectHistory())
                 return;
 
             Bytes += Usage.Measure(file.File).Physical;
-            if (file.File.Content.Size == 0)
+            if (file.File.Content.Size == 0 || !role.IsCurrent())
                 return;
 
             _youngestFirst.Enqueue(

@@ -82,7 +82,9 @@ internal sealed class LruService : IService
 
     private static Job? PlanFile(SourceItem item, FileEntry entry, LruPolicy policy, Instant now)
     {
-        if (policy.Expiries.Any(rule => rule.Fits(entry, now)))
+        var role = EntryRoles.OfFile(EntryRoles.OfName(item.Walked!.Path.Name), entry.Name, entry.File);
+        var visible = entry with { Name = EntryRoles.VisibleName(entry.Name) };
+        if (role.IsCurrent() && policy.Expiries.Any(rule => rule.Fits(visible, now)))
             return new Job("remove", start => new ExpiryJob(item, start));
         if (
             entry.File.Content.Locations.IsEmpty

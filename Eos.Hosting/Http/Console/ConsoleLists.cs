@@ -24,7 +24,7 @@ internal static class ConsoleLists
         var users = await call.Parts.Names.ReadAsync();
         var entries = page.Entries.Take(PageSize).ToList();
         var records = entries
-            .Where(entry => !HiddenNames.IsHidden(entry.Name))
+            .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
             .Select(entry => new
             {
                 entry.Name,

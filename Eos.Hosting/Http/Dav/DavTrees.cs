@@ -166,7 +166,7 @@ internal static class DavTrees
             {
                 var from = NamespaceCall.Join(next.From, entry.Name);
                 var to = NamespaceCall.Join(next.To, entry.Name);
-                if (HiddenNames.IsHidden(entry.Name))
+                if (!EntryRoles.OfName(entry.Name).IsListed())
                     continue;
 
                 await (

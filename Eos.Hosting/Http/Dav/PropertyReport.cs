@@ -76,7 +76,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         {
             var path = NamespaceCall.Join(call.Name, listed.Name);
             var entry = listed.Kind == EntryKind.Link ? await FollowAsync(path) : listed;
-            if (entry is not null && !HiddenNames.IsHidden(listed.Name))
+            if (entry is not null && EntryRoles.OfName(listed.Name).IsListed())
                 yield return await DescribeAsync(path, entry);
         }
     }

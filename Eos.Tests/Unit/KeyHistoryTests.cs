@@ -1,0 +1,112 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>What file protocols do in a bucket leaves its S3 versions.</summary>
+public sealed class KeyHistoryTests
+{
+    private const string B = BucketInMemory.Path;
+    private const uint Owner = BucketInMemory.Owner;
+
+    private readonly BucketInMemory _bucket = new() { Versioning = BucketVersioning.Enabled };
+    private readonly List<FileId> _deleted = [];
+
+    public KeyHistoryTests()
+    {
+        _bucket.Configure(ObjectAttributes.Versioning, "Enabled");
+        _bucket.Put("d/f", 1);
+        _bucket.Put("d/f", 2);
+        Eos.Deleting = order => _deleted.AddRange(order.Files);
+    }
+
+    private NamespaceInMemory Eos => _bucket.Eos;
+
+    /// <summary>The sizes of all versions, the newest first. A delete marker has 0.</summary>
+    private string History => string.Join(' ', _bucket.List(versions: true).Select(row => row.File!.Content.Size));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_removed_file_or_folder_leaves_its_versions_below_a_marker(bool hasBin)
+    {
+        if (hasBin)
+            Eos.Must(h => new ChangeAttributes(
+                h,
+                B,
+                NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle"),
+                "",
+                false
+            ));
+        _bucket.Put("g", 3);
+        Eos.Put($"{B}/d/plain", Owner, 9);
+
+        Eos.Must(h => new RemoveFile(h, $"{B}/g"), Owner);
+        var tree = Assert.IsType<TreeDone>(Eos.Do(h => new RemoveTree(h, $"{B}/d"), Owner));
+
+        Assert.Equal((2ul, 1ul), (tree.Files, tree.Faults));
+        Assert.Empty(_bucket.List());
+        Assert.Equal("0 2 1 0 3", History);
+        Assert.Single(_deleted); // the plain file, whose directory was made before the bin
+    }
+
+    [Fact]
+    public void A_file_that_is_overwritten_or_renamed_over_stays_as_a_version()
+    {
+        var replaced = _bucket.Find("d/f")!.VersionId();
+        Eos.Put($"{B}/d/f", Owner, 3);
+        Eos.Put($"{B}/d/.f.tmp", Owner, 4);
+        Eos.Must(h => new Rename(h, $"{B}/d/.f.tmp", $"{B}/d/f", true), Owner);
+        Eos.Put($"{B}/far", Owner, 5);
+        Eos.Must(h => new Rename(h, $"{B}/far", $"{B}/d/f", true), Owner);
+        Eos.Must(h => new MakeLink(h, $"{B}/d/f", "elsewhere", true), Owner);
+
+        Assert.Equal("5 4 3 2 1", History);
+        Assert.Equal(2ul, _bucket.Find("d/f", replaced)!.Content.Size);
+        Assert.Empty(_deleted);
+        Eos.MustBeOneTree();
+    }
+
+    [Fact]
+    public void A_version_is_not_removed_renamed_or_replaced_by_its_stored_name()
+    {
+        var version = $"{B}/d/{Eos.Ls($"{B}/d")[0]}";
+        Func<Head, IRequest>[] requests =
+        [
+            h => new RemoveFile(h, version),
+            h => new RemoveTree(h, version),
+            h => new Rename(h, version, $"{B}/out", false),
+            h => new OpenWrite(h, version, 1, true, null),
+            h => new TouchFile(h, version, true, Truncate: true),
+        ];
+
+        Assert.All(requests, request => Assert.Equal(Errno.NotPermitted, Eos.Refusal(request)));
+        Assert.Equal("2 1", History);
+    }
+
+    [Fact]
+    public void A_file_that_has_left_its_bucket_and_a_whole_bucket_are_removed_for_good()
+    {
+        Eos.Must(h => new Rename(h, $"{B}/d/f", "/eos/dev/f", false));
+        Eos.Put("/eos/dev/f");
+        Eos.Must(h => new RemoveFile(h, "/eos/dev/f"));
+        Eos.Do(h => new RemoveTree(h, B));
+
+        Assert.Empty(Eos.Ls("/eos/dev"));
+    }
+
+    [Fact]
+    public void A_directory_that_has_only_its_folder_marker_is_empty()
+    {
+        _bucket.Put("kept/");
+        _bucket.Versioning = BucketVersioning.Off;
+        _bucket.Put("empty/");
+
+        Eos.Must(h => new RemoveDirectory(h, $"{B}/empty"), Owner);
+
+        Assert.Equal(Errno.NotEmpty, Eos.Refusal(h => new RemoveDirectory(h, $"{B}/kept"), Owner));
+    }
+}
