@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
@@ -37,6 +38,15 @@ internal sealed class BucketInMemory
         var owner = new VirtualIdentity(new Caller(Owner, Owner), "owner", "localhost", Proof.AccessKey);
         var request = new ChangeAttributes(Eos.Head(Owner), path, NoOptions.Add(key, value), "", false);
         Assert.IsType<Done>(Eos.Do(new OwnershipOperation(request, owner, Eos.Facts).RunAsync));
+    }
+
+    /// <summary>Follows the lifecycle as the LRU service does.</summary>
+    /// <returns>The failure that the service shows.</returns>
+    public Refusal? Expire()
+    {
+        var walked = new WalkedDirectory(EosPath.OfOwn(Path), Record, Record.Attributes, false);
+        var job = new BucketExpiryJob(walked, new JobStart(Eos.Head(), Eos.Facts, JobTerms.OfCommand));
+        return JobResult.Of(Eos.Do(job.RunAsync)).Failure;
     }
 
     /// <summary>Stores an object whose size tells it from others.</summary>

@@ -1,7 +1,6 @@
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Api.KeyProtocol;
@@ -242,8 +241,8 @@ public sealed class KeyTests
             "<LifecycleConfiguration><Rule><ID>1</ID><Status>Enabled</Status><Filter/><NoncurrentVersionExpiration>"
             + "<NoncurrentDays>1</NoncurrentDays><NewerNoncurrentVersions>2</NewerNoncurrentVersions>"
             + "</NoncurrentVersionExpiration></Rule></LifecycleConfiguration>";
-        var settings = NoOptions.Add(ObjectAttributes.Lifecycle, rules).Add(ObjectAttributes.Versioning, "Enabled");
-        Eos.Must(h => new ChangeAttributes(h, B, settings, "", false), Owner);
+        _bucket.Configure(ObjectAttributes.Lifecycle, rules);
+        _bucket.Configure(ObjectAttributes.Versioning, "Enabled");
         for (ulong count = 1; count <= 1010; count++)
             _bucket.Put("f", count % 100);
 
@@ -261,8 +260,8 @@ public sealed class KeyTests
             + "</NoncurrentDays></NoncurrentVersionExpiration><AbortIncompleteMultipartUpload><DaysAfterInitiation>1"
             + "</DaysAfterInitiation></AbortIncompleteMultipartUpload><Expiration><ExpiredObjectDeleteMarker>true"
             + "</ExpiredObjectDeleteMarker></Expiration></Rule></LifecycleConfiguration>";
-        var settings = NoOptions.Add(ObjectAttributes.Lifecycle, rules).Add(ObjectAttributes.Versioning, "Enabled");
-        Eos.Must(h => new ChangeAttributes(h, B, settings, "", false), Owner);
+        _bucket.Configure(ObjectAttributes.Lifecycle, rules);
+        _bucket.Configure(ObjectAttributes.Versioning, "Enabled");
         _bucket.Put("log/a", 1, (ObjectAttributes.Tags, "k=v"));
         _bucket.Put("log/b", 2);
         _bucket.Put("other", 3, (ObjectAttributes.LegalHold, "ON"));
@@ -298,9 +297,7 @@ public sealed class KeyTests
     private (string, int) AfterDays(double days)
     {
         Eos.Now += TimeSpan.FromDays(days);
-        var walked = new WalkedDirectory(EosPath.Parse(B).Path!, _bucket.Record, _bucket.Record.Attributes, false);
-        var job = new BucketExpiryJob(walked, new JobStart(Eos.Head(), Eos.Facts, JobTerms.OfCommand));
-        Assert.Null(Assert.IsType<JobResult>(Eos.Do(job.RunAsync)).Failure);
+        Assert.Null(_bucket.Expire());
         var uploads = Assert.IsType<UploadListing>(Eos.Do(h => new ListUploads(h, _bucket.At(""), "")));
         return (
             string.Join(' ', _bucket.List(versions: true).Select(row => row.File!.Content.Size)),

@@ -61,7 +61,7 @@ internal sealed record ExpiryRule(string Id, string Prefix)
 
     /// <summary>When the current version of a key expires; null: not by this rule.</summary>
     public DateTimeOffset? EndOf(string key, FileRecord file) =>
-        !Means(key, file) ? null : Date ?? (Days is { } days ? After(file.Times.Modified, days) : null);
+        !Means(key, file) ? null : Date ?? (Days is { } days ? After(file.StoredAt(), days) : null);
 
     private static ExpiryRule Parse(XElement rule)
     {

@@ -54,6 +54,13 @@ internal static class ObjectAttributes
 
     public static string VersionId(this FileRecord file) => file.IsNullVersion() ? NullVersion : IdOf(file.Id);
 
+    /// <summary>
+    /// When Eos stored the contents, or a later time. Clients set the modification time, and an overwrite keeps the
+    /// time of birth. So that counts only while the file has the ETag of its upload, which any other write removes.
+    /// </summary>
+    public static Instant StoredAt(this FileRecord file) =>
+        file.Attributes.ContainsKey(ETag) ? file.Times.Born : file.Times.Changed;
+
     public static string IdOf(FileId file) => file.Value.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>The null version is also known by its number.</summary>

@@ -30,10 +30,7 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
 
         if (row.IsLatest && !file.IsDeleteMarker() && rules.Any(rule => rule.EndOf(row.Key, file) <= now))
             changes.Add((row.Key, Removal(file, "")));
-        else if (
-            !row.IsLatest
-            && rules.Any(rule => IsOutdated(rule, row.Key, file, before?.Times.Modified ?? file.Times.Changed))
-        )
+        else if (!row.IsLatest && rules.Any(rule => IsOutdated(rule, row.Key, file, NoncurrentSince(file, before))))
             changes.Add((row.Key, Removal(file, ObjectAttributes.IdOf(file.Id))));
         return changes;
     }
@@ -44,6 +41,12 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
             && upload.Key.StartsWith(rule.Prefix, StringComparison.Ordinal)
             && ExpiryRule.After(upload.Began, days) <= now
         );
+
+    /// <summary>Both files were changed when one replaced the other, and either may have been changed since.</summary>
+    private static Instant NoncurrentSince(FileRecord file, FileRecord? successor) =>
+        successor is not null && successor.Times.Changed < file.Times.Changed
+            ? successor.Times.Changed
+            : file.Times.Changed;
 
     private bool HasExpired(string key, FileRecord marker) =>
         rules.Any(rule => (rule.RemovesLoneMarkers && rule.Means(key, marker)) || rule.EndOf(key, marker) <= now);

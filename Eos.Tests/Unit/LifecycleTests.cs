@@ -1,0 +1,76 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>A lifecycle removes only what its owner has asked for.</summary>
+public sealed class LifecycleTests
+{
+    private const string B = BucketInMemory.Path,
+        After30Days = "<Expiration><Days>30</Days></Expiration>";
+
+    private const uint Owner = BucketInMemory.Owner;
+
+    private static readonly Instant LongAgo = new(1_000_000_000_000_000_000);
+
+    private readonly BucketInMemory _bucket = new();
+
+    private NamespaceInMemory Eos => _bucket.Eos;
+
+    [Fact]
+    public void An_object_ages_from_when_it_was_stored_whatever_time_its_client_gives()
+    {
+        _bucket.Configure(ObjectAttributes.Lifecycle, Lifecycle(After30Days));
+        _bucket.Put("old", 1, (ObjectAttributes.ETag, "1"));
+        _bucket.Put("overwritten", 2, (ObjectAttributes.ETag, "2"));
+        Eos.Now += TimeSpan.FromDays(29);
+        Eos.AddFilesystem(1);
+        PutWithOldTime("overwritten", 3);
+        PutWithOldTime("copied", 4);
+        _bucket.Put("touched", 5, (ObjectAttributes.ETag, "5"));
+        Eos.Must(h => new MountProtocol.ChangeTimes(h, $"{B}/touched", null, LongAgo), Owner);
+        Eos.Must(h => new MountProtocol.ChangeTimes(h, $"{B}/old", null, Eos.Now + TimeSpan.FromDays(999)), Owner);
+
+        Assert.Equal("4 3 5", SizesAfter(days: 2));
+        Assert.Equal("", SizesAfter(days: 29));
+    }
+
+    [Fact]
+    public void A_version_ages_from_when_it_was_replaced_whatever_time_its_successor_has()
+    {
+        const string rule =
+            "<NoncurrentVersionExpiration><NoncurrentDays>30</NoncurrentDays></NoncurrentVersionExpiration>";
+        _bucket.Versioning = BucketVersioning.Enabled;
+        _bucket.Configure(ObjectAttributes.Versioning, "Enabled");
+        _bucket.Configure(ObjectAttributes.Lifecycle, Lifecycle(rule));
+        _bucket.Put("photo", 1, (ObjectAttributes.ETag, "1"));
+        Eos.Now += TimeSpan.FromDays(100);
+        Eos.AddFilesystem(1);
+        PutWithOldTime("photo", 2);
+
+        Assert.Equal("2 1", SizesAfter(days: 29));
+        Assert.Equal("2", SizesAfter(days: 2));
+    }
+
+    private static string Lifecycle(params string[] rules)
+    {
+        var all = rules.Select((rule, id) => $"<Rule><ID>{id}</ID><Status>Enabled</Status>{rule}</Rule>");
+        return $"<LifecycleConfiguration>{string.Concat(all)}</LifecycleConfiguration>";
+    }
+
+    private void PutWithOldTime(string name, ulong size)
+    {
+        var open = Assert.IsType<Redirect>(Eos.Do(h => new OpenWrite(h, $"{B}/{name}", size, true, null), Owner));
+        Eos.Commit(open, size, modified: LongAgo);
+    }
+
+    /// <summary>Of all versions, in the order of their keys.</summary>
+    private string SizesAfter(int days)
+    {
+        Eos.Now += TimeSpan.FromDays(days);
+        Assert.Null(_bucket.Expire());
+        return string.Join(' ', _bucket.List(versions: true).Select(row => row.File!.Content.Size));
+    }
+}
