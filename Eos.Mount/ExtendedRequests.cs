@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using System.Text.Unicode;
+using Eos.Api;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -28,10 +29,12 @@ internal sealed class ExtendedRequests(MountParts parts)
         Answer(request, room, Decode(value ?? throw Missing(key)));
     }
 
-    /// <summary>Only `user.*`: programs that copy attributes must not copy rules and locks.</summary>
+    /// <summary>Programs that copy attributes must not copy rules, locks and the settings of buckets.</summary>
     public async Task ListAsync(FuseRequest request)
     {
-        var keys = (await ReadAsync(request)).Keys.Where(key => key.StartsWith("user.", StringComparison.Ordinal));
+        var keys = (await ReadAsync(request)).Keys.Where(key =>
+            key.StartsWith("user.", StringComparison.Ordinal) && !ObjectAttributes.IsBucketSetting(key)
+        );
         Answer(request, request.U32(), Encoding.UTF8.GetBytes(string.Concat(keys.Select(key => key + '\0'))));
     }
 

@@ -22,6 +22,8 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         foreach (var (key, value) in (request as ChangeAttributes)?.Set ?? NoOptions)
             if (WorkflowNames.Against(key, value) is { } wrong)
                 return Refuse(wrong);
+        if (Who.Proof != Proof.AccessKey && FindBucketSetting() is { } setting)
+            return Refuse(Errno.NotPermitted, $"'{setting}' is a setting of a bucket; change it by S3");
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -60,6 +62,11 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
             ? new Done(Op) { Warning = await WarnAsync(directory) }
             : Refuse(reply, path);
     }
+
+    private string? FindBucketSetting() =>
+        request is ChangeAttributes change
+            ? change.Set.Keys.Append(change.Removed).FirstOrDefault(ObjectAttributes.IsBucketSetting)
+            : null;
 
     /// <summary>Why a directory takes no new files as it is now, if that was changed. Empty: it does.</summary>
     private async Task<string> WarnAsync(DirectoryRecord? directory)
@@ -182,6 +189,7 @@ public sealed class FoldAttributesOperation(FoldAttributes request, VirtualIdent
         var same = record
             .Attributes.Where(a => linked.Attributes.TryGetValue(a.Key, out var other) && other == a.Value)
             .Select(a => a.Key)
+            .Where(key => !ObjectAttributes.IsBucketSetting(key))
             .ToImmutableArray();
         if (same.IsEmpty)
             return new Done(Op);

@@ -67,8 +67,11 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
         await Ann.PutBucketAclAsync(new() { BucketName = B, GrantRead = "id=2002" });
         await RefusedAsync("NoSuchKey", bob.ReadAsync(B, $"{key}2"));
 
-        var grants = Host.Http.BucketSettings.GrantsKey;
-        await MustAsync("attr", "rm", grants, Folder);
+        (await Node.CliAsync("attr", "rm", Host.Http.BucketSettings.GrantsKey, Folder)).MustBe(
+            Errno.NotPermitted,
+            "S3"
+        );
+        await Ann.PutBucketAclAsync(new() { BucketName = B, ACL = S3CannedACL.Private });
         await RefusedAsync("AccessDenied", bob.ReadAsync(B, $"{key}2"));
 
         await MustAsync("mv", Folder, $"{Folder}-old");

@@ -13,6 +13,9 @@ namespace Eos.Tests.Support;
 internal sealed class BucketInMemory
 {
     public const string Path = "/eos/dev/b";
+
+    /// <summary>The link that makes the directory a bucket.</summary>
+    public const string Link = "/eos/dev/s3/b";
     public const uint Owner = 7;
 
     private int _uploads;
@@ -22,6 +25,8 @@ internal sealed class BucketInMemory
     {
         Eos.Must(h => new MakeDirectory(h, Path, Parents: true, Mode: 0x1ed));
         Eos.Must(h => new ChangeOwner(h, Path, $"{Owner}", $"{Owner}", false));
+        Eos.Must(h => new MakeDirectory(h, "/eos/dev/s3", false, 0x1ff));
+        Eos.Must(h => new MakeLink(h, Link, Path, false));
     }
 
     public NamespaceInMemory Eos { get; } = new();
@@ -33,10 +38,10 @@ internal sealed class BucketInMemory
     public KeyAddress At(string key) => new(Path, _id ??= Record.Id, key);
 
     /// <summary>Changes a setting of the bucket as its owner does by S3.</summary>
-    public void Configure(string key, string value, string path = Path)
+    public void Configure(string key, string value)
     {
         var owner = new VirtualIdentity(new Caller(Owner, Owner), "owner", "localhost", Proof.AccessKey);
-        var request = new ChangeAttributes(Eos.Head(Owner), path, NoOptions.Add(key, value), "", false);
+        var request = new ChangeAttributes(Eos.Head(Owner), Path, NoOptions.Add(key, value), "", false);
         Assert.IsType<Done>(Eos.Do(new OwnershipOperation(request, owner, Eos.Facts).RunAsync));
     }
 

@@ -95,7 +95,7 @@ public sealed class KeyHistoryTests
         Eos.Must(h => new RemoveFile(h, "/eos/dev/f"));
         Eos.Do(h => new RemoveTree(h, B));
 
-        Assert.Empty(Eos.Ls("/eos/dev"));
+        Assert.Equal(["s3"], Eos.Ls("/eos/dev"));
     }
 
     [Fact]

@@ -54,6 +54,40 @@ public sealed class LifecycleTests
         Assert.Equal("2", SizesAfter(days: 2));
     }
 
+    [Fact]
+    public void A_directory_that_is_no_bucket_follows_no_lifecycle()
+    {
+        _bucket.Configure(ObjectAttributes.Lifecycle, Lifecycle(After30Days));
+        _bucket.Put("saved", 1);
+        Eos.Must(h => new RemoveFile(h, BucketInMemory.Link));
+        Eos.Must(h => new MakeLink(h, BucketInMemory.Link, B, false), Owner + 1);
+        Assert.Equal("1", SizesAfter(days: 40));
+
+        Eos.Must(h => new MakeLink(h, $"{BucketInMemory.Link}-own", B, false), Owner);
+        Assert.Equal("", SizesAfter(days: 0));
+    }
+
+    [Theory]
+    [InlineData("user.s3.lifecycle")]
+    [InlineData("user.s3.versioning")]
+    [InlineData("user.s3.object-lock")]
+    [InlineData("user.s3.grants")]
+    [InlineData("user.s3.cors")]
+    public void A_setting_of_a_bucket_is_not_changed_as_an_attribute(string key)
+    {
+        _bucket.Configure(key, "stored");
+        Func<Head, IRequest>[] requests =
+        [
+            h => new ChangeAttributes(h, B, NoOptions.Add(key, "other"), "", false),
+            h => new ChangeAttributes(h, B, NoOptions, key, false),
+            h => new ChangeAttributes(h, "/eos/dev", NoOptions, key, false) { Recursive = true },
+        ];
+
+        foreach (var uid in (uint[])[0, Owner])
+            Assert.All(requests, request => Assert.Equal(Errno.NotPermitted, Eos.Refusal(request, uid)));
+        Assert.Equal("stored", _bucket.Record.Attributes[key]);
+    }
+
     private static string Lifecycle(params string[] rules)
     {
         var all = rules.Select((rule, id) => $"<Rule><ID>{id}</ID><Status>Enabled</Status>{rule}</Rule>");

@@ -48,6 +48,12 @@ internal static class ObjectAttributes
     public static bool IsKey(string key) =>
         key.StartsWith(System, StringComparison.Ordinal) || key.StartsWith(User, StringComparison.Ordinal);
 
+    /// <summary>A setting of a bucket, such as its lifecycle or grants. Only requests of S3 change one.</summary>
+    public static bool IsBucketSetting(string key) =>
+        key.StartsWith(User, StringComparison.Ordinal)
+        && key != Tags
+        && !key.StartsWith(Header, StringComparison.Ordinal);
+
     public static bool IsDeleteMarker(this FileRecord file) => file.Attributes.ContainsKey(DeleteMarker);
 
     public static bool IsNullVersion(this FileRecord file) => !file.Attributes.ContainsKey(Versioned);
