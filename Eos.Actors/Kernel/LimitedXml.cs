@@ -38,11 +38,17 @@ internal static class LimitedXml
         foreach (var element in top.DescendantsAndSelf())
         {
             element.Name = element.Name.LocalName;
+            // Only a grantee has an attribute, its type. Any other would be ignored, such as a filter's prefix.
+            if (element.Name != "Grantee" && element.Attributes().Any(IsOfContent))
+                throw new EosException(Errno.BadMessage, $"{element.Name} has no attributes");
             element.RemoveAttributes();
         }
 
         return top.Name == root ? top : throw new EosException(Errno.BadMessage, $"the XML is no {root}");
     }
+
+    private static bool IsOfContent(XAttribute attribute) =>
+        !attribute.IsNamespaceDeclaration && attribute.Name.Namespace == XNamespace.None;
 
     private static void CheckLimits(XmlReader reader, int mostNodes)
     {

@@ -1,8 +1,6 @@
 using System.Net;
 using Amazon.S3;
-using Eos.Kernel;
 using Eos.Tests.Support;
-using static Eos.Tests.Support.S3User;
 
 namespace Eos.Tests.Processes;
 
@@ -39,5 +37,34 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
         await MustAsync("space", "config", "default", "space.lru=off");
         Assert.Equal("first", await Ann.ReadAsync(B, "doc", first.VersionId));
         Assert.Equal("second", await Ann.ReadAsync(B, "doc", second.VersionId));
+    }
+
+    [CurlTheory]
+    [InlineData("POST", "delete", "<Delete><Object><Key>f</Key><VersionID>1</VersionID></Object></Delete>")]
+    [InlineData("POST", "delete", "<Delete><Object VersionId='1'><Key>f</Key></Object></Delete>")]
+    [InlineData("POST", "delete", "<Delete><VersionId>1</VersionId><Object><Key>f</Key></Object></Delete>")]
+    [InlineData("PUT", "acl", "<AccessControlPolicy><Grants/></AccessControlPolicy>")]
+    [InlineData("PUT", "lifecycle", "<LifecycleConfiguration><Prefix>tmp/</Prefix></LifecycleConfiguration>")]
+    public async Task A_document_with_something_that_would_be_ignored_is_refused(string method, string part, string xml)
+    {
+        await Ann.PutAsync(B, "f", "stays");
+        var answer = await Child.RunAsync(
+            "curl",
+            [
+                "-s",
+                "--noproxy",
+                "*",
+                $"-X{method}",
+                "--aws-sigv4",
+                "aws:amz:us-east-1:s3",
+                $"-u{Ann.Id}:{Ann.Secret}",
+                "-Hx-amz-content-sha256: UNSIGNED-PAYLOAD",
+                $"-d{xml}",
+                $"http://{Node.Status.S3}/{B}?{part}=",
+            ]
+        );
+
+        Assert.Contains("<Code>MalformedXML</Code>", answer.Output);
+        Assert.Equal("stays", await Ann.ReadAsync(B, "f"));
     }
 }

@@ -120,8 +120,8 @@ public sealed class S3Properties
             await ReadOrRefusedAsync(() => FormPolicy.Check(Base64(Damaged(policy)), fields, now));
             await ReadOrRefusedAsync(() =>
                 ExpiryRule
-                    .ParseAll(Damaged($"<{ExpiryRule.Root}>{rule}</{ExpiryRule.Root}>"))
-                    .Select(one => one.EndOf("a", file))
+                    .ParseStored(Damaged($"<{ExpiryRule.Root}>{rule}</{ExpiryRule.Root}>"))
+                    .Rules.Select(one => one.EndOf("a", file))
                     .ToList()
             );
             await ReadOrRefusedAsync(() =>

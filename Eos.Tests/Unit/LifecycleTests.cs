@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -86,6 +87,30 @@ public sealed class LifecycleTests
         foreach (var uid in (uint[])[0, Owner])
             Assert.All(requests, request => Assert.Equal(Errno.NotPermitted, Eos.Refusal(request, uid)));
         Assert.Equal("stored", _bucket.Record.Attributes[key]);
+    }
+
+    [Theory]
+    [InlineData("<Filter><prefix>tmp/</prefix></Filter>")]
+    [InlineData("<Filters><Prefix>tmp/</Prefix></Filters>")]
+    [InlineData("<Filter>tmp/</Filter>")]
+    [InlineData("<Filter/><Filter><Prefix>tmp/</Prefix></Filter>")]
+    [InlineData("<Filter><And><And><Prefix>tmp/</Prefix></And></And></Filter>")]
+    [InlineData("<Filter><And><Prefix/><Tags><Key>k</Key></Tags></And></Filter>")]
+    [InlineData("<Filter><Prefix><Value/></Prefix></Filter>")]
+    [InlineData("<Filter/><ObjectSizeGreaterThan>9</ObjectSizeGreaterThan>")]
+    public void A_misspelt_rule_is_refused_and_a_stored_one_removes_nothing(string filter)
+    {
+        var text = Lifecycle(filter + After30Days, $"<Filter><Prefix>log/</Prefix></Filter>{After30Days}");
+        var refusal = Assert.Throws<EosException>(() => ExpiryRule.Validate(XElement.Parse(text)));
+        Assert.Equal(Errno.BadMessage, refusal.Why);
+
+        _bucket.Configure(ObjectAttributes.Lifecycle, text);
+        _bucket.Put("log/a");
+        _bucket.Put("thesis");
+        Eos.Now += TimeSpan.FromDays(40);
+
+        Assert.Contains("rule '0' is ignored", _bucket.Expire()?.Text);
+        Assert.Equal(["thesis"], _bucket.List().Select(row => row.Key));
     }
 
     private static string Lifecycle(params string[] rules)

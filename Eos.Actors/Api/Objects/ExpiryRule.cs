@@ -37,17 +37,40 @@ internal sealed record ExpiryRule(string Id, string Prefix)
     /// <summary>Of an unfinished upload, from its beginning.</summary>
     public long? UploadDays { get; init; }
 
-    /// <summary>The rules that are enabled.</summary>
+    /// <summary>Checks a lifecycle that is to be stored.</summary>
     /// <exception cref="EosException">EBADMSG: the form is wrong; EINVAL: a value; ENOTSUP: a transition.</exception>
-    public static ImmutableArray<ExpiryRule> ParseAll(string text)
+    public static void Validate(XElement lifecycle)
     {
-        var rules = LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MostNodes, Root).Elements("Rule").ToList();
-        if (rules.Count == 0 || rules.Exists(rule => (string?)rule.Element("Status") is not ("Enabled" or "Disabled")))
-            throw new EosException(Errno.BadMessage, "each of one or more rules has the Status Enabled or Disabled");
-        var all = rules.ConvertAll(Parse);
+        var all = lifecycle.Elements("Rule").Select(Parse).ToList();
+        if (all.Count == 0)
+            throw new EosException(Errno.BadMessage, "a lifecycle has one or more rules");
         if (all.Exists(rule => rule.Id.Length > 255) || all.DistinctBy(rule => rule.Id).Count() < all.Count)
             throw new EosException(Errno.Invalid, "the ids of rules differ, and have at most 255 characters");
-        return [.. all.Where((_, index) => (string?)rules[index].Element("Status") == "Enabled")];
+    }
+
+    /// <summary>The enabled rules of a stored lifecycle. An invalid one is left out.</summary>
+    /// <returns>Also what is wrong with the first invalid rule; null: all are valid.</returns>
+    /// <exception cref="EosException">EBADMSG: the text is not a lifecycle.</exception>
+    public static (ImmutableArray<ExpiryRule> Rules, Refusal? Error) ParseStored(string text)
+    {
+        var rules = ImmutableArray.CreateBuilder<ExpiryRule>();
+        Refusal? error = null;
+        foreach (var rule in LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MostNodes, Root).Elements("Rule"))
+        {
+            try
+            {
+                var parsed = Parse(rule);
+                if ((string?)rule.Element("Status") == "Enabled")
+                    rules.Add(parsed);
+            }
+            catch (EosException invalid)
+            {
+                var id = (string?)rule.Element("ID");
+                error ??= new Refusal(invalid.Why, $"the lifecycle rule '{id}' is ignored: {invalid.Message}");
+            }
+        }
+
+        return (rules.ToImmutable(), error);
     }
 
     /// <summary>Days end at midnight of UTC.</summary>
@@ -65,6 +88,8 @@ internal sealed record ExpiryRule(string Id, string Prefix)
 
     private static ExpiryRule Parse(XElement rule)
     {
+        if ((string?)S3Schema.Check(rule).Element("Status") is not ("Enabled" or "Disabled"))
+            throw new EosException(Errno.BadMessage, "a rule has the Status Enabled or Disabled");
         if (rule.Elements().Any(part => part.Name.LocalName.EndsWith("Transition", StringComparison.Ordinal)))
             throw new EosException(Errno.NotSupported, "there is one storage class, and no transition");
         var filter = rule.Element("Filter")?.Element("And") ?? rule.Element("Filter") ?? rule;

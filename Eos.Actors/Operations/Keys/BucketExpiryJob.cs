@@ -22,7 +22,8 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
         ExpiryPlan plan;
         try
         {
-            var rules = ExpiryRule.ParseAll(bucket.Record.Attributes[ObjectAttributes.Lifecycle]);
+            var (rules, error) = ExpiryRule.ParseStored(bucket.Record.Attributes[ObjectAttributes.Lifecycle]);
+            _failure = error is null ? null : error with { Text = $"{bucket.Path}: {error.Text}" };
             plan = new(rules, ObjectAttributes.VersioningOf(bucket.Record), Facts.Now.ToDateTimeOffset());
         }
         catch (EosException wrong)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Xml;
 using System.Xml.Linq;
+using Eos.Api;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 
@@ -41,7 +42,7 @@ internal static class S3Xml
         await using var body = call.OpenBody(terms with { MostBytes = mostBytes });
         using var bytes = new MemoryStream();
         await body.CopyToAsync(bytes, call.Cancel);
-        return bytes.Length == 0 ? null : LimitedXml.ParseBare(bytes.ToArray(), MostNodes, root);
+        return bytes.Length == 0 ? null : S3Schema.Check(LimitedXml.ParseBare(bytes.ToArray(), MostNodes, root));
     }
 
     public static XElement Parse(string text, string root) =>

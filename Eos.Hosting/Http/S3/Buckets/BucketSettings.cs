@@ -163,7 +163,8 @@ internal static class BucketSettings
         foreach (var rule in body.Elements("Rule").Where(rule => rule.Element("ID") is null))
             rule.AddFirst(new XElement("ID", Guid.NewGuid().ToString("n")));
         var text = TextOf(body);
-        ExpiryRule.ParseAll(text);
+        ExpiryRule.Validate(body);
+        ExpiryRule.ParseStored(text); // stored text has a lower limit of elements than a request
         var spaces = await call.Parts.Own.SpacesAsync(call.Cancel);
         return spaces.Rows.Any(space =>
             space.Name == LayoutPolicy.DefaultSpace && space.Keys.GetValueOrDefault("lru") == "on"

@@ -131,8 +131,8 @@ internal static class ObjectHeaders
         try
         {
             var ends = ExpiryRule
-                .ParseAll(text)
-                .Select(rule => (rule.Id, End: rule.EndOf(key, file)))
+                .ParseStored(text)
+                .Rules.Select(rule => (rule.Id, End: rule.EndOf(key, file)))
                 .Where(one => one.End is not null)
                 .ToList();
             if (ends.Count > 0 && ends.MinBy(one => one.End) is var (id, end))

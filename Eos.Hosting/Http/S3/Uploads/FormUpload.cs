@@ -34,7 +34,10 @@ internal static class FormUpload
         if (fields.TryGetValue("acl", out var canned))
             fields["x-amz-acl"] = canned;
         if (fields.TryGetValue("tagging", out var tags))
-            fields["x-amz-tagging"] = TagList.Of(S3Xml.Parse(tags, "Tagging").Element("TagSet"), TagList.MostOfObject);
+            fields["x-amz-tagging"] = TagList.Of(
+                S3Schema.Check(S3Xml.Parse(tags, "Tagging")).Element("TagSet"),
+                TagList.MostOfObject
+            );
         var target = NewObject.Of(call, key);
         await using var body = new Payload(
             new FormFile(file),
