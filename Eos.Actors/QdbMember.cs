@@ -60,15 +60,18 @@ public static class QdbMember
         var qdb = settings.Qdb;
         var self = Self(system, qdb);
         var place = Path.Combine(folder, qdb.Group);
+        var files = new MemberFolder(place);
+        var cluster = $"{qdb.Cluster}/{qdb.Group}";
+        var check = new StateCheck(files.State, cluster, state, qdb.VerifyAtStart);
         IStateMachine? machine = null;
         var parts = new RaftNodeParts(
             self,
             place,
             owner =>
                 machine = KvEngine.Open(
-                    Path.Combine(place, "state.db"),
-                    $"{qdb.Cluster}/{qdb.Group}",
-                    RaftStart.Founders(self, qdb.Members),
+                    files.State,
+                    cluster,
+                    files.Founders(self, qdb.Members),
                     state,
                     qdb.DigestInterval,
                     owner
@@ -77,14 +80,16 @@ public static class QdbMember
             card,
             BootClock.Instance,
             Chance()
-        );
-        var groups = system.ActorOf(RaftGroups.Props(), RaftGroups.Name);
-        IActorRef? member = null;
-        while (member is null)
+        )
+        {
+            CheckState = check.Run,
+        };
+        RaftNodeFiles? opened = null;
+        while (opened is null)
         {
             try
             {
-                member = await RaftGroups.StartAsync(groups, parts, stopped).ConfigureAwait(false);
+                opened = await RaftGroups.OpenAsync(parts).ConfigureAwait(false);
             }
             catch (RaftLogRefused e)
                 when (inUse is not null
@@ -95,8 +100,57 @@ public static class QdbMember
                 inUse(e);
             }
         }
+        var member = await RaftGroups
+            .StartAsync(
+                () => system.ActorOf(RaftGroups.Props(), RaftGroups.Name),
+                parts,
+                opened,
+                why => stopped(NoteDamage(why, files, check))
+            )
+            .ConfigureAwait(false);
         KvGroup.Get(system).Serve((self, member), qdb.Members);
         return new Started(member, machine!, place, [.. qdb.Members.DefaultIfEmpty(self).Select(m => m.Value)]);
+    }
+
+    /// <summary>For a member that can't start: its name, its folder, and the members that it may find the group at.</summary>
+    internal static (MemberId Self, MemberFolder Folder, ImmutableArray<MemberId> Members) ReadPeers(
+        ActorSystem system,
+        string folder
+    )
+    {
+        var qdb = QdbSettings.From(new Settings(system.Settings.Config, "eos.qdb"));
+        var state = StateSettings.From(new Settings(system.Settings.Config, "eos.qdb.state"));
+        var files = new MemberFolder(Path.Combine(folder, qdb.Group));
+        try
+        {
+            using var db = StateDatabase.OpenReader(files.State, state, state.PageCacheBytes);
+            return (Self(system, qdb), files, [.. qdb.Members.Union(StateMark.Load(db).Membership.All)]);
+        }
+        catch (Exception e) when (e is StateRefused or SqliteFailure)
+        {
+            return (Self(system, qdb), files, qdb.Members);
+        }
+    }
+
+    /// <summary>Tells the next start which file to verify. Returns the reason to report.</summary>
+    private static Exception NoteDamage(Exception reason, MemberFolder files, StateCheck state)
+    {
+        try
+        {
+            if (reason is StateDivergedException)
+                state.MarkDiverged();
+            else if (reason.InnerException is StateRefused { IsDamage: true })
+                state.MarkSuspect();
+            else if (reason is RaftLogRefused { IsDamage: true })
+                files.MarkLogSuspect();
+            else
+                return reason;
+            return new MemberDamagedException(reason);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return reason; // Without the note a restart might not repair it.
+        }
     }
 
     private static MemberId Self(ActorSystem system, QdbSettings settings)

@@ -270,14 +270,7 @@ internal sealed class Incarnation(
             new RaftNodeProtocol.MemberEndpoints(Place(Ports.Redis), Place(Ports.Mgm)),
             NodeVersion.Server
         );
-        // The data folder is this process's: only an earlier incarnation can have the log.
-        var started = _started = await QdbMember.StartAsync(
-            system,
-            folder.Qdb,
-            card,
-            why => system.Log.Error(why, "the member of the group has stopped itself"),
-            inUse => system.Log.Info("waits for the incarnation before, which still writes its state: {0}", inUse.What)
-        );
+        var started = _started = await new MemberStart(system, folder, card).RunAsync(_ended.Token);
         _redis!.Serve(started.Member, started.Machine, started.Folder);
         return new EosGroup(started.Member, started.Members) { Compact = started.Compact };
     }

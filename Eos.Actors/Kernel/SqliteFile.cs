@@ -23,18 +23,31 @@ public sealed class SqliteFile : IDisposable
 
     public string Path { get; }
 
+    /// <summary>The path as SQLite passes it to its VFS: absolute, and without symbolic links.</summary>
+    internal string ResolvedPath => raw.sqlite3_db_filename(_handle, "main").utf8_to_string();
+
     public bool InTransaction => raw.sqlite3_get_autocommit(_handle) == 0;
 
     /// <summary>Opens the file, or makes it. <see cref="SqliteFailure"/> when that can't be.</summary>
     /// <param name="patience">How long to wait for another process that has it open.</param>
-    public static SqliteFile Open(string path, bool create, TimeSpan patience)
+    public static SqliteFile Open(string path, bool create, TimeSpan patience) => Open(path, create, patience, null);
+
+    /// <summary>Opens the file so that each page is verified when it is read; see <see cref="PageChecksums"/>.</summary>
+    internal static SqliteFile OpenVerified(string path, bool create, TimeSpan timeout) =>
+        Open(path, create, timeout, ChecksumVfs.Name);
+
+    /// <summary>The bytes of a database and its write-ahead file.</summary>
+    internal static long SizeOf(string path) =>
+        new[] { new FileInfo(path), new FileInfo(path + "-wal") }.Where(file => file.Exists).Sum(file => file.Length);
+
+    private static SqliteFile Open(string path, bool create, TimeSpan timeout, string? vfs)
     {
         LostBlocks.Clear(path + "-wal");
         var code = raw.sqlite3_open_v2(
             path,
             out var handle,
             raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_NOMUTEX | (create ? raw.SQLITE_OPEN_CREATE : 0),
-            null
+            vfs
         );
         if (code != raw.SQLITE_OK)
         {
@@ -42,7 +55,7 @@ public sealed class SqliteFile : IDisposable
             throw new SqliteFailure(path, code, raw.sqlite3_errstr(code).utf8_to_string());
         }
         raw.sqlite3_extended_result_codes(handle, 1);
-        raw.sqlite3_busy_timeout(handle, (int)patience.TotalMilliseconds);
+        raw.sqlite3_busy_timeout(handle, (int)timeout.TotalMilliseconds);
         return new SqliteFile(path, handle);
     }
 
@@ -78,6 +91,13 @@ public sealed class SqliteFile : IDisposable
     {
         using var rows = Query(sql).Rows();
         return rows.Next() ? rows.Long(0) : 0;
+    }
+
+    /// <summary>Reads all pages and returns the first error in their structure, or null if there is none.</summary>
+    internal string? FindCorruption()
+    {
+        using var rows = Query("PRAGMA quick_check(1)").Rows();
+        return rows.Next() && rows.Text(0) is not "ok" and var error ? error.ReplaceLineEndings(" ") : null;
     }
 
     /// <summary>How many pages were written to the write-ahead file since this was asked last.</summary>
@@ -147,7 +167,10 @@ public sealed class SqliteFile : IDisposable
         }
     }
 
-    internal SqliteFailure Failure(int code) => new(Path, code, raw.sqlite3_errmsg(_handle).utf8_to_string());
+    internal SqliteFailure Failure(int code) =>
+        code == ChecksumVfs.ChecksumMismatch
+            ? new(Path, code, "a page has a wrong checksum")
+            : new(Path, code, raw.sqlite3_errmsg(_handle).utf8_to_string());
 
     public void Dispose()
     {
@@ -252,5 +275,6 @@ public sealed class SqliteFailure(string file, int code, string text)
 
     /// <summary>The file is not what SQLite wrote, or not all of it. Anything else may pass.</summary>
     public bool IsDamage =>
-        (Code & 0xff) is raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB || Code == raw.SQLITE_IOERR_SHORT_READ;
+        (Code & 0xff) is raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB
+        || Code is raw.SQLITE_IOERR_SHORT_READ or ChecksumVfs.ChecksumMismatch;
 }

@@ -148,10 +148,18 @@ public static partial class StableStorage
         if (!OperatingSystem.IsLinux())
             return;
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        DropCache(file);
+        LostBlocks.Clear(path);
+    }
+
+    /// <summary>Has the bytes of an open file read from the disk from now on. Does nothing except on Linux.</summary>
+    internal static void DropCache(SafeFileHandle file)
+    {
+        if (!OperatingSystem.IsLinux())
+            return;
         // Only what is not about to be written can be forgotten; whether that write succeeds shows in what is read.
         _ = fsync(file);
         _ = posix_fadvise(file, 0, 0, DoNotNeed);
-        LostBlocks.Clear(path);
     }
 
     /// <summary>

@@ -38,6 +38,7 @@ public sealed partial class KvEngine : IStateMachine
     private readonly StateErrands _errands;
     private readonly StateExport _export;
     private readonly StateImport _import;
+    private readonly StateScrub _scrub;
     private readonly DigestRing _digests;
     private readonly Thread _thread;
 
@@ -48,6 +49,7 @@ public sealed partial class KvEngine : IStateMachine
     private volatile StateFile _state; // replaced while the errands are held
     private KvMachine _machine;
     private LogIndex _applied;
+    private LogIndex _rebuildsUntil;
 
     private KvEngine(
         string file,
@@ -76,6 +78,7 @@ public sealed partial class KvEngine : IStateMachine
             _errands.Dispose();
             throw;
         }
+        _scrub = new StateScrub(_file, settings, _errands, () => _state.Writer);
         Opened = _state.Sealed.Info();
         _thread = new Thread(Run) { IsBackground = true, Name = "kv-engine" };
         _thread.Start();
@@ -151,18 +154,23 @@ public sealed partial class KvEngine : IStateMachine
                     Work();
             }
             _answers.GiveDue(all: true);
-            _errands.Dispose();
-            _import.Dispose();
+            EndErrands();
             _state.Close();
         }
         catch (Exception e)
         {
             _answers.GiveDue(all: true);
-            _errands.Dispose();
-            _import.Dispose();
+            EndErrands();
             _state.Dispose();
             _owner.Failed(e is SqliteFailure failure ? StateRefused.FromFailure(failure, _file) : e);
         }
+    }
+
+    private void EndErrands()
+    {
+        _errands.Dispose();
+        _scrub.Dispose();
+        _import.Dispose();
     }
 
     /// <summary>False at the end.</summary>
@@ -193,7 +201,10 @@ public sealed partial class KvEngine : IStateMachine
         foreach (var batch in _round)
             Apply(batch);
         if (_round.Count > 0)
+        {
             _owner.Applied(_applied);
+            EnableChecksums();
+        }
         Answer();
         _state.Rest();
         _answers.GiveDue(all: !_state.IsBehind);
@@ -292,6 +303,13 @@ public sealed partial class KvEngine : IStateMachine
     /// <summary>All values first, then one look at whether they still count.</summary>
     private void Answer(Question question)
     {
+        if (question.At == LogIndex.None && IsRebuilding)
+        {
+            foreach (var reading in question.Readings)
+                reading.Refused(null, Rebuilding);
+            return;
+        }
+
         var answers = new object[question.Readings.Count];
         for (var i = 0; i < answers.Length; i++)
         {

@@ -11,7 +11,13 @@ namespace Eos.Kv;
 /// </summary>
 public sealed partial class KvEngine
 {
+    private const string Rebuilding = "this member is rebuilding its state";
+
     private long? _refusedAt; // the errands' own
+
+    private bool IsRebuilding => _applied < _rebuildsUntil;
+
+    void IStateMachine.BeginRebuild(LogIndex until) => Order(() => _rebuildsUntil = until);
 
     public void Export(SnapshotInfo snapshot, ulong offset, int maxBytes, Action<SnapshotPiece> found) =>
         _errands.Run(() => Snapshot(() => _export.Read(snapshot, offset, maxBytes, _state.Writer, found)));
@@ -25,7 +31,13 @@ public sealed partial class KvEngine
     /// </summary>
     public void Verify(Action<StateVerdict> found) =>
         AfterWriting(
-            () => found(LongReading(() => StateCare.Verify(_file, _settings, () => _errands.IsClosing))),
+            () =>
+            {
+                var verdict = LongReading(() => StateCare.Verify(_file, _settings, () => _errands.IsClosing));
+                found(verdict);
+                if (verdict.Trouble is not null)
+                    _scrub.Restart(); // It reports the damage to the member.
+            },
             e => found(new StateVerdict(Opened, "", 0, e.Message))
         );
 
@@ -47,6 +59,22 @@ public sealed partial class KvEngine
     public void Compact(Action<string?> done) => Order(() => _state.WhenWritten(() => _state.Writer.Compact(done)));
 
     public void Describe(Action<StateFigures> found) => Order(() => found(_state.Figures()));
+
+    /// <summary>An earlier release would leave checksums stale, so they begin when no node can go back to it.</summary>
+    private void EnableChecksums()
+    {
+        if (_state.Checksums.IsEnabled || _machine.Format < Levels.VerifiedMetadata)
+            return;
+        try
+        {
+            _state.Checksums.Enable();
+            _scrub.Restart();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next round tries again. The writer meets the same disk, and reports it.
+        }
+    }
 
     private (StateFile, KvMachine, LogIndex) OpenState()
     {
@@ -100,27 +128,30 @@ public sealed partial class KvEngine
 
     private void AfterWriting(Action errand, Action<Exception> failed) =>
         Order(() =>
-            _state.WhenWritten(() =>
-                _errands.Run(() =>
-                {
-                    try
-                    {
-                        errand();
-                    }
-                    catch (Exception e)
-                        when (e
-                                is IOException
-                                    or UnauthorizedAccessException
-                                    or SqliteFailure
-                                    or StateRefused
-                                    or OperationCanceledException
-                        )
-                    {
-                        failed(e);
-                    }
-                })
-            )
-        );
+        {
+            if (IsRebuilding)
+                failed(new IOException(Rebuilding));
+            else
+                _state.WhenWritten(() => _errands.Run(() => Attempt(errand, failed)));
+        });
+
+    private void Attempt(Action errand, Action<Exception> failed)
+    {
+        try
+        {
+            errand();
+        }
+        catch (Exception e) when (IsOrdinary(e))
+        {
+            failed(e);
+            if (e is SqliteFailure { IsDamage: true } or StateRefused { IsDamage: true })
+                _scrub.Restart(); // It finds out whether the state is damaged, or only a copy.
+        }
+    }
+
+    /// <summary>Whether an errand can fail in that way without a fault in the code.</summary>
+    private static bool IsOrdinary(Exception e) =>
+        e is IOException or UnauthorizedAccessException or SqliteFailure or StateRefused or OperationCanceledException;
 
     private T LongReading<T>(Func<T> read)
     {
@@ -143,16 +174,7 @@ public sealed partial class KvEngine
     {
         if (e is SqliteFailure { IsDamage: true } damage)
             _owner.Failed(StateRefused.FromFailure(damage, _file));
-        else if (
-            e
-            is not (
-                IOException
-                or UnauthorizedAccessException
-                or SqliteFailure
-                or StateRefused
-                or OperationCanceledException
-            )
-        )
+        else if (e is StateRefused { IsDamage: true } || !IsOrdinary(e))
             _owner.Failed(e);
     }
 
@@ -180,6 +202,7 @@ public sealed partial class KvEngine
         }
         if (!built)
             return;
+        _scrub.Cancel();
         _errands.Hold();
         Order(() => Install(snapshot, kept));
     }
@@ -204,11 +227,13 @@ public sealed partial class KvEngine
                 );
             wal.Delete();
             File.Delete(_file + "-shm");
+            File.Delete(_file + PageChecksums.Suffix);
             File.Move(_import.Built, _file, overwrite: true);
             StableStorage.FlushFolder(Path.GetDirectoryName(_file)!);
             _digests.Clear();
             (_state, _machine, _applied) = OpenState();
             _owner.Applied(_applied);
+            EnableChecksums();
         }
         _import.Drop(snapshot);
         _errands.Release();

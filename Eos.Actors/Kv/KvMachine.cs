@@ -32,6 +32,9 @@ public sealed class KvMachine
     /// <summary>How far it has come, and the digest of everything it holds.</summary>
     public KvMark Mark => _store.Mark;
 
+    /// <summary>The format of the instance; 0 until a node has set it.</summary>
+    internal int Format => _system.Format;
+
     /// <summary>Applies an entry and commits it with its mark.</summary>
     /// <param name="index">Greater than any before: an entry is never applied twice. Indexes without commands may
     ///     be left out.</param>

@@ -43,6 +43,20 @@ internal static class StateCare
         }
     }
 
+    /// <summary>All rows in order. After the last one it throws if they do not have the digest of the mark.</summary>
+    /// <exception cref="StateRefused"/>
+    public static IEnumerable<KvRow> Verified(SqliteFile db, StateMark mark, Func<bool> isClosing)
+    {
+        var digest = default(KvDigest);
+        foreach (var row in All(db, isClosing))
+        {
+            digest = digest.With(row.Key.Span, row.Value.Span);
+            yield return row;
+        }
+        if (Mismatch(digest, mark) is { } mismatch)
+            throw StateRefused.Damaged(db.Path, mismatch);
+    }
+
     /// <summary>Computes the digest from all rows and compares it with the one that was kept up to date.</summary>
     public static StateVerdict Verify(string file, StateSettings settings, Func<bool> isClosing)
     {
@@ -79,11 +93,14 @@ internal static class StateCare
         {
             return e.Message;
         }
-        return digest == mark.Machine.Digest
+        return Mismatch(digest, mark);
+    }
+
+    private static string? Mismatch(KvDigest digest, StateMark mark) =>
+        digest == mark.Machine.Digest
             ? null
             : $"its {digest.Rows} rows have the digest {digest}; it should have {mark.Machine.Digest.Rows} with "
                 + $"{mark.Machine.Digest}";
-    }
 
     /// <summary>
     /// Writes a copy of the state, of one moment, as a file of that name in a new or empty folder. Leaves none behind

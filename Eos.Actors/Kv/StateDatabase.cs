@@ -7,19 +7,18 @@ namespace Eos.Kv;
 public sealed class StateRefused(string file, string what, string cure, Exception? cause = null)
     : Exception($"the state {file} {what}{cure}", cause)
 {
+    internal const string DamageCure =
+        ". A member rebuilds its state by itself if there are other members, or if its log is complete. Otherwise "
+        + "restore a backup: eos restore BACKUP --data FOLDER --cluster NEW-ID (see the runbook)";
+
+    /// <summary>The file is not what was written, as opposed to foreign, in use or on a failing disk.</summary>
+    internal bool IsDamage { get; init; }
+
     /// <summary>What is wrong with it, without file and cure: `is damaged: …`.</summary>
     public string What => what;
 
     internal static StateRefused Damaged(string file, string what, Exception? cause = null) =>
-        new(
-            file,
-            $"is damaged: {what}",
-            ". Stop the member, move the file away, remove the member from the group (raft-remove-member) and add "
-                + "it anew "
-                + "(raft-add-observer): it then gets everything from the others; or found a new group from a "
-                + "checkpoint (Eos.Host restore)",
-            cause
-        );
+        new(file, $"is damaged: {what}", DamageCure, cause) { IsDamage = true };
 
     internal static StateRefused FromFailure(SqliteFailure e, string file) =>
         e switch
@@ -44,7 +43,7 @@ public sealed class StateRefused(string file, string what, string cure, Exceptio
 internal static class StateDatabase
 {
     private const int ApplicationId = 0x456f7353; // "EosS", in the header of the file
-    private const int FormatOfOneTable = 1;
+    public const int FormatOfOneTable = 1;
 
     /// <summary>
     /// In the header of the file; docs/upgrade.md says which versions open which. Format 3 has the tables of format 2,
@@ -150,7 +149,7 @@ internal static class StateDatabase
         SqliteFile? db = null;
         try
         {
-            db = SqliteFile.Open(file, create, settings.LockWait);
+            db = SqliteFile.OpenVerified(file, create, settings.LockWait);
             prepare(db);
             return db;
         }
@@ -232,6 +231,19 @@ internal static class StateDatabase
     /// <param name="cluster">Whose it must be; null: anybody's.</param>
     private static string Open(SqliteFile db, string? cluster = null)
     {
+        var (owner, format) = Identify(db, cluster);
+        if (format == FormatOfOneTable)
+            StateConversion.Begin(db);
+        else if (format < Format)
+            db.Run($"PRAGMA user_version = {Format}");
+        return owner;
+    }
+
+    /// <summary>Makes sure what the file is, and changes nothing.</summary>
+    /// <param name="cluster">Whose it must be; null: anybody's.</param>
+    /// <exception cref="StateRefused"/>
+    public static (string Owner, long Format) Identify(SqliteFile db, string? cluster)
+    {
         if (db.Number("PRAGMA application_id") != ApplicationId)
             throw new StateRefused(
                 db.Path,
@@ -253,11 +265,7 @@ internal static class StateDatabase
                 $"belongs to cluster {owner}, not to {cluster}",
                 ": start this node with its own data folder, or correct the cluster's name"
             );
-        if (format == FormatOfOneTable)
-            StateConversion.Begin(db);
-        else if (format < Format)
-            db.Run($"PRAGMA user_version = {Format}");
-        return owner;
+        return (owner, format);
     }
 
     private static string OwnerOf(SqliteFile db)
@@ -269,8 +277,7 @@ internal static class StateDatabase
     /// <summary>Pages that are neither in the file nor in the write-ahead file were cut off.</summary>
     private static void CheckLength(SqliteFile db)
     {
-        var wal = new FileInfo(db.Path + "-wal");
-        var bytes = new FileInfo(db.Path).Length + (wal.Exists ? wal.Length : 0);
+        var bytes = SqliteFile.SizeOf(db.Path);
         var expected = db.Number("PRAGMA page_count") * db.Number("PRAGMA page_size");
         if (bytes < expected)
             throw StateRefused.Damaged(db.Path, $"it has {bytes} bytes of {expected}");

@@ -26,6 +26,7 @@ internal sealed class StateExport(
     private readonly ExportHold _hold = new(settings.SnapshotHold, () => Stopwatch.GetElapsedTime(0));
     private SnapshotInfo? _ready;
     private volatile bool _making;
+    private bool _wasSentWhole;
 
     private string Path => file + "-export";
 
@@ -50,6 +51,8 @@ internal sealed class StateExport(
 
     public void Read(SnapshotInfo asked, ulong offset, int maxBytes, StateWriter writer, Action<SnapshotPiece> found)
     {
+        if (offset == 0 && _wasSentWhole)
+            DropIfDamaged();
         if (_ready is not { } ready || asked.Position.Index > ready.Position.Index)
         {
             _waiting.Add(made => Give(made, asked, offset, maxBytes, found));
@@ -60,6 +63,14 @@ internal sealed class StateExport(
         Give(ready, asked, offset, maxBytes, found);
     }
 
+    /// <summary>A member that has received a damaged snapshot asks for it again from its beginning.</summary>
+    private void DropIfDamaged()
+    {
+        _wasSentWhole = false;
+        if (_ready is not null && !StateImage.IsIntact(Path))
+            _ready = null;
+    }
+
     private void Give(SnapshotInfo ready, SnapshotInfo asked, ulong offset, int maxBytes, Action<SnapshotPiece> found)
     {
         if (asked.Position != ready.Position || asked.Size != ready.Size || offset > ready.Size)
@@ -68,6 +79,7 @@ internal sealed class StateExport(
         using var handle = File.OpenHandle(Path);
         var bytes = new byte[Math.Min((ulong)maxBytes, ready.Size - offset)];
         var got = RandomAccess.Read(handle, bytes, (long)offset);
+        _wasSentWhole |= offset + (ulong)bytes.Length == ready.Size;
         found(new SnapshotPiece(ready, offset, bytes.AsMemory(0, got)));
     }
 
@@ -111,7 +123,7 @@ internal sealed class StateExport(
         var mark = StateMark.Load(db);
         using (var target = new FileStream(Path + ".new", FileMode.Create, FileAccess.Write, FileShare.None, Buffer))
         {
-            StateImage.Write(target, cluster, mark, StateCare.All(db, () => errands.IsClosing));
+            StateImage.Write(target, cluster, mark, StateCare.Verified(db, mark, () => errands.IsClosing));
             target.Flush();
             StableStorage.FlushFile(target.SafeFileHandle, Path);
         }

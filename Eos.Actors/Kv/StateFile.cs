@@ -55,6 +55,7 @@ internal sealed class StateFile : IKvStore, IDisposable
         _wake = events.Wake;
         _opened = _sealed = _written = StateMark.Load(db);
         Mark = _sealed.Machine;
+        Checksums = PageChecksums.Of(db);
         _reader = new StateReader(StateDatabase.OpenReader(db.Path, settings, settings.PageCacheBytes));
         _rows = new StateRows(_reader, settings.CacheBytes) { FileIsEmpty = Mark.Digest.Rows == 0 };
         var writerEvents = new StateWriterEvents(Written, Kept, events.Owner.Disk, events.Wake, events.Owner.Failed);
@@ -76,6 +77,8 @@ internal sealed class StateFile : IKvStore, IDisposable
     public bool IsLost => Writer.IsLost;
 
     public StateWriter Writer { get; }
+
+    public PageChecksums Checksums { get; }
 
     /// <summary>Opens the state, or makes an empty one. Cost: constant.</summary>
     /// <exception cref="StateRefused">Torn, corrupt or foreign.</exception>

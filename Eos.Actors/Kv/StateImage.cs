@@ -115,6 +115,21 @@ internal static class StateImage
             throw new InvalidDataException($"its rows have the digest {digest} instead of {head.Mark.Machine.Digest}");
     }
 
+    /// <summary>Whether the file is there and has the checksum with which it ends.</summary>
+    public static bool IsIntact(string path)
+    {
+        const int Piece = 64 << 10;
+        if (new FileInfo(path) is not { Exists: true, Length: > sizeof(uint) })
+            return false;
+
+        using var source = File.OpenRead(path);
+        var input = new Sum(source);
+        for (var left = source.Length - sizeof(uint); left > 0; left -= Piece)
+            input.Read((int)Math.Min(left, Piece));
+        var expected = input.Value;
+        return input.Number() == expected;
+    }
+
     /// <summary>A stream with the checksum of what went through it.</summary>
     private sealed class Sum(Stream stream)
     {

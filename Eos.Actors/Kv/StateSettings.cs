@@ -29,6 +29,9 @@ public sealed record StateSettings(
     TimeSpan LockWait
 )
 {
+    /// <summary>The time between two background checks of all rows.</summary>
+    internal TimeSpan ScrubInterval { get; init; } = Timeout.InfiniteTimeSpan;
+
     public static StateSettings From(Settings s)
     {
         var settings = new StateSettings(
@@ -43,7 +46,10 @@ public sealed record StateSettings(
             s.Duration("retry-interval"),
             s.Duration("snapshot-hold"),
             s.Duration("lock-wait")
-        );
+        )
+        {
+            ScrubInterval = s.Duration("scrub-interval"),
+        };
         settings.Check();
         return settings;
     }
@@ -60,6 +66,10 @@ public sealed record StateSettings(
         );
         Must(CheckpointAfter is >= 64 << 10 and <= 1 << 30, "checkpoint-after must be 64 KiB .. 1 GiB");
         Must(RetryInterval >= TimeSpan.FromMilliseconds(10), "retry-interval must be at least 10ms");
+        Must(
+            ScrubInterval >= TimeSpan.FromMilliseconds(100) && ScrubInterval <= TimeSpan.FromDays(30),
+            "scrub-interval must be 100ms .. 30d"
+        );
         Must(SnapshotHold >= TimeSpan.FromMilliseconds(10), "snapshot-hold must be at least 10ms");
     }
 

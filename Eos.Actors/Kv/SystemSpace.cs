@@ -27,6 +27,9 @@ internal sealed class SystemSpace
         _counters = new Counters(rows);
     }
 
+    /// <summary>The format of the instance; 0 until a node has set it.</summary>
+    public int Format => _configuration.Format;
+
     public Outcome Once(Once entry, Moment at, Func<IEntry, Outcome> run) => _sessions.Run(entry, at, run);
 
     public IAnswer Apply(IEntry entry, Moment at) =>

@@ -60,8 +60,11 @@ internal sealed class EffectRunner
     /// <summary>Term and last entry that the log's disk is known to have.</summary>
     public (Term Term, LogPosition Last) OnDisk { get; private set; }
 
-    /// <summary>What the disks say, or nothing.</summary>
-    public string Trouble => (_logTrouble ?? _stateTrouble ?? _spaceTrouble ?? _snapshotTrouble)?.Message ?? "";
+    /// <summary>What the disks say, or why the state is being rebuilt, or nothing.</summary>
+    public string Trouble =>
+        (_logTrouble ?? _stateTrouble ?? _spaceTrouble ?? _snapshotTrouble)?.Message
+        ?? _files.Rebuild?.Describe(State)
+        ?? "";
 
     public ulong NextTag() => ++_tag;
 
@@ -88,7 +91,8 @@ internal sealed class EffectRunner
             _readers.Asked(tag);
             Input(new AskRead(Now, tag));
         }
-        _applier.Go(State.Log, isAwaited: State.Lead is not null);
+        if (!State.NeedsSnapshot)
+            _applier.Go(State.Log, isAwaited: State.Lead is not null);
     }
 
     public void Input(IInput input)

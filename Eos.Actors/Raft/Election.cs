@@ -35,7 +35,7 @@ public static class Election
     {
         if (now < s.Deadline)
             return Step.Create(s);
-        if (!s.MayStand || s.DiskBroken)
+        if (!s.MayStand || s.DiskBroken || s.NeedsSnapshot)
             return Step.Create(Rearm(s, now));
         return StandByPreVote(s, now);
     }
@@ -159,7 +159,7 @@ public static class Election
 
     /// <summary>The leader asks this member to stand: at once, without a pre-vote.</summary>
     public static Step OnStandNow(RaftState s, MemberId from, StandNow m, Instant now) =>
-        m.Term == s.Term && s.Leader == from && s.IsVoter && !s.DiskBroken
+        m.Term == s.Term && s.Leader == from && s.IsVoter && !s.DiskBroken && !s.NeedsSnapshot
             ? Stand(s, now, byTransfer: true)
             : Step.Create(s);
 

@@ -71,6 +71,7 @@ public static class Follower
     {
         if (m.Term < s.Term)
             return Step.Create(s, new Send(from, new Alive(s.Term, m.SentAt)));
+        var needed = s.NeedsSnapshot ? s.Log.Base.Index : LogIndex.None;
         return Election
             .Follow(s, from, m.Term, now)
             .Then(x =>
@@ -83,7 +84,7 @@ public static class Follower
                     )
                 )
             )
-            .And(new Send(from, new Alive(m.Term, m.SentAt)));
+            .And(new Send(from, new Alive(m.Term, m.SentAt) { NeedsSnapshotOf = needed }));
     }
 
     public static Step OnStored(RaftState s, Stored stored, Instant now)

@@ -117,4 +117,9 @@ public interface IStateMachine : IDisposable
     /// no longer) known.
     /// </summary>
     string? DigestAt(LogIndex index);
+
+    /// <summary>
+    /// The state lacks what this member once had. Until it has applied that entry, it gives no stale reads and no copies.
+    /// </summary>
+    internal void BeginRebuild(LogIndex until) { }
 }

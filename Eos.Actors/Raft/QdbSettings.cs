@@ -26,6 +26,9 @@ public sealed record QdbSettings(
     /// </summary>
     public long Reserve { get; init; }
 
+    /// <summary>A log or a state of up to so many bytes is verified whole at each start.</summary>
+    internal long VerifyAtStart { get; init; }
+
     public static QdbSettings From(Settings s)
     {
         var settings = new QdbSettings(
@@ -51,6 +54,7 @@ public sealed record QdbSettings(
         )
         {
             Reserve = s.Bytes("reserve"),
+            VerifyAtStart = s.Bytes("verify-at-start"),
         };
         settings.Check();
         return settings;

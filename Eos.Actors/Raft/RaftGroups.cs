@@ -24,20 +24,33 @@ public sealed class RaftGroups : ReceiveActor
     ///     <see cref="RaftNodeProtocol.DescribeMember"/>.</param>
     /// <exception cref="RaftLogRefused">Its files are torn, corrupt, foreign, in use or older than they were; the
     ///     message names file and cure.</exception>
-    public static async Task<IActorRef> StartAsync(IActorRef groups, RaftNodeParts parts, Action<Exception> stopped)
-    {
-        var files = await Task.Factory.StartNew(
+    public static async Task<IActorRef> StartAsync(IActorRef groups, RaftNodeParts parts, Action<Exception> stopped) =>
+        await StartAsync(() => groups, parts, await OpenAsync(parts), stopped);
+
+    /// <summary>Opens the files of a member on a thread of its own.</summary>
+    internal static Task<RaftNodeFiles> OpenAsync(RaftNodeParts parts) =>
+        Task.Factory.StartNew(
             () => RaftNodeFiles.Open(parts),
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
+
+    /// <summary>Starts a member whose files are open. It closes them if that fails.</summary>
+    internal static async Task<IActorRef> StartAsync(
+        Func<IActorRef> groups,
+        RaftNodeParts parts,
+        RaftNodeFiles files,
+        Action<Exception> stopped
+    )
+    {
         try
         {
-            var started = await groups.Ask<Started>(
-                new Start(parts.Settings.Qdb.Group, RaftNodeActor.Props(parts, files, stopped)),
-                TimeSpan.FromSeconds(30)
-            );
+            var started = await groups()
+                .Ask<Started>(
+                    new Start(parts.Settings.Qdb.Group, RaftNodeActor.Props(parts, files, stopped)),
+                    TimeSpan.FromSeconds(30)
+                );
             return started.Member;
         }
         catch

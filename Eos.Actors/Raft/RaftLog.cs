@@ -83,6 +83,16 @@ public sealed class RaftLog : IDisposable
         bool create,
         RaftLogSettings settings,
         Action<Exception?> health
+    ) => Open(file, identity, create, settings, health, verify: false);
+
+    /// <summary>The same; with <paramref name="verify"/> it reads and checks the whole file first.</summary>
+    internal static RaftLog Open(
+        string file,
+        RaftLogIdentity identity,
+        bool create,
+        RaftLogSettings settings,
+        Action<Exception?> health,
+        bool verify
     )
     {
         var db = RaftLogFile.Open(file, identity, create, settings);
@@ -90,6 +100,8 @@ public sealed class RaftLog : IDisposable
         {
             var rows = new RaftLogRows(db);
             rows.Load();
+            if (verify)
+                rows.Verify();
             return new RaftLog(file, identity, settings, health, db, rows, rows.Contents());
         }
         catch (Exception e)

@@ -30,29 +30,33 @@ public sealed record RaftLogSlice(LogPosition Previous, ImmutableArray<LogBatch>
 /// <summary>This file can't be this member's log. The message names the file and the cure.</summary>
 public sealed class RaftLogRefused : Exception
 {
+    internal const string DamageCure =
+        ". A member that has forgotten must not vote. While a majority of the members runs, the node has it removed "
+        + "(raft-remove-member) and added again (raft-add-observer) by itself. Otherwise restore from this folder or "
+        + "from a backup: eos restore FROM --data FOLDER --cluster NEW-ID (see the runbook)";
+
     internal RaftLogRefused(string subject, string what, string cure, Exception? cause = null)
         : base($"{subject} {what}{cure}", cause) => What = what;
 
     /// <summary>What is wrong with it, without file and cure: `is damaged: …`.</summary>
     public string What { get; }
 
+    /// <summary>The log is damaged, missing or outdated, as opposed to foreign, in use or on a failing disk.</summary>
+    internal bool IsDamage { get; init; }
+
     internal static RaftLogRefused File(string file, string what, string cure, Exception? cause = null) =>
         new($"the Raft log {file}", what, cure, cause);
 
     internal static RaftLogRefused Damaged(string file, string what, Exception? cause = null) =>
-        File(
-            file,
-            $"is damaged: {what}",
-            ". A member whose log has forgotten must not vote: stop it, move the file away, remove the member from "
-                + "the group "
-                + "(raft-remove-member) and add it anew (raft-add-observer); it then gets everything from the others",
-            cause
-        );
+        new($"the Raft log {file}", $"is damaged: {what}", DamageCure, cause) { IsDamage = true };
+
+    internal static RaftLogRefused Missing(string file) =>
+        new($"the Raft log {file}", "is gone", $". Bring it back if you have it{DamageCure}") { IsDamage = true };
 
     internal static RaftLogRefused FromFailure(SqliteFailure e, string file) =>
         e switch
         {
-            { IsDamage: true } => Damaged(file, e.Message, e),
+            { IsDamage: true } or { Code: SQLitePCL.raw.SQLITE_ERROR } => Damaged(file, e.Message, e),
             { IsBusy: true } => File(file, "is in use by another process", ": stop that one first", e),
             _ => Unusable(file, e),
         };
@@ -76,12 +80,7 @@ internal static class RaftLogFile
     public static SqliteFile Open(string file, RaftLogIdentity identity, bool create, RaftLogSettings settings)
     {
         if (!create && !File.Exists(file))
-            throw RaftLogRefused.File(
-                file,
-                "is gone",
-                ": bring it back, or remove the member from the group (raft-remove-member) and add it anew "
-                    + "(raft-add-observer)"
-            );
+            throw RaftLogRefused.Missing(file);
         SqliteFile? db = null;
         try
         {

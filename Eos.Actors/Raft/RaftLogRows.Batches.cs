@@ -61,6 +61,32 @@ internal sealed partial class RaftLogRows
         return new RaftLogSlice(previous, found.ToImmutable());
     }
 
+    /// <summary>Checks the structure of the file and every batch. Cost: reads everything.</summary>
+    public void Verify()
+    {
+        if (db.FindCorruption() is { } corruption)
+            throw Damage(corruption);
+
+        var next = _ends.Base.Index.Next;
+        using var rows = db.Query(Select + "ORDER BY first").Rows();
+        while (rows.Next())
+            next =
+                Batch(rows) is var batch && batch.First == next
+                    ? batch.Last.Next
+                    : throw Damage($"entry {next} is gone");
+    }
+
+    /// <summary>The table of terms has no checksums, so it is compared with the batches where each term begins.</summary>
+    private void VerifyTerms(LogView view)
+    {
+        var edges = view
+            .Terms.SelectMany(term => new[] { term.First.Previous, term.First })
+            .Append(view.Base.Index.Next);
+        foreach (var index in edges.Where(index => index > view.Base.Index && view.Last != view.Base))
+            if (LastUpTo(index)?.Term != view.TermAt(index))
+                throw Damage("its table of terms does not fit its entries");
+    }
+
     private void Insert(LogBatch batch)
     {
         if (batch.First != _ends.Last.Index.Next)

@@ -150,6 +150,8 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         var known = _ends.Last == _ends.Base ? [] : terms.ToImmutable();
         if (_ends.Last != _ends.Base && (known.IsEmpty || known[^1].Term != _ends.Last.Term))
             throw Damage("its table of terms does not fit its entries");
+        var view = new LogView(_ends.Base, known, [], _ends.Last);
+        VerifyTerms(view);
         var memberships = ImmutableArray.CreateBuilder<(LogIndex, Membership)>();
         using (var rows = db.Query(Select + $"WHERE kind = {(int)BatchKind.Membership} ORDER BY first").Rows())
             while (rows.Next())
@@ -157,7 +159,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         return new RaftLogContents(
             _ends.Term,
             _ends.Vote,
-            new LogView(_ends.Base, known, [], _ends.Last),
+            view,
             memberships.ToImmutable(),
             _ends.LastTime,
             _ends.Expected,

@@ -57,7 +57,7 @@ internal sealed partial class RaftNodeActor
     /// </summary>
     private MemberTrace? TraceOf(MemberId member)
     {
-        if (!State.Membership.Knows(member) || _traces.Find(member) is not { } trace)
+        if (!MayBeMember(member) || _traces.Find(member) is not { } trace)
             return null;
         if (State.Lead?.Peers.GetValueOrDefault(member) is not { } p || State.Log.TermAt(p.Match) is not { } term)
             return trace;
@@ -65,10 +65,11 @@ internal sealed partial class RaftNodeActor
         return stored.CompareTo(trace.Last) > 0 ? trace with { Last = stored } : trace;
     }
 
+    /// <summary>A member that waits for a snapshot may not know who belongs to the group.</summary>
+    private bool MayBeMember(MemberId member) => State.NeedsSnapshot || State.Membership.Knows(member);
+
     private string? Against(Hello hello, bool isMet) =>
-        State.Membership.Knows(hello.Member)
-            ? _traces.Against(hello.Member, hello.Trace, isMet, TraceOf(hello.Member))
-            : null;
+        MayBeMember(hello.Member) ? _traces.Against(hello.Member, hello.Trace, isMet, TraceOf(hello.Member)) : null;
 
     /// <summary>Who has no vote may have come with a new folder: it has promised nothing yet.</summary>
     private void Heard(Hello hello)
@@ -106,12 +107,7 @@ internal sealed partial class RaftNodeActor
         switch (_digests.Judge(_parts.Self, told.Index, State.Membership.Quorum))
         {
             case DigestWatch.Verdict.Alone:
-                Stop(
-                    new InvalidOperationException(
-                        $"after entry {told.Index} this member's state differs from that of a majority: stop it, "
-                            + "move its data away, remove it from the group and add it anew"
-                    )
-                );
+                Stop(new StateDivergedException(told.Index));
                 break;
             case DigestWatch.Verdict.Differ:
                 _log.Error(

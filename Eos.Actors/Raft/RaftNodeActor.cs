@@ -78,6 +78,8 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         Timers.StartPeriodicTimer("greet", new Greet(), TimeSpan.Zero, Qdb.HandshakeInterval);
         _files.Upcalls.Attach(Self);
         _log.Info("{0}: {1}", _parts.Self, _files.Report.Opened);
+        if (_files.Rebuild is { } rebuild)
+            _log.Warning("{0}: rebuilds its state: {1}", _parts.Self, rebuild.Reason);
         Farewell();
     }
 

@@ -17,7 +17,14 @@ public sealed record RaftNodeParts(
     PeerCard Card,
     IClock Clock,
     ulong Seed
-);
+)
+{
+    /// <summary>
+    /// Checks the state's file before it is opened, and is told whether the state can be rebuilt. Returns why it has
+    /// moved the file aside, or null.
+    /// </summary>
+    internal Func<bool, string?> CheckState { get; init; } = _ => null;
+}
 
 /// <summary>All settings of a member: `eos.raft`, `eos.raft.log` and `eos.qdb`.</summary>
 /// <param name="Timeouts">Name of the preset of times.</param>
@@ -70,6 +77,9 @@ internal sealed class RaftNodeFiles : IDisposable
 
     public StartReport Report { get; }
 
+    /// <summary>Null: the state is as this member left it.</summary>
+    public StateRebuild? Rebuild { get; private init; }
+
     /// <summary>Opens log and state, waits for their locks, compares them. Blocks.</summary>
     /// <exception cref="RaftLogRefused">Torn, corrupt, foreign, in use, or older than it was; the message names the
     ///     file and the cure.</exception>
@@ -81,13 +91,15 @@ internal sealed class RaftNodeFiles : IDisposable
         StableStorage.CreateFolder(parts.Folder);
         var reserve = new SpaceReserve(parts.Folder, qdb.Reserve, e => upcalls.Say(new Upcalls.SpaceHealth(e)));
         upcalls.Attach(reserve);
-        var file = Path.Combine(parts.Folder, "log.db");
+        var folder = new MemberFolder(parts.Folder);
         // Its lock is the folder's: nobody else touches the state.
-        var log = File.Exists(file) ? OpenLog(create: true) : null;
+        var log = File.Exists(folder.Log) ? OpenLog(create: true) : null;
         IStateMachine? machine = null;
         try
         {
             reserve.Check(); // a state that is opened takes some space
+            folder.MarkLogVerified();
+            var damage = parts.CheckState(log is not null && RaftStart.CanRebuildState(log.Contents));
             machine = parts.Machine(upcalls);
             var opened = machine.Opened;
             log ??= OpenLog(create: opened.Position == LogPosition.Start);
@@ -97,7 +109,7 @@ internal sealed class RaftNodeFiles : IDisposable
                 parts.Settings.Raft,
                 log.Contents,
                 opened,
-                RaftStart.Founders(parts.Self, qdb.Members),
+                folder.Founders(parts.Self, qdb.Members),
                 parts.Seed,
                 parts.Clock.Now,
                 parts.Folder
@@ -111,7 +123,10 @@ internal sealed class RaftNodeFiles : IDisposable
                 upcalls,
                 new LogKeep(parts.Settings.Log.KeepBytes),
                 new StartReport(start, begun, parts.Clock.Now)
-            );
+            )
+            {
+                Rebuild = BeginRebuild(machine, start, damage),
+            };
         }
         catch
         {
@@ -122,12 +137,23 @@ internal sealed class RaftNodeFiles : IDisposable
 
         RaftLog OpenLog(bool create) =>
             RaftLog.Open(
-                file,
+                folder.Log,
                 new RaftLogIdentity($"{qdb.Cluster}/{qdb.Group}", parts.Self),
                 create,
                 parts.Settings.Log,
-                upcalls.LogDisk
+                upcalls.LogDisk,
+                verify: folder.IsLogSuspect || SqliteFile.SizeOf(folder.Log) <= qdb.VerifyAtStart
             );
+    }
+
+    private static StateRebuild? BeginRebuild(IStateMachine machine, RaftState start, string? damage)
+    {
+        if (damage is null && !start.NeedsSnapshot)
+            return null;
+        machine.BeginRebuild(start.Log.Last.Index);
+        var reason = damage
+            ?? $"the state ends at entry {start.AppliedUpTo}, and the log begins after {start.Log.Base.Index}";
+        return new StateRebuild(reason, start.Log.Last.Index);
     }
 
     /// <summary>Stores what waits and closes both. Blocks.</summary>

@@ -57,7 +57,11 @@ public static class RaftProtocol
 
     public sealed record Heartbeat(Term Term, LogIndex Commit, Instant SentAt) : IPeerMessage;
 
-    public sealed record Alive(Term Term, Instant SentAt) : IPeerMessage;
+    public sealed record Alive(Term Term, Instant SentAt) : IPeerMessage
+    {
+        /// <summary>The sender has lost its state, and needs a snapshot of this entry or a later one. 0: none.</summary>
+        internal LogIndex NeedsSnapshotOf { get; init; }
+    }
 
     /// <summary>Stand for election now: the leader steps aside for you.</summary>
     public sealed record StandNow(Term Term) : IPeerMessage;

@@ -28,16 +28,19 @@ public static class RaftStart
         string folder
     )
     {
-        Compare(log, opened.Position, folder);
+        var needsSnapshot = opened.Position.Index < log.View.Base.Index && HasPeers(log);
+        if (!needsSnapshot)
+            Compare(log, opened.Position, folder);
         var view = log.View.StartAfter(
             opened.Position.Index > log.View.Last.Index ? opened.Position : LogPosition.Start
         );
-        var known = opened.Position.Index > LogIndex.None;
+        var known = opened.Position.Index > LogIndex.None && !needsSnapshot;
+        var first = needsSnapshot ? Membership.FromVoters([]) : founders;
         var memberships = ImmutableArray
-            .Create(known ? (opened.Position.Index, opened.Membership) : (LogIndex.None, founders))
+            .Create(known ? (opened.Position.Index, opened.Membership) : (LogIndex.None, first))
             .AddRange(log.Memberships.Where(m => m.At > opened.Position.Index && m.At <= view.Last.Index));
         var logTime = opened.LogTime > log.LogTime ? opened.LogTime : log.LogTime;
-        return RaftState.Start(
+        var state = RaftState.Start(
             self,
             settings,
             log.Term,
@@ -50,7 +53,14 @@ public static class RaftStart
             seed,
             now
         );
+        return state with { NeedsSnapshot = needsSnapshot };
     }
+
+    /// <summary>Whether an empty state can be filled again, from the own log or from another member.</summary>
+    internal static bool CanRebuildState(RaftLogContents log) =>
+        HasPeers(log) || (log.View.Base.Index == LogIndex.None && log.View.Last.Index > LogIndex.None);
+
+    private static bool HasPeers(RaftLogContents log) => !log.Traces.IsEmpty;
 
     /// <summary>
     /// The state goes no further than the log, unless it was replaced by a snapshot just before a crash; the log begins
@@ -80,9 +90,10 @@ public static class RaftStart
             new(
                 $"the Raft log {Path.Combine(folder, "log.db")} and the state {Path.Combine(folder, "state.db")}",
                 $"do not fit together: {what}",
-                ". Bring the right files back, or move both away, remove the member from the group "
-                    + "(raft-remove-member) and add it anew (raft-add-observer); "
-                    + "it then gets everything from the others"
-            );
+                $". Bring the right files back if you have them{RaftLogRefused.DamageCure}"
+            )
+            {
+                IsDamage = true,
+            };
     }
 }

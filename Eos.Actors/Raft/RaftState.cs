@@ -120,6 +120,12 @@ public sealed record RaftState(
     /// <summary>Up to where the log may be trimmed for its size, as of the last snapshot.</summary>
     internal LogIndex Free { get; init; }
 
+    /// <summary>
+    /// The state ends before the log begins. The member votes and stores entries as ever, but it applies nothing and
+    /// does not lead until it has installed a snapshot.
+    /// </summary>
+    internal bool NeedsSnapshot { get; init; }
+
     public Membership Membership => Memberships[^1].Membership;
 
     public bool IsVoter => Membership.Voters.Contains(Self);

@@ -184,8 +184,9 @@ public static class RaftWire
                 {
                     w.UInt(1, m.Term.Value);
                     w.At(2, m.SentAt);
+                    w.UInt(3, m.NeedsSnapshotOf.Value);
                 },
-                r => new Alive(TermOf(r), r.At(2))
+                r => new Alive(TermOf(r), r.At(2)) { NeedsSnapshotOf = IndexOf(r, 3) }
             ),
             Manifest.Create<StandNow>(
                 "raft.stand-now",

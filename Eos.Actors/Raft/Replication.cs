@@ -337,7 +337,14 @@ public static class Replication
     {
         if (Peer(s, from, m.Term) is not { } p)
             return Step.Create(s);
-        return Heard(s, from, p with { Contact = p.Contact > m.SentAt ? p.Contact : m.SentAt }, now);
+        var heard = p with { Contact = p.Contact > m.SentAt ? p.Contact : m.SentAt };
+        var isSnapshotDue = m.NeedsSnapshotOf > LogIndex.None && s.Snapshot?.Position.Index >= m.NeedsSnapshotOf;
+        if (!isSnapshotDue || p.Mode == ProgressMode.Snapshot)
+            return Heard(s, from, heard, now);
+
+        var effects = ImmutableList.CreateBuilder<Effect>();
+        var step = Heard(s, from, StartSnapshot(s, from, heard, now, effects), now);
+        return step with { Effects = step.Effects.AddRange(effects) };
     }
 
     /// <summary>That follower's progress, if this member leads in that term.</summary>

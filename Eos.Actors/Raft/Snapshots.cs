@@ -78,7 +78,9 @@ public static class Snapshots
             {
                 if (x.DiskBroken)
                     return Step.Create(x);
-                return m.Snapshot.Position.Index <= x.Committed
+                var index = m.Snapshot.Position.Index;
+                var isUseless = x.NeedsSnapshot ? index < x.Log.Base.Index : index <= x.Committed;
+                return isUseless
                     ? Step.Create(
                         x,
                         new Persist(x.Term, x.Vote, null, []),
@@ -126,7 +128,7 @@ public static class Snapshots
     {
         var position = installed.Snapshot.Position;
         var snapshot = installed.Snapshot;
-        if (position.Index <= s.Log.Base.Index)
+        if (position.Index <= s.Log.Base.Index && !s.NeedsSnapshot)
             return Answer(s);
         if (position.Index <= s.Committed && !s.Log.Has(position))
             throw new InvalidOperationException(
@@ -140,6 +142,7 @@ public static class Snapshots
         var next = s with
         {
             Log = log,
+            NeedsSnapshot = false,
             Committed = LogIndex.Max(s.Committed, position.Index),
             CommitTold = LogIndex.Max(s.CommitTold, position.Index),
             AppliedUpTo = LogIndex.Max(s.AppliedUpTo, position.Index),

@@ -24,7 +24,10 @@ public static class Succession
     {
         if (s.Lead is not { } lead)
             return Step.Create(s, new NotTaken(ask.Tag, s.Leader, "not leading"));
-        var heirs = s.OtherVoters.Where(m => ask.Now - lead.Peers[m].Contact < s.Settings.ElectionMax).ToList();
+        var heirs = s
+            .OtherVoters.Where(m => ask.Now - lead.Peers[m].Contact < s.Settings.ElectionMax)
+            .Where(m => lead.Peers[m].Mode != ProgressMode.Snapshot)
+            .ToList();
         return heirs.Count == 0
             ? Step.Create(s, new NotTaken(ask.Tag, s.Self, "no other full node can lead now"))
             : OnTransfer(
@@ -50,6 +53,8 @@ public static class Succession
             return No("this member is not a full node");
         if (s.DiskBroken)
             return No("this member's disk fails");
+        if (s.NeedsSnapshot)
+            return No("this member is rebuilding its state");
         return s.Leader is { } leader
             ? Step.Create(s, new Send(leader, new AskTransfer(s.Term)), new Taken(ask.Tag))
             : No("there is no leader");

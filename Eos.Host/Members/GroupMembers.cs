@@ -53,6 +53,14 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVot
     {
         if (await PublishAsync() is not { } status)
             return;
+        var requests = new RejoinRequests(rows);
+        if (await requests.ReadAsync() is [var damaged, ..])
+        {
+            await RejoinAsync(damaged, status.Membership);
+            await requests.CompleteAsync(damaged);
+            return;
+        }
+
         var candidates = await ReadCandidatesAsync();
         if (candidates.IsEmpty)
             return;
@@ -77,6 +85,18 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVot
             return null;
         await rows.SetAsync(Members, string.Join(' ', status.Membership.All));
         return status;
+    }
+
+    /// <summary>Removes a member and lets it begin again. An observer that is no candidate stays an observer.</summary>
+    private async Task RejoinAsync(MemberId other, Membership now)
+    {
+        var staysObserver = now.Observers.Contains(other) && !(await ReadCandidatesAsync()).ContainsKey(other.Value);
+        if (now.Knows(other))
+            await ChangeAsync(RaftProtocol.Change.Remove, other);
+        if (staysObserver)
+            await ChangeAsync(RaftProtocol.Change.AddObserver, other);
+        else
+            await rows.SetAsync(Candidates + other.Value, VoterRules.New);
     }
 
     private async Task OrderAsync(object order)

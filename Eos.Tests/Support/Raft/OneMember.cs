@@ -38,6 +38,10 @@ internal sealed class OneMember
 
     public void Pass(TimeSpan time) => Now += time;
 
+    /// <summary>Its state is empty, and its log is as before.</summary>
+    public void LoseState() =>
+        State = State with { NeedsSnapshot = true, AppliedUpTo = LogIndex.None, Snapshot = null };
+
     public IReadOnlyList<Effect> Do(Func<Instant, IInput> input)
     {
         var step = RaftStep.Next(State, input(Now));

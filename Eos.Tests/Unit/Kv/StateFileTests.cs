@@ -58,7 +58,7 @@ public sealed class StateFileTests : IDisposable
         using var again = StateFiles.Engine(Path, new EngineEar());
         var verdict = await Verify(again);
         Assert.Contains(Path, verdict.Trouble, StringComparison.Ordinal);
-        Assert.Contains("raft-remove-member", verdict.Trouble, StringComparison.Ordinal);
+        Assert.Contains("eos restore", verdict.Trouble, StringComparison.Ordinal);
     }
 
     /// <summary>Small and large records lie in tables of their own; each life looks into what it finds.</summary>

@@ -179,15 +179,36 @@ public sealed class RaftLogTests : IDisposable
     [InlineData("UPDATE hard SET term = 7")]
     [InlineData("DELETE FROM hard")]
     [InlineData("DELETE FROM terms")]
+    [InlineData("INSERT INTO terms VALUES (0, 1); UPDATE terms SET first = 3 WHERE term = 1")]
     public async Task A_row_that_was_changed_is_found_at_opening(string change)
     {
         using (var log = Open(File))
             await log.StoreAsync(Persist(2, null, null, Batch(1, 1), Batch(1, 2), Batch(1, 3)));
         using (var db = SqliteFile.Open(File, false, TimeSpan.Zero))
-            db.Run(change);
+            foreach (var statement in change.Split("; "))
+                db.Run(statement);
         var refused = Assert.Throws<RaftLogRefused>(() => Open(File));
         Assert.Contains(File, refused.Message);
         Assert.Contains("raft-add-observer", refused.Message);
+    }
+
+    [Fact]
+    public async Task A_flipped_bit_that_hides_the_last_entry_is_found_by_a_start_that_verifies()
+    {
+        using (var log = Open(File))
+            await log.StoreAsync(Persist(2, null, null, Batch(1, 1), Batch(1, 2), Batch(1, 3)));
+        long page;
+        using (var db = SqliteFile.Open(File, false, TimeSpan.Zero))
+            page = db.Number("SELECT rootpage FROM sqlite_master WHERE name = 'batches'");
+        const int CellCount = 4;
+        FileDamage.FlipBit(File, ((page - 1) * RaftLogRows.PageSize) + CellCount);
+
+        var owner = RaftLogFile.OwnerOf(File, Knobs);
+        var refused = Assert.Throws<RaftLogRefused>(() =>
+            RaftLog.Open(File, owner, false, Knobs, _ => { }, verify: true)
+        );
+
+        Assert.True(refused.IsDamage);
     }
 
     [Theory]

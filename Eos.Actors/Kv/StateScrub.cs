@@ -1,0 +1,113 @@
+using Eos.Kernel;
+
+namespace Eos.Kv;
+
+/// <summary>
+/// Reads all rows from the disk in the background, and compares their digest with the one that members compare with
+/// each other. Pages that have no checksum get one on the way. It runs in short steps on the thread of errands, so
+/// snapshots and checkpoints need not wait for it. Damage is thrown there.
+/// </summary>
+internal sealed class StateScrub : IDisposable
+{
+    private const long BytesPerStep = 1 << 20;
+
+    /// <summary>A pass that a restart has interrupted is repeated soon, but not while the node starts.</summary>
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(1);
+
+    private readonly string _file;
+    private readonly StateSettings _settings;
+    private readonly StateErrands _errands;
+    private readonly Func<StateWriter> _writer;
+    private readonly Timer _timer;
+    private Pass? _pass;
+
+    /// <param name="writer">The current writer of the file.</param>
+    public StateScrub(string file, StateSettings settings, StateErrands errands, Func<StateWriter> writer)
+    {
+        _file = file;
+        _settings = settings;
+        _errands = errands;
+        _writer = writer;
+        var interval = settings.ScrubInterval;
+        _timer = new Timer(_ => Start(), null, interval < FirstDelay ? interval : FirstDelay, interval);
+    }
+
+    /// <summary>Starts a pass, unless one is running. May be called on any thread.</summary>
+    public void Start() => _errands.Run(Begin);
+
+    /// <summary>Ends the running pass and starts another. May be called on any thread.</summary>
+    public void Restart()
+    {
+        _errands.Run(Cancel);
+        Start();
+    }
+
+    /// <summary>Ends the running pass and closes its connection.</summary>
+    public void Cancel()
+    {
+        if (_pass is not { } pass)
+            return;
+        _pass = null;
+        pass.Rows.Dispose();
+        pass.Db.Dispose();
+        pass.Writer.LongReading(begins: false);
+    }
+
+    /// <summary>Call it after the thread of errands has ended.</summary>
+    public void Dispose()
+    {
+        _timer.Dispose();
+        Cancel();
+    }
+
+    private void Begin()
+    {
+        var writer = _writer();
+        if (_pass is not null || writer.IsLost)
+            return;
+
+        var db = StateDatabase.OpenReader(_file, _settings, BytesPerStep);
+        var pass = _pass = new Pass(db, writer, Read(db).GetEnumerator());
+        writer.LongReading(begins: true);
+        Step(pass);
+    }
+
+    private static IEnumerable<KvRow> Read(SqliteFile db)
+    {
+        PageChecksums.Of(db).DropCache();
+        db.Run("BEGIN");
+        StateDatabase.Identify(db, cluster: null);
+        foreach (var row in StateCare.Verified(db, StateMark.Load(db), () => false))
+            yield return row;
+    }
+
+    private void Step(Pass pass)
+    {
+        if (_pass != pass)
+            return;
+
+        var hasMore = false;
+        try
+        {
+            // The recovery from a failed sync needs the file for itself.
+            hasMore = !pass.Writer.IsLost && Advance(pass.Rows);
+        }
+        finally
+        {
+            if (hasMore)
+                _errands.Run(() => Step(pass));
+            else
+                Cancel();
+        }
+    }
+
+    private static bool Advance(IEnumerator<KvRow> rows)
+    {
+        for (var bytes = 0L; bytes < BytesPerStep; bytes += Allowance.SizeOf(rows.Current))
+            if (!rows.MoveNext())
+                return false;
+        return true;
+    }
+
+    private sealed record Pass(SqliteFile Db, StateWriter Writer, IEnumerator<KvRow> Rows);
+}

@@ -1,0 +1,86 @@
+using Akka.Actor;
+using Akka.Event;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Raft;
+using static Eos.Raft.RaftNodeProtocol;
+
+namespace Eos.Host;
+
+/// <summary>
+/// Starts a node's member of the group, and repairs it. A member that finds damage restarts the node, because only a
+/// start replaces its files. A member with a damaged log leaves the group and joins it again with an empty folder.
+/// </summary>
+internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCard card)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    public async Task<QdbMember.Started> RunAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await StartAsync();
+        }
+        catch (RaftLogRefused damage) when (damage.IsDamage)
+        {
+            if (!await RejoinAsync(damage, cancel))
+                throw;
+            return await StartAsync();
+        }
+    }
+
+    /// <summary>The data folder belongs to this process, so only an earlier incarnation can hold the log.</summary>
+    private Task<QdbMember.Started> StartAsync() =>
+        QdbMember.StartAsync(system, folder.Qdb, card, OnStopped, inUse =>
+            system.Log.Info("waits for the incarnation before, which still writes its state: {0}", inUse.What)
+        );
+
+    private void OnStopped(Exception reason)
+    {
+        system.Log.Error(reason, "the member of the group has stopped itself");
+        if (reason is not MemberDamagedException)
+            return;
+        system.Log.Warning("the node restarts to repair its member of the group");
+        _ = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
+    }
+
+    /// <summary>Returns false if there is no group to join. The files stay until the others have agreed.</summary>
+    private async Task<bool> RejoinAsync(RaftLogRefused damage, CancellationToken cancel)
+    {
+        var (self, files, known) = QdbMember.ReadPeers(system, folder.Qdb);
+        var recorded = NodeRecord.Read(folder.Path).Members.Select(member => new MemberId(member));
+        var others = known.Union(recorded).Where(member => member != self).ToList();
+        if (others.Count == 0)
+            return false;
+
+        system.Log.Error("{0}", damage.Message);
+        system.Log.Warning("waits until a majority of the other members has removed this one, to add it again");
+        var group = KvGroup.Get(system);
+        group.Serve(null, others);
+        var requests = new RejoinRequests(new GroupRows(group.Client));
+        if (!await RetryAsync(() => requests.AskAsync(self), cancel))
+            return false;
+
+        using var timer = new PeriodicTimer(PollInterval);
+        while ((await RetryAsync(requests.ReadAsync, cancel)).Contains(self))
+            await timer.WaitForNextTickAsync(cancel);
+        files.MoveAside();
+        return true;
+    }
+
+    private static async Task<T> RetryAsync<T>(Func<Task<T>> request, CancellationToken cancel)
+    {
+        using var timer = new PeriodicTimer(PollInterval);
+        while (true)
+        {
+            try
+            {
+                return await request();
+            }
+            catch (EosException e) when (e.Why == Errno.TryAgain)
+            {
+                await timer.WaitForNextTickAsync(cancel);
+            }
+        }
+    }
+}

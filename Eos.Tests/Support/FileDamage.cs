@@ -1,0 +1,30 @@
+using System.Text;
+
+namespace Eos.Tests.Support;
+
+/// <summary>Flips bits in a file in place, also while another process has it open.</summary>
+internal static class FileDamage
+{
+    public static void FlipBit(string path, long offset, int bit = 0)
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        Span<byte> one = stackalloc byte[1];
+        RandomAccess.Read(file, one, offset);
+        one[0] ^= (byte)(1 << bit);
+        RandomAccess.Write(file, one, offset);
+    }
+
+    /// <summary>Flips a bit in the last byte of each occurrence of a text, and returns how many there were.</summary>
+    public static int FlipText(string path, string text)
+    {
+        var bytes = File.Exists(path) ? File.ReadAllBytes(path) : [];
+        var wanted = Encoding.UTF8.GetBytes(text);
+        var count = 0;
+        for (var end = 0; bytes.AsSpan(end).IndexOf(wanted) is >= 0 and var at; count++)
+        {
+            end += at + wanted.Length;
+            FlipBit(path, end - 1);
+        }
+        return count;
+    }
+}
