@@ -201,7 +201,7 @@ internal sealed class RecycleCleanOperation(AdminFacts asked, OperationFacts fac
     {
         var used = await Keeper.CountAsync();
         var policy = Policy;
-        var oldest = Facts.Now - policy.Lifetime;
+        var oldest = Facts.ExpiryTime - policy.Lifetime;
         var day = DateOnly.FromDateTime(oldest.ToDateTimeOffset().UtcDateTime);
         var most = RecycleBin.TooMuch(policy, used);
         var isDry = policy.DryRun || asked.Has("count");

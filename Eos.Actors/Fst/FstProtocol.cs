@@ -123,7 +123,11 @@ public static partial class FstProtocol
     public sealed record Noted(OpId Op);
 
     /// <summary>Answers <see cref="WhoOwns"/>, in the order of the question.</summary>
-    public sealed record Owned(OpId Asked, DirectoryId Directory, ImmutableArray<Ownership> Verdicts);
+    public sealed record Owned(OpId Asked, DirectoryId Directory, ImmutableArray<Ownership> Verdicts)
+    {
+        /// <summary>The directory may be older than the disk: a sweep deletes nothing, and asks again.</summary>
+        internal bool IsDeletionPaused { get; init; }
+    }
 
     /// <summary>What becomes of a replica. Append only.</summary>
     public enum Ownership

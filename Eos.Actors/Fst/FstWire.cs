@@ -216,8 +216,12 @@ public static class FstWire
                     w.Value(1, KernelShapes.Op, m.Asked);
                     w.UInt(2, m.Directory.Value);
                     w.UInts(3, [.. m.Verdicts.Select(v => (ulong)v)]);
+                    w.Flag(4, m.IsDeletionPaused);
                 },
                 r => new Owned(OpOf(r, 1), new DirectoryId(r.UInt(2)), [.. r.UInts(3).Select(v => (Ownership)v)])
+                {
+                    IsDeletionPaused = r.Flag(4),
+                }
             ),
             Manifest.Create<DropReplicas>(
                 "fst.drop",

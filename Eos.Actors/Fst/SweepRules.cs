@@ -119,18 +119,14 @@ public static class SweepRules
             )
             .GroupBy(suspect => suspect.Directory)
             .Select(group => new Question(group.Key, [.. group], default));
-        var judged = all.Where(j => !IsKnown(j)).ToArray();
+        var judged = all.Where(j => !IsKnown(j))
+            .Select(j => answer.IsDeletionPaused && IsUnwanted(j) ? j with { Second = FstProtocol.Ownership.Wait } : j)
+            .ToArray();
         var keep = judged
             .Where(j => j.Second == FstProtocol.Ownership.Keep && j.First.Complete)
             .Select(j => j.First.Held)
             .ToImmutableArray();
-        var notWanted = judged
-            .Where(j =>
-                j.Second is FstProtocol.Ownership.Drop or FstProtocol.Ownership.GivenUp
-                || (j.Second == FstProtocol.Ownership.Unknown && j.First.Complete)
-            )
-            .Select(j => j.First)
-            .ToLookup(suspect => suspect.IsUpdate);
+        var notWanted = judged.Where(j => IsUnwanted(j)).Select(j => j.First).ToLookup(suspect => suspect.IsUpdate);
         var drop = notWanted[false].ToArray();
         var givenUp = notWanted[true].Select(suspect => suspect.Held).ToImmutableArray();
         var unclaimed = judged
@@ -266,6 +262,10 @@ public static class SweepRules
             [.. late.Select(asked => new SweepEffect.Ask(Message(asked.Key, asked.Value, fs)))]
         );
     }
+
+    private static bool IsUnwanted((Suspect Suspect, FstProtocol.Ownership Verdict) judged) =>
+        judged.Verdict is FstProtocol.Ownership.Drop or FstProtocol.Ownership.GivenUp
+        || (judged.Verdict == FstProtocol.Ownership.Unknown && judged.Suspect.Complete);
 
     private static SweepEffect.Delete Deletion(FsId fs, DirectoryId directory, Suspect[] suspects) =>
         new(

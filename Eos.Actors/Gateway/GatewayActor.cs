@@ -169,6 +169,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             SigningKeys = () => parts.AllKeys,
             OtherTokenKey = () => parts.AllKeys.Previous is { } other ? TokenRules.KeyOf(other) : null,
             Roster = () => parts.Roster?.Last,
+            Deletion = DeletionGate.Of(Context.System),
             ServerKeys = () => parts.Ring?.Keys.Pins ?? default,
             Endpoints = () => Volatile.Read(ref _endpoints),
             Locations = parts.Locations,

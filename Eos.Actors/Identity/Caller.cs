@@ -51,6 +51,9 @@ public sealed record Caller(uint Uid, uint Gid)
     /// <summary>Seconds since 1970, by which locks of WebDAV are judged. 0: a step that no lock holds up.</summary>
     internal long AsksAt { get; init; }
 
+    /// <summary>The gateway can't vouch for <see cref="AsksAt"/>, so no retention has ended.</summary>
+    internal bool IsExpiryPaused { get; init; }
+
     /// <summary>The locks of WebDAV that the request names, with blanks between.</summary>
     internal string LockIds { get; init; } = "";
 

@@ -73,6 +73,7 @@ public static class CallerWire
             w.Parts(14, LinkedShape, v.Links);
             w.UInt(15, (ulong)v.AsksAt);
             w.Text(16, v.LockIds);
+            w.Flag(20, v.IsExpiryPaused);
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
@@ -87,6 +88,7 @@ public static class CallerWire
             Links = r.Parts(14, LinkedShape),
             AsksAt = (long)r.UInt(15),
             LockIds = r.Text(16),
+            IsExpiryPaused = r.Flag(20),
         }
     );
 

@@ -70,6 +70,16 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
                         : new NotKnown("the group does not answer")
                 )
         );
+        Receive<WriteRow>(x =>
+            _book
+                .WriteAsync(
+                    new SetConfiguration(null, Revision.None.AndRow(x.Key, x.Value).Rows, null),
+                    _settings.ChangeTimeout
+                )
+                .PipeTo(Sender, success: answer =>
+                    answer is ConfigurationSet ? (IReply)new RowWritten() : new NotKnown("the group does not answer")
+                )
+        );
         Receive<SubscribeAck>(_ => { });
     }
 

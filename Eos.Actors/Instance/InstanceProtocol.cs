@@ -39,7 +39,15 @@ public static class InstanceProtocol
     /// </summary>
     public sealed record ReadRows(string Prefix) : IRequest;
 
+    /// <summary>
+    /// Sets a row beside the configuration, without an entry in the change log. Answered <see cref="RowWritten"/> or
+    /// <see cref="NotKnown"/>.
+    /// </summary>
+    internal sealed record WriteRow(string Key, string Value) : IRequest;
+
     public interface IReply;
+
+    internal sealed record RowWritten : IReply;
 
     /// <summary>It is so, also where nothing had to be changed, and this node's readers have been told.</summary>
     public sealed record Changed(InstanceState State) : IReply;

@@ -1,11 +1,18 @@
 using System.Collections.Immutable;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>What a directory's rules need of the world, read once a turn.</summary>
-public sealed record Facts(Instant Now, DirectorySettings Settings);
+public sealed record Facts(Instant Now, DirectorySettings Settings)
+{
+    internal DeletionPause DeletionPause { get; init; } = DeletionPause.None;
+
+    /// <inheritdoc cref="DeletionPause.ExpiryTime"/>
+    internal Instant ExpiryTime => DeletionPause.ExpiryTime(Now);
+}
 
 /// <summary>Something to do when the events are stored.</summary>
 public abstract record Effect

@@ -48,7 +48,9 @@ public static class DeletionRules
     /// What may stay of the replicas that a filesystem found. Only what this directory remembers to have given away may
     /// go: one whose journal was lost knows nothing, and ignorance deletes no stored bytes.
     /// </summary>
-    public static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q)
+    public static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q) => WhoOwns(s, q, isPaused: false);
+
+    internal static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q, bool isPaused)
     {
         var unlinked = s.Unlinked.GetValueOrDefault(q.Fs) ?? [];
         var owned = s.Entries.WithReplicaOn(q.Fs, q.Replicas.Select(replica => replica.File));
@@ -56,7 +58,9 @@ public static class DeletionRules
             .Outbox.Values.Where(handover => handover.File.Content.Locations.Contains(q.Fs))
             .Select(handover => handover.File.Id)
             .ToHashSet();
-        return Decision.Answer(new FstProtocol.Owned(q.Asked, q.Directory, [.. q.Replicas.Select(Judge)]));
+        return Decision.Answer(
+            new FstProtocol.Owned(q.Asked, q.Directory, [.. q.Replicas.Select(Judge)]) { IsDeletionPaused = isPaused }
+        );
 
         FstProtocol.Ownership Judge(FstProtocol.Held replica)
         {

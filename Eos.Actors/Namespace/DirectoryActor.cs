@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Persistence;
+using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -18,6 +19,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private readonly DirectoryId _id;
     private readonly DirectoryParts _parts;
     private readonly OpSource _ops = OpSource.Fresh();
+    private readonly DeletionGate _deletion = DeletionGate.Of(Context.System);
     private readonly DirectoryPager _pager;
     private readonly DirectorySnapshots _snapshots;
     private DirectoryState _state = DirectoryState.Unborn;
@@ -219,5 +221,12 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private static ulong FirstPageKey(OpSource ops) =>
         BitConverter.ToUInt64(ops.Next().Client.ToByteArray(), 8) >> 2 & ~0xffffffUL;
 
-    private Facts Facts => new(_parts.Clock.Now, _parts.Settings);
+    private Facts Facts
+    {
+        get
+        {
+            var now = _parts.Clock.Now;
+            return new Facts(now, _parts.Settings) { DeletionPause = _deletion.PauseAt(now) };
+        }
+    }
 }

@@ -22,20 +22,21 @@ public static class DirectoryRules
             FstProtocol.ReplicaDropped c => DeletionRules.ReplicaDropped(s, c, facts),
             FstProtocol.AttachReplica c => ReplicaRules.AttachReplica(s, c, facts),
             FstProtocol.CorrectFile c => ReplicaRules.CorrectFile(s, c, facts),
-            FstProtocol.WhoOwns q => DeletionRules.WhoOwns(s, q),
+            FstProtocol.WhoOwns q => DeletionRules.WhoOwns(s, q, facts.DeletionPause.StopsCleanup),
             _ => throw new InvalidOperationException($"no rule for {message.GetType().Name}"),
         };
 
     /// <summary>What is due without being asked: opens and locks expire, orders not yet obeyed are repeated.</summary>
     public static Decision Tick(DirectoryState s, Facts facts, OpId op)
     {
-        var expired = OpenRules.Expired(s, facts.Now);
+        var expired = OpenRules.Expired(s, facts.ExpiryTime);
+        var deletions = facts.DeletionPause.StopsCleanup ? [] : DeletionRules.Repeat(s, facts.Settings.OrdersPerTick);
         var stamp = new Stamp(op, 0, facts.Now);
         var swept = RangeLockRules.Sweep(s, stamp);
         return new Decision(
             expired.IsEmpty ? [.. swept] : [new OpensEnded(stamp, expired), .. swept],
             null,
-            [.. DeletionRules.Repeat(s, facts.Settings.OrdersPerTick), .. MoveRules.Overdue(s, facts)]
+            [.. deletions, .. MoveRules.Overdue(s, facts)]
         );
     }
 

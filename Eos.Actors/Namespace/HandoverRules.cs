@@ -187,7 +187,7 @@ public static class HandoverRules
     /// <summary>Nobody's permissions are checked here, so only what Eos has made a version may go.</summary>
     private static ImmutableArray<string> VersionsToDrop(DirectoryState s, FileEntry newest, int keep, Facts facts)
     {
-        if (keep == VersionRules.All)
+        if (keep == VersionRules.All || facts.DeletionPause.StopsExpiry)
             return [];
         var versions = s
             .Entries.All.OfType<FileEntry>()

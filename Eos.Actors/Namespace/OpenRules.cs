@@ -113,7 +113,7 @@ public static class OpenRules
         if (open.Plan.Converts is not null)
             return ConversionRules.Commit(s, c, open, facts);
         var entry = s.Entries.Find(open.Name);
-        var locked = RetentionRules.AgainstCommit((entry as FileEntry)?.File, facts.Now);
+        var locked = RetentionRules.AgainstCommit((entry as FileEntry)?.File, facts.ExpiryTime);
         if ((AgainstReplacing(s, c, open, entry) ?? locked) is { } refusal)
             return Refuse(c, refusal);
 

@@ -54,6 +54,7 @@ public partial class DirectoryClient(
         {
             SpaceRules = facts.View().Configuration.SpaceRules(facts.Settings.Usual.Space),
             AsksAt = facts.Now.Seconds,
+            IsExpiryPaused = facts.DeletionPause.StopsExpiry,
             LockIds = head.Claim.LockIds,
         };
 

@@ -51,6 +51,13 @@ public sealed record OperationFacts(
     /// <summary>The format of the instance: every node knows what it allows.</summary>
     internal int Format => Roster()?.Format ?? Levels.OfThisBuild.Formats.Highest;
 
+    internal DeletionGate Deletion { get; init; } = new();
+
+    internal DeletionPause DeletionPause => Deletion.PauseAt(Now);
+
+    /// <inheritdoc cref="DeletionPause.ExpiryTime"/>
+    internal Instant ExpiryTime => Deletion.ExpiryTime(Now);
+
     internal SmallUploadTurns SmallTurns { get; init; } = new();
 
     /// <summary>The keys that data ports with TLS show.</summary>

@@ -67,7 +67,7 @@ public sealed class ClockWatch : ReceiveActor, IWithTimers
         ];
 
     /// <summary>The filesystems of one pulse all say the same of their clock.</summary>
-    private static IEnumerable<ViewState.Heard> WitnessesOf(ViewState view) =>
+    internal static IEnumerable<ViewState.Heard> WitnessesOf(ViewState view) =>
         view
             .Unusual.Concat(view.Index.ByPulse.Values.Select(filesystems => view.Filesystems[filesystems.Min]))
             .OrderBy(fs => fs.Report.Identity.Id);

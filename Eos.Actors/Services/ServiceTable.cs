@@ -53,6 +53,9 @@ public sealed record ServiceParts(
     /// <summary>As <see cref="UpkeepParts"/> has it.</summary>
     public Action<Action<ulong, ulong, string>>? Compact { get; init; }
 
+    /// <summary>What the node is called; may be empty.</summary>
+    internal string Name { get; init; } = "";
+
     /// <summary>How the instance is, as this node has last seen it.</summary>
     internal LastHealth Health { get; init; } = new();
 
@@ -94,6 +97,7 @@ public static class ServiceTable
     /// <summary>What runs beside each gateway.</summary>
     public static ImmutableArray<NodeService> OnGateway(ServiceParts parts) =>
         [
+            new(DeletionWatch.Name, DeletionWatch.Props(parts)),
             new(LossWatch.Name, LossWatch.Props(parts.Gateway, parts.Views)),
             new(
                 ClockWatch.Name,

@@ -43,7 +43,8 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
         Receive<InstanceProtocol.Published>(p => Configure(IoConfiguration.Of(p.State)));
         Receive<Tick>(_ => Turn());
         Receive<Save>(_ => SaveTotals());
-        Receive<Prune>(_ => WithFiles(files => files.Prune(Now)));
+        var deletion = DeletionGate.Of(Context.System);
+        Receive<Prune>(_ => WithFiles(files => files.Prune(deletion.ExpiryTime(Now))));
         Receive<Demand>(demand => demand.Node != parts.Node, Hear);
         Receive<Demand>(_ => { });
         Receive<SubscribeAck>(_ => { });

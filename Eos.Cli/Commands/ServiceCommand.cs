@@ -53,6 +53,12 @@ internal static class ServiceCommand
                 "Remove those jobs; running ones are given up.",
                 [new Argument<string>("service")]
             ),
+            Reports.Verb(
+                session,
+                "service",
+                "release",
+                "Let automatic deletion continue after a restore, or after a clock has jumped."
+            ),
         };
 
     /// <summary>Returns when a file has no job in the queue of a service any more.</summary>

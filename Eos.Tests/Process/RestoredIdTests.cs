@@ -22,6 +22,9 @@ public sealed class RestoredIdTests
               ./eos down; rm -r data/node1/qdb
               ./eos restore backup --cluster $cluster >&2
               ./eos up
+              ./eos health | grep 'deletion is paused after a restore' >&2
+              ./eos service release >&2
+              while ./eos health | grep paused >&2; do sleep 1; done
               ./eos mkdir /eos/dev/d
               ./eos cp eos /eos/dev/d/f >&2
               for path in /eos/dev/d /eos/dev/d/f; do

@@ -42,6 +42,8 @@ public sealed partial class NamespaceInMemory
     /// <summary>The most questions that were under way at once.</summary>
     public int MostOpen { get; private set; }
 
+    internal Eos.Instance.DeletionGate DeletionGate { get; } = new();
+
     public OperationFacts Facts =>
         new(Settings, _cache, () => View, this, _ops.Next, c => SignedCapability.Sign(c, Key), 1)
         {
@@ -51,6 +53,7 @@ public sealed partial class NamespaceInMemory
             Instance = () => Instance.State,
             Users = () => Users,
             Locations = _locations,
+            Deletion = DeletionGate,
         };
 
     /// <summary>Other settings of the gateway than usual.</summary>

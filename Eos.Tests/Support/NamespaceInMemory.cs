@@ -167,7 +167,7 @@ public sealed partial class NamespaceInMemory : IClock
         Hearing(message);
         if (message is DirectoryProtocol.ICommand command)
             _unanswered.MayCome(command.Call);
-        var facts = new Facts(Now, DirectoryModel.Settings);
+        var facts = new Facts(Now, DirectoryModel.Settings) { DeletionPause = DeletionGate.PauseAt(Now) };
         var decision = Decide(message, facts);
         Follow(message.Directory, decision);
         Carry(message.Directory, decision, facts);

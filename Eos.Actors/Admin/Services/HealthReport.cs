@@ -22,7 +22,7 @@ internal enum HealthLevel
 }
 
 /// <summary>One thing that is wrong.</summary>
-/// <param name="Section">`files`, `nodes`, `drain`, `placement` or `backup`.</param>
+/// <param name="Section">`files`, `nodes`, `drain`, `placement`, `deletion` or `backup`.</param>
 internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice);
 
 /// <summary>What is wrong with the instance, and what to do. Never leaves the process.</summary>
@@ -108,6 +108,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         var problems = HealthRules
             .Problems(report, places, absent)
             .Concat(report.Roster is { } roster ? RosterHealth.Problems(roster) : [])
+            .Concat(DeletionVerbs.Problems(Facts.DeletionPause))
             .Concat(BackupNote.Problems(report.Backups, Facts.Now));
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }

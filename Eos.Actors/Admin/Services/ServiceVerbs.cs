@@ -24,6 +24,7 @@ internal static class ServiceVerbs
             WithTracked(f, names => Run(facts => new ReleaseOperation(f, names, facts)))
         ),
         new("service", "config", AdminRight.Root, f => Configure(f.Word(0), f.Word(1))),
+        new("service", "release", AdminRight.Root, DeletionVerbs.Release),
     ];
 
     /// <summary>Decides by what the master has last stored of its services.</summary>

@@ -154,7 +154,7 @@ internal static class KeyRules
     /// <summary>If it was the latest, the one before it is the key's file again.</summary>
     private static Decision RemoveVersion(DirectoryState s, AlterKey c, StoredKey key, FileEntry version, Facts facts)
     {
-        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.Now);
+        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
             return c.Refuse(denied);
 
@@ -176,7 +176,7 @@ internal static class KeyRules
             return c.Refuse(denied);
         if (wanted.Keys.Any(OfOwner.Contains) && !Owns(caller, s.Self!.Owner) && !Owns(caller, version.File.Owner))
             return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory shares or locks it");
-        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.Now);
+        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (
             wanted.ContainsKey(ObjectAttributes.Retention)
             && RetentionRules.AgainstChange(file, Retention.Of(wanted)) is { } kept

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -13,7 +14,9 @@ internal static class RetentionRules
     public static bool IsLocked(string refusal) => refusal.Contains(Locked, StringComparison.Ordinal);
 
     public static Refusal? Against(Caller caller, Intent intent, FileRecord? file) =>
-        caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read ? null : At(caller.AsksAt, file);
+        caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read
+            ? null
+            : At(caller.IsExpiryPaused ? 0 : caller.AsksAt, file);
 
     /// <summary>The lock may have come after the open.</summary>
     public static Refusal? AgainstCommit(FileRecord? file, Instant now) => At(now.Seconds, file);
@@ -43,14 +46,17 @@ internal static class RetentionRules
             ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained in mode {kept.Mode} until {kept.End:u}")
             : null;
 
+    /// <param name="second">0: expiry is paused.</param>
     private static Refusal? At(long second, FileRecord? file)
     {
         if (file is null || file.Attributes.IsEmpty)
             return null;
         if (file.Attributes.GetValueOrDefault(ObjectAttributes.LegalHold) == "ON")
             return new Refusal(Errno.NotPermitted, $"{Locked} the file is under a legal hold");
+
+        var pause = second == 0 ? $", and while {DeletionPause.Refusal.Text}" : "";
         return Retention.Of(file.Attributes) is { } kept && kept.HoldsAt(second)
-            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained until {kept.End:u}")
+            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained until {kept.End:u}{pause}")
             : null;
     }
 }

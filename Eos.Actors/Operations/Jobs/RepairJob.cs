@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
@@ -101,6 +102,8 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         var content = found.Record.Content;
         switch (Repairs ? RepairPlan.Next(QuestionOf(found, health)) : null)
         {
+            case { } step when Facts.DeletionPause.StopsCleanup && DestroysBytes(step, health):
+                return Concluded(health, DeletionPause.Refusal);
             case RepairStep.Copy copy:
                 return AfterWrite(copy.Target, await CopyAsync(found, health, copy.Target, copy.Replaces));
             case RepairStep.Repair { Fs: var fs }:
@@ -145,6 +148,14 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             Errno.TryAgain,
             $"best effort: no replica is right; that on filesystem {fs} counts from now on"
         );
+    }
+
+    /// <summary>After a restore, a copy that looks surplus or damaged may have the newest bytes.</summary>
+    private static bool DestroysBytes(RepairStep step, FileHealth health)
+    {
+        var overwritten = (step as RepairStep.Repair)?.Fs ?? (step as RepairStep.Copy)?.Replaces;
+        return step is RepairStep.Drop
+            || health.Bad.Any(bad => bad.Fs == overwritten && bad.Fault != CopyFault.Missing);
     }
 
     private RepairQuestion QuestionOf(FoundFile found, FileHealth health)

@@ -95,7 +95,7 @@ internal static class ServiceRows
 }
 
 /// <summary>How a service is, as the master last stored it. The counts outlast masters.</summary>
-/// <param name="State">`off`, `idle` or `running`.</param>
+/// <param name="State">`off`, `paused`, `idle` or `running`.</param>
 internal sealed record ServiceStatus(string Name, string State)
 {
     /// <summary>Files that its passes still have to look at, as far as that is known.</summary>

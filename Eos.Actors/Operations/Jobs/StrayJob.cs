@@ -1,4 +1,5 @@
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
@@ -38,7 +39,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
             return Concluded("");
         if (await FindAsync() is not { } found)
             return await ConcludeOrphanAsync(record);
-        if (!Repairs)
+        if (!Repairs || Facts.DeletionPause.StopsCleanup)
             return Concluded(Finding.UnregisteredTag);
 
         var failure = await RepairAsync(found, record);
@@ -64,6 +65,8 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
 
         if (!DeletesOrphan)
             return Concluded(Finding.OrphanTag);
+        if (Facts.DeletionPause.StopsCleanup)
+            return Concluded(Finding.OrphanTag, DeletionPause.Refusal);
 
         // the order has no answer: the job is done when a later try misses the copy
         Context.Order([new FstProtocol.DropReplicas(fs, record.Directory, [Item.File])]);

@@ -24,7 +24,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
         {
             var (rules, error) = ExpiryRule.ParseStored(bucket.Record.Attributes[ObjectAttributes.Lifecycle]);
             _failure = error is null ? null : error with { Text = $"{bucket.Path}: {error.Text}" };
-            plan = new(rules, ObjectAttributes.VersioningOf(bucket.Record), Facts.Now.ToDateTimeOffset());
+            plan = new(rules, ObjectAttributes.VersioningOf(bucket.Record), Facts.ExpiryTime.ToDateTimeOffset());
         }
         catch (EosException wrong)
         {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Eos.Client;
 using Eos.Gateway;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Traffic;
 
@@ -40,7 +41,8 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
         Receive<AuditRecord>(record => Keep(record, settings.Mode));
         Receive<Judged>(judged => Keep(judged.Record, judged.Mode));
         Receive<Flush>(_ => Write());
-        Receive<Prune>(_ => Attempt(() => files.Prune(AuditFiles.Folder, clock.Now)));
+        var deletion = DeletionGate.Of(Context.System);
+        Receive<Prune>(_ => Attempt(() => files.Prune(AuditFiles.Folder, deletion.ExpiryTime(clock.Now))));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

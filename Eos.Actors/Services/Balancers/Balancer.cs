@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Scheduling;
@@ -37,6 +38,8 @@ internal abstract class Balancer : IService
     public bool TakesBatches => true;
 
     public bool IsOn(ServiceFacts facts) => facts.SpacesWith(Name).Any();
+
+    public bool WaitsFor(DeletionPause pause) => pause.StopsCleanup;
 
     public int Width(ServiceFacts facts) => (int)facts.SpacesWith(Name).Sum(space => WidthIn(space, facts));
 

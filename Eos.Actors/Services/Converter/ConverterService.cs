@@ -1,3 +1,4 @@
+using Eos.Instance;
 using Eos.Operations;
 using Eos.Scheduling;
 
@@ -11,6 +12,8 @@ internal sealed class ConverterService : IService
     public bool TakesBatches => true;
 
     public bool IsOn(ServiceFacts facts) => facts.IsOn("converter.status");
+
+    public bool WaitsFor(DeletionPause pause) => pause.StopsCleanup;
 
     public int Width(ServiceFacts facts) => facts.Number("converter.max-thread-pool-size");
 

@@ -23,6 +23,9 @@ internal interface IService
 
     bool IsOn(ServiceFacts facts);
 
+    /// <summary>Whether the service deletes what the pause protects. Then it runs no job.</summary>
+    bool WaitsFor(DeletionPause pause) => false;
+
     /// <summary>Jobs at a time.</summary>
     int Width(ServiceFacts facts);
 

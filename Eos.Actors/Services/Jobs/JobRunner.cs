@@ -234,6 +234,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         return new ServiceFacts(places with { Overdue = overdue }, instance, [.. away.Keys.Order()], _parts.Settings)
         {
             AwaySince = away,
+            DeletionPause = DeletionGate.Of(_parts.Node.System).PauseAt(places.Now),
         };
     }
 

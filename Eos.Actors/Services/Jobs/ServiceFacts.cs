@@ -21,6 +21,8 @@ internal sealed record ServiceFacts(
     /// <summary>Since when each of the absent filesystems is away.</summary>
     public ImmutableDictionary<FsId, Instant> AwaySince { get; init; } = ImmutableDictionary<FsId, Instant>.Empty;
 
+    public DeletionPause DeletionPause { get; init; } = DeletionPause.None;
+
     public bool IsOn(string key) => ServiceKeys.IsOn(Instance, key);
 
     public int Number(string key) => (int)(ServiceKeys.Number(Instance, key) ?? 0);

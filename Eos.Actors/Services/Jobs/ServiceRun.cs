@@ -33,6 +33,7 @@ internal sealed class ServiceRun(
     private OrderedDictionary<string, Pass> _passes = [];
     private List<Pass> _underWay = [];
     private bool _isOn;
+    private bool _isPaused;
     private int _width;
     private int _batches;
 
@@ -45,9 +46,10 @@ internal sealed class ServiceRun(
             var isRunning = _running.Count > 0 || _underWay.Exists(pass => pass.Report.Seen > 0);
             var counts = _passes.Values.Where(pass => !pass.Source.IsRemembered).SelectMany(pass => pass.Counts);
             var state = isRunning ? "running" : "idle";
+            var stopped = _isPaused ? "paused" : "off";
             return _ledger.Read(isRunning, host.Now) with
             {
-                State = _isOn ? state : "off",
+                State = _isOn ? state : stopped,
                 Queued = isRunning
                     ? _underWay.DistinctBy(pass => pass.Source.Files).Aggregate(0ul, (sum, pass) => sum + pass.Queued)
                     : 0,
@@ -64,7 +66,9 @@ internal sealed class ServiceRun(
     public void Refresh()
     {
         var facts = host.Facts;
-        _isOn = service.IsOn(facts);
+        var isWanted = service.IsOn(facts);
+        _isPaused = isWanted && service.WaitsFor(facts.DeletionPause);
+        _isOn = isWanted && !_isPaused;
         _width = service.Width(facts);
         var before = _passes;
         _passes = [];

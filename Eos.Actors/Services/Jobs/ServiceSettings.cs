@@ -1,3 +1,4 @@
+using Eos.Instance;
 using Eos.Kernel;
 
 namespace Eos.Services;
@@ -14,6 +15,8 @@ internal sealed record ServiceSettings(
     /// <summary>The name of the instance, as in `/eos/dev`.</summary>
     public string Instance { get; init; } = "";
 
+    public ClockLimits Clocks { get; init; }
+
     public static ServiceSettings From(Settings s)
     {
         return new(
@@ -22,7 +25,10 @@ internal sealed record ServiceSettings(
             AtLeast("grace", 0),
             AtLeast("review-interval", 1),
             AtLeast("order-lease", 1)
-        );
+        )
+        {
+            Clocks = new ClockLimits(AtLeast("max-clock-error", 5), AtLeast("max-downtime", 2 * 3600)),
+        };
 
         TimeSpan AtLeast(string key, double seconds)
         {

@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -20,6 +21,8 @@ internal sealed class LruService : IService
     public string Name => "lru";
 
     public bool IsOn(ServiceFacts facts) => facts.View.Configuration.IsOn(LayoutPolicy.DefaultSpace, Name);
+
+    public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
 
     public int Width(ServiceFacts facts) => facts.Number("lru.ntx");
 

@@ -1,3 +1,4 @@
+using Eos.Instance;
 using Eos.Operations;
 using Eos.Views;
 
@@ -9,6 +10,8 @@ internal sealed class TrackerService : IService
     public string Name => "tracker";
 
     public bool IsOn(ServiceFacts facts) => ServiceKeys.IsOn(facts.Instance, "tracker.status");
+
+    public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
 
     public int Width(ServiceFacts facts) => 4;
 

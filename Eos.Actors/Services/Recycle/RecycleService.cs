@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Admin;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -15,6 +16,8 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
     public string Name => "recycle";
 
     public bool IsOn(ServiceFacts facts) => true;
+
+    public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
 
     public int Width(ServiceFacts facts) => 1;
 

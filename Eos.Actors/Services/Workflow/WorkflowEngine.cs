@@ -82,7 +82,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
             {
                 State =
                     !_switches.Records ? "off"
-                    : !_switches.Runs ? "paused"
+                    : !_switches.Runs || WaitsForRelease ? "paused"
                     : running > 0 ? "running"
                     : "idle",
                 Queued = _switches.Records ? _waiting : 0,
@@ -91,7 +91,10 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
         }
     }
 
-    private bool MayRun => _switches.Runs && _parts.MayAct();
+    /// <summary>A restored queue has outdated events, whose actions may delete copies on tape or disk.</summary>
+    private bool WaitsForRelease => _parts.Deletion.PauseAt(_parts.Clock.Now).StopsCleanup;
+
+    private bool MayRun => _switches.Runs && _parts.MayAct() && !WaitsForRelease;
 
     protected override void PreStart()
     {
@@ -115,7 +118,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
             || (now - _passed).Duration() < _switches.Interval - (Step / 2)
         )
             return;
-        var prunes = (now - _pruned).Duration() >= PruneInterval;
+        var prunes = (now - _pruned).Duration() >= PruneInterval && !_parts.Deletion.PauseAt(now).StopsExpiry;
         _pruned = prunes ? now : _pruned;
         _pass = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
         PassAsync(now, prunes, _pass.Token).PipeTo(Self, failure: failure => new Passed(false, failure));

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Workflows;
 
@@ -14,6 +15,8 @@ internal sealed record WorkflowParts(
     IClock Clock
 )
 {
+    public DeletionGate Deletion { get; init; } = new();
+
     public static WorkflowParts Of(ServiceParts node, WorkflowRunner runner, string instance) =>
-        new(runner, node.Instance, instance, node.Holds, node.Clock);
+        new(runner, node.Instance, instance, node.Holds, node.Clock) { Deletion = DeletionGate.Of(node.System) };
 }

@@ -99,6 +99,7 @@ internal static class ClientOnly
                 "service clear",
                 "service config",
                 "service queue",
+                "service release",
                 "service ls",
                 "service status",
             ]

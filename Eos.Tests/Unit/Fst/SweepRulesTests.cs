@@ -47,6 +47,24 @@ public class SweepRulesTests
     }
 
     [Fact]
+    public void While_deletion_is_paused_unwanted_copies_stay_and_are_asked_about_again()
+    {
+        var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7)])
+            .OfType<SweepEffect.Ask>()
+            .Single()
+            .Question;
+        var answer = new Owned(question.Asked, question.Directory, [Ownership.Unknown, Ownership.Drop])
+        {
+            IsDeletionPaused = true,
+        };
+
+        var effects = Go(SweepRules.OnOwned(_state, answer, Fs, Session, Nowhere));
+
+        Assert.DoesNotContain(effects, effect => effect is SweepEffect.Delete or SweepEffect.Discard);
+        Assert.Equal([new FileId(1), new FileId(2)], _state.Later.Select(suspect => suspect.File));
+    }
+
+    [Fact]
     public void Owned_uploads_are_kept_and_what_nobody_owns_is_dropped_with_order()
     {
         var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7), Record(3, 7)])

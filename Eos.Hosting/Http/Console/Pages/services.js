@@ -21,7 +21,7 @@ const KNOWN = {
     recycle: { does: "empties the recycle bin" },
 };
 
-const STATES = ["running", "idle", "off"];
+const STATES = ["running", "paused", "idle", "off"];
 const LEVELS = { running: "busy", idle: "ok", off: "off" };
 
 export function services(query) {

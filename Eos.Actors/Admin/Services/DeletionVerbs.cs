@@ -1,0 +1,58 @@
+using Eos.Instance;
+using Eos.Kernel;
+using static Eos.Admin.AdminVerdict;
+
+namespace Eos.Admin;
+
+/// <summary>`service release`, and what `eos health` says while automatic deletion is paused.</summary>
+internal static class DeletionVerbs
+{
+    public const string Section = "deletion";
+
+    public static AdminVerdict Release(AdminFacts f) =>
+        Run(facts => new AdminOperation(f.Request, Release(facts.DeletionPause), f.Who, facts));
+
+    public static IEnumerable<HealthProblem> Problems(DeletionPause pause)
+    {
+        if (pause.IsStarting)
+            yield return Warning("this node has not read yet whether deletion is paused", "Ask again in a moment.");
+        if (pause.IsAfterRestore)
+            yield return Warning(
+                "automatic deletion is paused after a restore of the metadata",
+                "Run 'eos ns salvage', rescue what LRU rules or the recycle bin would remove, "
+                    + "and run 'eos service release'."
+            );
+
+        foreach (var clock in pause.WrongClocks.Where(clock => clock.Jump != 0))
+            yield return Warning(
+                $"nothing expires, because the clock of {clock.Node} has jumped {Math.Abs(clock.Jump)} s "
+                    + (clock.Jump > 0 ? "forward" : "back"),
+                clock.NeedsRelease
+                    ? "When the time is right, run 'eos service release'."
+                    : "Set it back, and expiry continues. If the new time is right, run 'eos service release'."
+            );
+        if (FindDisagreement(pause) is { } clocks)
+            yield return Warning(
+                $"nothing expires, because {clocks}",
+                "Synchronize the clocks; expiry continues when they agree."
+            );
+    }
+
+    private static AdminVerdict Release(DeletionPause pause)
+    {
+        if (pause.IsStarting)
+            return Refuse(Errno.TryAgain, "the node is starting");
+
+        var text = FindDisagreement(pause) is { } clocks
+            ? $"success: automatic deletion is released, but nothing expires while {clocks}"
+            : "success: automatic deletion is released";
+        return Look(DeletionRows.Prefix, rows => Change(_ => DeletionRows.Release(rows, pause.Restores), text));
+    }
+
+    private static string? FindDisagreement(DeletionPause pause) =>
+        pause.WrongClocks.FirstOrDefault(clock => clock.DiffersFrom.Length > 0) is { } first
+            ? $"the clocks of {first.Node} and {first.DiffersFrom} disagree"
+            : null;
+
+    private static HealthProblem Warning(string text, string advice) => new(HealthLevel.Warning, Section, text, advice);
+}
