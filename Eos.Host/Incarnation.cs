@@ -99,6 +99,7 @@ internal sealed class Incarnation(
                 _uplink,
                 _ended.Token
             );
+            _roster.Member = () => _member;
             group = group with { Roster = _roster };
             var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
             NodeAdmin.Listen(system, _roster.Self.Place, admin.Task);

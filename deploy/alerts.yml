@@ -59,6 +59,13 @@ groups:
         annotations:
           summary: "No node of Eos answers"
           description: "Start the nodes, or mend the scrape configuration."
+      - alert: EosDeletionPaused
+        expr: max(eos_deletion_paused) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Automatic deletion is paused"
+          description: "Run eos health."
       - alert: EosDisksDown
         expr: max by (state) (eos_filesystems{state!="online"}) > 0
         for: 10m

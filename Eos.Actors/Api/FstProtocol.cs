@@ -131,6 +131,9 @@ public static partial class FstProtocol
     {
         /// <summary>The order to look for what earlier runs left has come.</summary>
         public bool Swept { get; init; }
+
+        /// <summary>The disk may have lost copies, and is being compared with the namespace.</summary>
+        internal bool IsComparing { get; init; }
     }
 
     /// <summary>

@@ -46,8 +46,13 @@ public static class ReportShapes
             w.UInt(2, (ulong)v.Error);
             w.Text(3, v.Text);
             w.Flag(4, v.Swept);
+            w.Flag(5, v.IsComparing);
         },
-        r => new FsHealth((BootStatus)r.Int(1), (Errno)r.UInt(2), r.Text(3)) { Swept = r.Flag(4) }
+        r => new FsHealth((BootStatus)r.Int(1), (Errno)r.UInt(2), r.Text(3))
+        {
+            Swept = r.Flag(4),
+            IsComparing = r.Flag(5),
+        }
     );
 
     private static readonly Shape<FsUsage> UsageShape = new(

@@ -94,11 +94,16 @@ public static class FilesystemProtocol
 
     /// <param name="Doubts">See <see cref="FilesystemState.Doubts"/>.</param>
     /// <param name="Reported">Bad replicas that the master has not looked at yet.</param>
-    internal sealed record ScanTerms(bool Serves, int Doubts, int Reported)
+    /// <param name="Known">What the scanner has last said.</param>
+    internal sealed record ScanTerms(bool Serves, int Doubts, int Reported, ScanProgress Known)
     {
         public static ScanTerms Of(FilesystemState s) =>
-            new(s is { Booted: true, HasSwept: true, IsLeaving: false }, s.Doubts, s.Unrepaired.Count);
+            new(s is { Booted: true, HasSwept: true, IsLeaving: false }, s.Doubts, s.Unrepaired.Count, s.Scan);
     }
+
+    /// <param name="Doubts">The <see cref="FilesystemState.Doubts"/> that the scanner has acted on.</param>
+    /// <param name="IsComparing">It is comparing all copies with the namespace.</param>
+    internal sealed record ScanProgress(int Doubts, bool IsComparing);
 
     internal sealed record ScanFound(FileId File, ReplicaFault Fault);
 

@@ -142,6 +142,7 @@ public static class FilesystemRules
                 s.Booted ? new FilesystemEffect.Measure() : new FilesystemEffect.Attach(s.Memory.Uuid.Length > 0)
             ),
             AskScanTerms => FilesystemStep.To(s, new FilesystemEffect.Reply(ScanTerms.Of(s))),
+            ScanProgress x => FilesystemStep.To(s with { Scan = x }, new FilesystemEffect.Report()),
             ScanFound x => DamageRules.OnScanFound(s, x),
             AskIsOut => FilesystemStep.To(s, new FilesystemEffect.Reply(MountRules.IsOut(s, facts))),
             RetryTick => Retry(s, facts),
@@ -162,6 +163,7 @@ public static class FilesystemRules
             (s.IsLeaving ? Leaving : s.Health) with
             {
                 Swept = s.Swept,
+                IsComparing = s.Scan.IsComparing || s.Scan.Doubts != s.Doubts,
             },
             new FstProtocol.FsUsage(
                 s.Space.Capacity,

@@ -137,6 +137,8 @@ public sealed record FilesystemState(
     /// <summary>How often in this run its disk may have come back older than it was.</summary>
     internal int Doubts { get; init; }
 
+    internal FilesystemProtocol.ScanProgress Scan { get; init; } = new(0, false);
+
     /// <summary>Its count of replicas may be wrong, or its disk has failed: the next run sweeps.</summary>
     internal bool NeedsSweep { get; init; }
 

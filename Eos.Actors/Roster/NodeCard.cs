@@ -1,6 +1,7 @@
 using System.Globalization;
 using Eos.Kernel;
 using Eos.Master;
+using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Roster;
 
@@ -39,12 +40,35 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
     /// <summary>It is no member of the cluster, and holds no session: the gateways know whether it runs.</summary>
     public bool HasUplink { get; init; }
 
+    /// <summary>What is wrong with its member of the metadata store. Empty: nothing, or it has none.</summary>
+    public string MemberTrouble { get; init; } = "";
+
+    /// <summary>On the leader's card: the addresses of the voters, with blanks between.</summary>
+    public string Voters { get; init; } = "";
+
+    /// <summary>Those of them that the leader does not reach, or that need a snapshot first.</summary>
+    public string UnreachedVoters { get; init; } = "";
+
     public string Place => Node.Place;
 
     /// <summary>Whether a word is the node's name, one of its addresses, or its host.</summary>
     public bool IsMeantBy(string word) =>
         word.Length > 0
         && (word == Name || word == Place || word == DataPlace || word == Place[..Place.LastIndexOf(':')]);
+
+    public NodeCard WithMember(MemberStatus member)
+    {
+        var voters = member.Leadership.Serves ? member.Membership.Voters : [];
+        var unreached = member
+            .Replicas.Where(other => other.Standing is ReplicaStanding.Offline or ReplicaStanding.Snapshot)
+            .Select(other => other.Member);
+        return this with
+        {
+            MemberTrouble = member.Health.Stopped.Length > 0 ? member.Health.Stopped : member.Health.Trouble,
+            Voters = string.Join(' ', voters),
+            UnreachedVoters = string.Join(' ', voters.Intersect(unreached)),
+        };
+    }
 
     /// <summary>`key=value` with blanks between, so that other versions can add keys and skip them.</summary>
     public override string ToString()
@@ -65,6 +89,9 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
             ("folder", IsFolderOpen ? "open" : ""),
             ("console", ConsoleUrl),
             ("uplink", HasUplink ? "yes" : ""),
+            ("member", MemberTrouble),
+            ("voters", Voters),
+            ("unreached", UnreachedVoters),
         ];
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
@@ -87,6 +114,9 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
             IsRedisOpen = Text("redis") == "open",
             IsFolderOpen = Text("folder") == "open",
             HasUplink = Text("uplink") == "yes",
+            MemberTrouble = Text("member"),
+            Voters = Text("voters"),
+            UnreachedVoters = Text("unreached"),
         };
 
         string Text(string key) => Uri.UnescapeDataString(fields[key].FirstOrDefault(""));

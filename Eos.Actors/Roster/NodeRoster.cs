@@ -29,6 +29,9 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
     /// <summary>This node's part of the roster, as its uplink has it. Null: it asks the group.</summary>
     public Func<RosterState>? Given { get; init; }
 
+    /// <summary>The last status of this node's member of the group. Null: there is none.</summary>
+    public Func<Raft.RaftNodeProtocol.MemberStatus?> Member { get; set; } = () => null;
+
     /// <summary>Kept by this node's gateway, if it has one.</summary>
     public LinkedNodes Linked { get; } = new();
 
@@ -110,6 +113,12 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
             AlsoAccepts = signing.Previous?.Id ?? 0,
             Problem = _problem,
         };
+        if (Member() is { } member)
+            card = card.WithMember(member);
+
+        // A member whose disk is full may be unable to store its card. This node's health reports it anyway.
+        if (card.MemberTrouble.Length > 0 && roster.Cards.FirstOrDefault(old => old.Node == card.Node) is { } stored)
+            _last = roster with { Cards = roster.Cards.Replace(stored, card) };
 
         // Given rows are as old as their last change. Commands wait for a linked node until its card is as they want.
         var version = Given is null ? roster.Version : default(ulong?);

@@ -30,7 +30,8 @@ internal sealed record ViewIndex(
     /// <summary>While its node is heard it takes files, and neither services nor health have a word on it.</summary>
     private static bool IsUsual(ViewState.Heard fs) =>
         fs is { Pulse: not null, IsOn: true, IsLost: false, Report: { Missing.IsEmpty: true, Broken.IsEmpty: true } }
-        && fs.Report.Health is { Boot: FstProtocol.BootStatus.Booted, Error: Errno.None, Swept: true }
+        && fs.Report.Health
+            is { Boot: FstProtocol.BootStatus.Booted, Error: Errno.None, Swept: true, IsComparing: false }
         && ViewRules.TakesWrites(fs)
         && fs.Configured[DrainStatus.StateKey] is "" or DrainStatus.NoDrain;
 

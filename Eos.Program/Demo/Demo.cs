@@ -161,7 +161,7 @@ internal sealed class Demo(Home home, string folder, CancellationToken cancel)
         await RunAsync("fs", "config", "3", "configstatus=draindead");
         await RunAsync("health");
         await UntilAsync("the copies of the lost disk were not made again", async () =>
-            await AskAsync("health") == "health: OK\n"
+            (await AskAsync("health")).StartsWith("health: OK\n", StringComparison.Ordinal)
         );
         await RunAsync("service", "ls");
         await RunAsync("health");

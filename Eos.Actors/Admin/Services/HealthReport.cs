@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Roster;
@@ -48,6 +47,27 @@ internal sealed record HealthReport(
 
     public ImmutableArray<BackupNote> Backups { get; init; } = [];
 
+    /// <summary>Files that are not healthy, by the keys of <see cref="HealthCounts"/>.</summary>
+    public ImmutableSortedDictionary<string, long> Counts { get; init; } =
+        ImmutableSortedDictionary<string, long>.Empty;
+
+    /// <summary>Filesystems with bad copies that the master has not examined yet.</summary>
+    public ImmutableArray<FsId> Unexamined { get; init; } = [];
+
+    /// <summary>How many more failures leave all files readable and the instance serving.</summary>
+    public FaultTolerance Tolerance { get; init; }
+
+    /// <summary>Filesystems whose missing copies are not all counted. Without services, none are.</summary>
+    public IEnumerable<FsId> Unchecked =>
+        (Services.IsEmpty || Places is null ? [] : Places.View.Unusual)
+            .Where(fs => fs.Report.Health.IsComparing)
+            .Select(fs => fs.Report.Identity.Id)
+            .Union(Unexamined)
+            .Except(Absent);
+
+    public string ToleranceLine =>
+        $"redundancy: {More(Tolerance.Nodes, "node")} or {More(Tolerance.Disks, "disk")} may fail";
+
     public HealthLevel Level => Problems.IsEmpty ? HealthLevel.Ok : Problems.Max(problem => problem.Level);
 
     public IEnumerable<string> Lines =>
@@ -62,7 +82,9 @@ internal sealed record HealthReport(
                 .Where(state => state != FileState.Healthy)
                 .Aggregate(AdminRecord.Empty.Add("type", "summary").Add("status", WordOf(Level)), (record, state) =>
                     record.Add($"files.{DegradedFiles.WordOf(state)}", (ulong)FilesThatAre(state))
-                ),
+                )
+                .Add("tolerance.nodes", (ulong)Tolerance.Nodes)
+                .Add("tolerance.disks", (ulong)Tolerance.Disks),
             .. Problems.Select(problem =>
                 AdminRecord
                     .Empty.Add("type", problem.Section)
@@ -72,44 +94,11 @@ internal sealed record HealthReport(
             ),
         ];
 
-    public long FilesThatAre(FileState state) =>
-        Find(Service)?.Counts.GetValueOrDefault(DegradedFiles.WordOf(state)) ?? 0;
+    public long FilesThatAre(FileState state) => Counts.GetValueOrDefault(DegradedFiles.WordOf(state));
 
     public ServiceStatus? Find(string service) => Services.FirstOrDefault(status => status.Name == service);
 
+    private static string More(int count, string thing) => $"{count} more {thing}{(count == 1 ? "" : "s")}";
+
     private static string WordOf(HealthLevel level) => level.ToString().ToUpperInvariant();
-}
-
-/// <summary>Answers with a <see cref="HealthReport"/>.</summary>
-internal sealed class HealthOperation(Head head, OperationFacts facts) : Operation(head, RecycleBin.Keeper, facts)
-{
-    /// <summary>Filesystems that do not serve, also those that only the master's rows know.</summary>
-    public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(IOperationContext context, Places places) =>
-        (await StoredFilesystems.ReadAsync(context, places)).AbsentIn(places);
-
-    /// <summary>Of an earlier report; null: they are read.</summary>
-    public StoredFilesystems? Stored { get; init; }
-
-    protected override async Task<IFinal> RunAsync()
-    {
-        var services = await ServiceRows.ReadServicesAsync(Context) ?? [];
-        var places = Facts.Places;
-        var stored = Stored?.HoldsFor(places) == true ? Stored : await StoredFilesystems.ReadAsync(Context, places);
-        var absent = stored.AbsentIn(places);
-        var backups = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix));
-        var report = new HealthReport(Op, services, [])
-        {
-            Places = places,
-            Absent = absent,
-            Stored = stored,
-            Roster = Facts.Roster(),
-            Backups = backups is InstanceProtocol.Rows rows ? [.. BackupNote.Read(rows.Values)] : [],
-        };
-        var problems = HealthRules
-            .Problems(report, places, absent)
-            .Concat(report.Roster is { } roster ? RosterHealth.Problems(roster) : [])
-            .Concat(DeletionVerbs.Problems(Facts.DeletionPause))
-            .Concat(BackupNote.Problems(report.Backups, Facts.Now));
-        return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
-    }
 }

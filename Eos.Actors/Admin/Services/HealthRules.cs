@@ -15,12 +15,26 @@ internal static class HealthRules
     /// <summary>Of a group's capacity.</summary>
     private const double NearlyFull = 0.95;
 
+    public static readonly HealthProblem NoMaster = new(
+        HealthLevel.Warning,
+        "nodes",
+        "no node is master, so files are neither counted nor repaired",
+        "See 'eos ns master'."
+    );
+
     /// <param name="absent">The filesystems that do not serve.</param>
     public static IEnumerable<HealthProblem> Problems(
         HealthReport report,
         Places places,
         ImmutableArray<FsId> absent
-    ) => [.. OfFiles(report), .. OfFilesystems(places, absent), .. OfDrains(places), .. OfGroups(places)];
+    ) =>
+        [
+            .. OfFiles(report),
+            .. OfUnchecked(report),
+            .. OfFilesystems(places, absent),
+            .. OfDrains(places),
+            .. OfGroups(places),
+        ];
 
     private static IEnumerable<HealthProblem> OfFiles(HealthReport report)
     {
@@ -57,6 +71,17 @@ internal static class HealthRules
                 "files",
                 "the repair is off",
                 "Run 'eos service config repair status=on'."
+            );
+    }
+
+    private static IEnumerable<HealthProblem> OfUnchecked(HealthReport report)
+    {
+        if (report.Unchecked.ToList() is { Count: > 0 } filesystems)
+            yield return new(
+                HealthLevel.Warning,
+                "nodes",
+                $"{Named("filesystem", filesystems)} being checked for missing and damaged copies",
+                "Wait for the counts; 'eos fs status ID' shows what was found so far."
             );
     }
 
@@ -141,7 +166,7 @@ internal static class HealthRules
     private static string Files(long count) => count == 1 ? "1 file is" : $"{count} files are";
 
     /// <summary>`filesystem 3 is`, `filesystems 1, 2, 3, 4, 5 and 7 more are`.</summary>
-    private static string Named<T>(string kind, IEnumerable<T> things)
+    public static string Named<T>(string kind, IEnumerable<T> things)
     {
         var all = things.ToList();
         var more = all.Count > MostNamed ? $" and {all.Count - MostNamed} more" : "";

@@ -27,9 +27,15 @@ internal static class HealthVerbs
     {
         protected override async Task<IFinal> RunAsync()
         {
-            var report = (HealthReport)await new HealthOperation(asked.Request.Head, Facts).RunAsync(Context);
-            if (asked.Request.Verb is not ("" or "all") and var section)
-                report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
+            var answer = await new HealthOperation(asked.Request.Head, Facts).RunAsync(Context);
+            if (answer is not HealthReport report)
+                return answer;
+
+            var section = asked.Request.Verb;
+            if (section is "" or "all")
+                return new Report(Op, [.. report.Records], [.. report.Lines, report.ToleranceLine]);
+
+            report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
             return new Report(Op, [.. report.Records], [.. report.Lines]);
         }
     }

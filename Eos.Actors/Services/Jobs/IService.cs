@@ -55,6 +55,9 @@ internal sealed record Source(
     /// <summary>The interval after a pass without any item, if that is longer.</summary>
     public TimeSpan QuietInterval { get; init; }
 
+    /// <summary>The interval after a pass with so many items, if that is shorter.</summary>
+    public Func<ulong, TimeSpan>? ShorterInterval { get; init; }
+
     /// <summary>Passes are rare: the end and the counts of the last one are stored.</summary>
     public bool IsRemembered { get; init; }
 

@@ -29,6 +29,7 @@ internal sealed class Pass
         _ended = stored.Ended == 0 ? null : Instant.Epoch + TimeSpan.FromSeconds(stored.Ended);
         LastCounts = stored.LastCounts;
         IsStored = true;
+        Report = new PassReport(stored.Seen, 0, 0, 0);
         if (stored.Cursor is null)
             return;
 
@@ -97,6 +98,8 @@ internal sealed class Pass
     public bool IsDue(Instant now)
     {
         var interval = _wasEmpty && Source.QuietInterval > Source.Interval ? Source.QuietInterval : Source.Interval;
+        if (Source.ShorterInterval?.Invoke(Report.Seen) is { } shorter && shorter < interval)
+            interval = shorter;
         var pause = _mayRest && _rest > interval ? _rest : interval;
         return !IsUnderWay && (_isWoken || _ended is not { } ended || now - ended >= pause);
     }

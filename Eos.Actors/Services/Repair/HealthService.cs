@@ -1,13 +1,19 @@
 using Eos.Admin;
 using Eos.Operations;
+using Eos.Scheduling;
 
 namespace Eos.Services;
 
 /// <summary>
-/// Counts the files that are lost, offline, degraded or have surplus copies, for `eos health`. It has no jobs.
+/// Counts the files that are not healthy, and how many failures files survive, for `eos health`. It has no jobs.
 /// </summary>
 internal sealed class HealthService : IService
 {
+    private static readonly TimeSpan MinCensusInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>The pause between two walks grows by this for each file, so that they cost next to nothing.</summary>
+    private static readonly TimeSpan CensusIntervalPerFile = TimeSpan.FromMilliseconds(100);
+
     public string Name => HealthReport.Service;
 
     public bool IsOn(ServiceFacts facts) => true;
@@ -15,19 +21,31 @@ internal sealed class HealthService : IService
     public int Width(ServiceFacts facts) => 1;
 
     public IEnumerable<Source> Sources(ServiceFacts facts) =>
-        from files in DegradedFiles.Sources(facts.Absent)
-        let fs = (files as FileSource.Rows)?.Fs
-        select new Source(DegradedFiles.NameOf(files), files, facts.Settings.Interval, (item, now, tally) =>
-            Count(files, item, now, tally)
-        )
-        {
-            QuietInterval = fs is null ? TimeSpan.Zero : RepairService.QuietInterval,
-        };
+        [.. DegradedFiles.Sources(facts.Absent).Select(files => Unhealthy(files, facts)), Census(facts)];
 
-    private static Job? Count(FileSource files, SourceItem item, ServiceFacts facts, Tally tally)
+    private static Source Unhealthy(FileSource files, ServiceFacts facts) =>
+        new(DegradedFiles.NameOf(files), files, facts.Settings.Interval, (item, now, tally) =>
+        {
+            foreach (var key in HealthCounts.KeysOf(files, item, now.Places))
+                tally.Add(key);
+            return null;
+        }) { QuietInterval = files is FileSource.Rows { Fs: not null } ? RepairService.QuietInterval : TimeSpan.Zero };
+
+    private static Source Census(ServiceFacts facts)
     {
-        if (DegradedFiles.Judge(files, item, facts.Places) is { } health)
-            tally.Add(DegradedFiles.WordOf(health.State));
+        var max = facts.Settings.ReviewInterval;
+        return new(HealthCounts.Census, new FileSource.Walk(), max, CountPlacement)
+        {
+            IsRemembered = true,
+            ShorterInterval = files => MinCensusInterval + (CensusIntervalPerFile * files),
+        };
+    }
+
+    /// <summary>Counts a file as if all its copies were good: the other sources count what is wrong now.</summary>
+    private static Job? CountPlacement(SourceItem item, ServiceFacts facts, Tally tally)
+    {
+        if (item.Entry?.File.Content is { NeedsNoPlace: false, IsIrregular: false } content)
+            tally.Add(FaultTolerance.Of(content.Layout, content.Locations.Select(fs => facts.Places.Of(fs).Node)).Key);
         return null;
     }
 }

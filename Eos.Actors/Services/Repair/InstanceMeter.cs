@@ -20,6 +20,12 @@ internal static class InstanceMeter
 
     public static void AddTo(Meter meter, LastHealth last)
     {
+        Gauge("eos_tolerated_failures", "How many more nodes, or else disks, may fail", report =>
+            [Of(report.Tolerance.Nodes, "kind", "node"), Of(report.Tolerance.Disks, "kind", "disk")]
+        );
+        Gauge("eos_deletion_paused", "1: automatic deletion is paused", report =>
+            [new(report.Problems.Any(problem => problem.Section == DeletionVerbs.Section) ? 1 : 0)]
+        );
         Gauge("eos_filesystems", "Filesystems by state", Filesystems);
         Gauge("eos_drains", "Filesystems that are being drained, by state", Drains);
         Gauge("eos_filesystem_fullest_ratio", "Fill of the fullest filesystem, 0 to 1", Fullest);

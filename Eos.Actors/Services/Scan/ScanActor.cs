@@ -73,6 +73,8 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
 
     private void Step(ScanTerms terms)
     {
+        if (_scanner.Progress != terms.Known)
+            Context.Parent.Tell(_scanner.Progress);
         if (_instance is null || !terms.Serves || terms.Reported >= MostReported)
         {
             Pause();

@@ -44,6 +44,8 @@ internal sealed class Scanner(
     private Instant _stored;
     private int _doubts;
 
+    public FilesystemProtocol.ScanProgress Progress => new(_doubts, _plan?.IsRunning(ScanKind.Versions) == true);
+
     private string PositionFile => Path.Combine(gate.Disk.Root, ".eosscan");
 
     /// <summary>One page of each pass that runs or is due. False: none does.</summary>

@@ -22,7 +22,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
         Directory.Delete(disk.Root); // it is empty
         Directory.Move(disk.Root + ".away", disk.Root);
 
-        await SaysAsync("^health: OK\n$", "health");
+        await SaysAsync(Healthy, "health");
         await space.ReadsRightAsync();
     }
 
@@ -40,6 +40,21 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
 
         await MustAsync($"fs boot {fs} --replaced");
         await space.WholeAsync();
+    }
+
+    [Fact]
+    public async Task Health_is_never_OK_before_the_files_of_a_replaced_disk_are_counted_as_lost()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await space.FillAsync(120);
+        var fs = space.Filesystems[0];
+        Directory.Move(Instance.DiskOf(fs).Root, Instance.DiskOf(fs).Root + ".dead");
+        Directory.CreateDirectory(Instance.DiskOf(fs).Root);
+        await SaysAsync($"eos fs replace {fs}", "health");
+
+        await MustAsync($"fs boot {fs} --replaced");
+
+        Assert.StartsWith("health: FAIL", await SaysAsync("^health: OK|120 files are lost", "health"));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
             before.Select(file => (file.Id, file.Times, file.Open)),
             (await space.RecordsAsync()).Select(file => (file.Id, file.Times, file.Open))
         );
-        await SaysAsync("^health: OK\n$", "health");
+        await SaysAsync(Healthy, "health");
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         Assert.All(file.Content.Locations, fs => Assert.Equal(damaged, File.ReadAllBytes(space.OnDisk(fs, file))));
 
         await MustAsync($"rm {space.PathOf("f")}");
-        await SaysAsync("^health: OK\n$", "health");
+        await SaysAsync(Healthy, "health");
     }
 
     [Fact]

@@ -13,6 +13,9 @@ public sealed class ServicesCollection : ICollectionFixture<ServiceInstance>
 /// <summary>A test with spaces of its own, which leaves the instance healthy and configured as it was.</summary>
 public abstract class ServiceTest(ServiceInstance instance) : IAsyncLifetime
 {
+    /// <summary>All that `eos health` says when nothing is wrong.</summary>
+    protected const string Healthy = "^health: OK\nredundancy: .* may fail\n$";
+
     private readonly List<TestSpace> _spaces = [];
     private readonly Stack<string> _undo = new();
 

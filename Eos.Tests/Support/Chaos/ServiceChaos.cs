@@ -169,7 +169,11 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
     }
 
     private Task HealsAsync() =>
-        Eventually.Is(() => nodes.CliAsync("health"), said => said.Output == "health: OK\n", "the instance is healthy");
+        Eventually.Is(
+            () => nodes.CliAsync("health"),
+            said => said.Output.StartsWith("health: OK\n", StringComparison.Ordinal),
+            "the instance is healthy"
+        );
 
     private Task<int> FindMasterAsync() =>
         Eventually.Is(

@@ -168,6 +168,9 @@ public class ServiceInstance : IAsyncLifetime
         }
     }
 
+    internal Task WriteRowAsync(string key, string value) =>
+        _eos.Instance.Ask<InstanceProtocol.RowWritten>(new InstanceProtocol.WriteRow(key, value), Eventually.Patience);
+
     /// <summary>Entries of the group's log so far.</summary>
     internal async Task<long> CountEntriesAsync() => (long)(await _nodes.DescribeAsync()).Log.Committed.Value;
 

@@ -3,7 +3,7 @@ import { badge, bar, bytes, count, figure, h, hashOf, link, name, number, table,
 import { graphs } from "./graphs.js";
 import { panel } from "./panels.js";
 
-const PAGE_OF_PROBLEM = { files: "services", nodes: "disks", drain: "disks", placement: "disks", backup: "metadata" };
+const PAGE_OF_PROBLEM = { files: "services", deletion: "services", backup: "metadata" };
 
 export function overview(query) {
     const span = query.get("span") === "day" ? "day" : "hour";
@@ -19,9 +19,9 @@ export function overview(query) {
 
 function health([summary, ...findings], atRisk) {
     const away = session.nodes.filter((node) => node.state === "away");
-    const problems = [...away.map(problemOfNode), ...findings.filter((finding) => finding.status !== "OK")];
+    const problems = findings.filter((finding) => finding.status !== "OK");
     const endangered = summary["files.lost"] + summary["files.offline"] + summary["files.degraded"];
-    const level = summary.status === "FAIL" ? "fail" : problems.length > 0 ? "warning" : "ok";
+    const level = summary.status.toLowerCase();
 
     const ofFiles = (title, state, alarm) =>
         figure(title, number(summary[`files.${state}`]), summary[`files.${state}`] > 0 && alarm);
@@ -41,19 +41,14 @@ function health([summary, ...findings], atRisk) {
                 `${session.nodes.length - away.length} of ${session.nodes.length}`,
                 away.length > 0 && "warning",
             ),
+            figure("Nodes that may fail", number(summary["tolerance.nodes"])),
+            figure("Disks that may fail", number(summary["tolerance.disks"])),
             ofFiles("Files lost", "lost", "fail"),
             ofFiles("Unreadable now", "offline", "fail"),
             ofFiles("Short of copies", "degraded", "warning"),
         ),
     ];
 }
-
-const problemOfNode = (node) => ({
-    type: "nodes",
-    status: "WARNING",
-    text: `node ${node.name} is away`,
-    advice: `Start it. If it is gone for good, run 'eos node forget ${node.name}'.`,
-});
 
 function sentenceOf(summary, problems) {
     const are = (files) => `${count(files, "file")} ${files === 1 ? "is" : "are"}`;

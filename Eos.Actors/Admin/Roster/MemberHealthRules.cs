@@ -1,0 +1,65 @@
+using Eos.Roster;
+
+namespace Eos.Admin;
+
+/// <summary>What `eos health` says of nodes that are away, and of the members of the metadata store. Pure.</summary>
+internal static class MemberHealthRules
+{
+    public static IEnumerable<HealthProblem> Problems(RosterState roster)
+    {
+        if (roster.Away.Select(card => card.Name).ToList() is [var first, ..] away)
+            yield return Warning(
+                $"{HealthRules.Named("node", away)} away",
+                $"Start it. If it is gone for good, run 'eos node replace {first}' or 'eos node forget {first}'."
+            );
+        if (OfflineVoters(roster).Select(place => NameOf(roster, place)).ToList() is [_, ..] voters)
+            yield return Warning(
+                $"{HealthRules.Named("voter", voters)} missing from the metadata store",
+                "See 'eos qdb ls'. Start the node, or replace it."
+            );
+        foreach (var card in roster.Running.Where(card => card.MemberTrouble.Length > 0))
+            yield return Warning(
+                $"the metadata member on {card.Name} is not well: {card.MemberTrouble}",
+                "See 'eos qdb ls' and the node's log."
+            );
+        foreach (var card in roster.Running.Where(card => card.Problem.Length > 0))
+            yield return Warning($"{card.Name} can't write to its data folder: {card.Problem}", "Check its disk.");
+    }
+
+    /// <summary>How many more nodes may fail while the voters keep a majority, and a gateway runs.</summary>
+    public static int NodeTolerance(RosterState roster)
+    {
+        var voters = Voters(roster).Count;
+        var spare = voters - UnreliableVoters(roster).Count() - ((voters / 2) + 1);
+        return Math.Max(0, Math.Min(spare, roster.Gateways.Length - 1));
+    }
+
+    /// <summary>The addresses of the voters that are offline, or whose disks or data are in trouble.</summary>
+    public static IEnumerable<string> UnreliableVoters(RosterState roster)
+    {
+        var troubled = roster.Running.Where(card => card.MemberTrouble.Length > 0).Select(card => card.Place);
+        return OfflineVoters(roster).Union(Voters(roster).Intersect(troubled));
+    }
+
+    public static string NameOf(RosterState roster, string place) =>
+        roster.Cards.FirstOrDefault(card => card.Place == place)?.Name ?? place;
+
+    /// <summary>A leader of an earlier release does not name them; then all members count as voters.</summary>
+    private static List<string> Voters(RosterState roster)
+    {
+        var named = roster.Members.Intersect(roster.Running.SelectMany(card => Split(card.Voters))).ToList();
+        return named.Count > 0 ? named : [.. roster.Members];
+    }
+
+    private static IEnumerable<string> OfflineVoters(RosterState roster)
+    {
+        var reached = roster
+            .Running.Select(card => card.Place)
+            .Except(roster.Running.SelectMany(card => Split(card.UnreachedVoters)));
+        return Voters(roster).Except(reached);
+    }
+
+    private static string[] Split(string places) => places.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private static HealthProblem Warning(string text, string advice) => new(HealthLevel.Warning, "nodes", text, advice);
+}

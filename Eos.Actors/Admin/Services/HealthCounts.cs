@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>How files are counted for `eos health`, and what the health service has not counted yet.</summary>
+internal static class HealthCounts
+{
+    /// <summary>The source of the health service that counts all files by their <see cref="FaultTolerance"/>.</summary>
+    public const string Census = "census";
+
+    /// <summary>The counts that an item of a source adds to: none for a healthy file.</summary>
+    public static string[] KeysOf(FileSource source, SourceItem item, Places places) =>
+        DegradedFiles.Judge(source, item, places) is { } health
+            ?
+            [
+                DegradedFiles.WordOf(health.State),
+                FaultTolerance.Of(health.Layout, health.Good.Select(copy => copy.Node)).Key,
+            ]
+            : [];
+
+    /// <summary>The keys that the last census has counted, and those of the one that is under way.</summary>
+    public static async Task<IEnumerable<string>> ReadCensusAsync(IOperationContext context)
+    {
+        var key = ServiceRows.Key(HealthReport.Service, Census);
+        if (await context.ReadRowsAsync(ServiceRows.Passes, key, default, 1) is not { Rows: [var row] })
+            return [];
+        var pass = ServiceRows.Decode<PassRecord>(row);
+        return pass.LastCounts.Keys.Concat(pass.Counts.Keys);
+    }
+
+    /// <summary>Counts the first page of each index of unhealthy files now; the service lags.</summary>
+    public static async Task<ImmutableSortedDictionary<string, long>> CountNowAsync(
+        IOperationContext context,
+        Head head,
+        OperationFacts facts
+    )
+    {
+        List<string> keys = [];
+        foreach (var source in DegradedFiles.Sources([]))
+        {
+            if (await new SourceReader(source, [], head, facts).RunAsync(context) is SourcePage page)
+                keys.AddRange(page.Items.SelectMany(item => KeysOf(source, item, facts.Places)));
+        }
+
+        return keys.CountBy(key => key).ToImmutableSortedDictionary(count => count.Key, count => (long)count.Value);
+    }
+
+    /// <summary>Filesystems that report bad copies of existing files, which the master has not examined yet.</summary>
+    public static async Task<List<FsId>> FindUnexaminedAsync(IOperationContext context, ViewState view)
+    {
+        var reported = view
+            .Unusual.Select(fs => fs.Report)
+            .SelectMany(report =>
+                report.Missing.Concat(report.Broken).Select(file => (Fs: report.Identity.Id, File: file))
+            )
+            .ToList();
+        var removed = await IndexProbe.FindMissingAsync(context, NamespaceIndex.Replicas, reported, copy =>
+            NamespaceIndex.Key(copy.Fs, copy.File)
+        );
+        return [.. reported.Except(removed).Select(copy => copy.Fs).Distinct()];
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>Answers with a <see cref="HealthReport"/>, for `eos health`, the console and `/metrics`.</summary>
+internal sealed class HealthOperation(Head head, OperationFacts facts) : Operation(head, RecycleBin.Keeper, facts)
+{
+    private readonly Head _head = head;
+
+    /// <summary>Filesystems that do not serve, also those that only the master's rows know.</summary>
+    public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(IOperationContext context, Places places) =>
+        (await StoredFilesystems.ReadAsync(context, places)).AbsentIn(places);
+
+    /// <summary>Of an earlier report; null: they are read.</summary>
+    public StoredFilesystems? Stored { get; init; }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var services = await ServiceRows.ReadServicesAsync(Context) ?? [];
+        var places = Facts.Places;
+        var stored = Stored?.HoldsFor(places) == true ? Stored : await StoredFilesystems.ReadAsync(Context, places);
+        var backups = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix));
+        if (backups is not InstanceProtocol.Rows rows)
+            return new Unknown(Op, "the metadata store does not answer");
+
+        var report = new HealthReport(Op, services, [])
+        {
+            Places = places,
+            Absent = stored.AbsentIn(places),
+            Stored = stored,
+            Roster = Facts.Roster(),
+            Backups = [.. BackupNote.Read(rows.Values)],
+        };
+        report = WithProblems(report with { Counts = report.Find(HealthReport.Service)?.Counts ?? report.Counts });
+        if (report.Level == HealthLevel.Ok && !services.IsEmpty)
+            report = await ConfirmAsync(report, places.View);
+        return report with { Tolerance = await ReadToleranceAsync(report) };
+    }
+
+    private HealthReport WithProblems(HealthReport report)
+    {
+        HealthProblem[] problems =
+        [
+            .. HealthRules.Problems(report, report.Places!, report.Absent),
+            .. SpaceHealth.Problems(Facts),
+            .. report.Roster is { } roster
+                ? MemberHealthRules.Problems(roster).Concat(RosterHealth.Problems(roster))
+                : [],
+            .. report.Roster is { Master: "" } && !Facts.IsLearning
+                ? [HealthRules.NoMaster]
+                : Array.Empty<HealthProblem>(),
+            .. DeletionVerbs.Problems(Facts.DeletionPause),
+            .. BackupNote.Problems(report.Backups, Facts.Now),
+        ];
+        return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
+    }
+
+    /// <summary>Before the answer is OK, looks for damage that is known but not counted yet.</summary>
+    private async Task<HealthReport> ConfirmAsync(HealthReport report, ViewState view)
+    {
+        var unexamined = await HealthCounts.FindUnexaminedAsync(Context, view);
+        var counts = await HealthCounts.CountNowAsync(Context, _head, Facts);
+        var counted = report.Counts.SetItems(counts.ExceptBy(report.Counts.Keys, count => count.Key));
+        return WithProblems(report with { Counts = counted, Unexamined = [.. unexamined] });
+    }
+
+    private async Task<FaultTolerance> ReadToleranceAsync(HealthReport report)
+    {
+        if (report.Unchecked.Any())
+            return default;
+
+        var census = FaultTolerance.Lowest(await HealthCounts.ReadCensusAsync(Context))
+            ?? SpaceHealth.DefaultTolerance(Facts);
+        var files = FaultTolerance.Lowest(report.Counts.Keys.Append(census.Key))!.Value;
+
+        // Without a roster, the metadata are stored by one node.
+        var nodes = report.Roster is { } roster ? MemberHealthRules.NodeTolerance(roster) : 0;
+        return files with { Nodes = Math.Min(files.Nodes, nodes) };
+    }
+}

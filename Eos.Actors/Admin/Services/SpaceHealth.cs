@@ -1,0 +1,77 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+
+namespace Eos.Admin;
+
+/// <summary>What `eos health` says of spaces without room for a file of their default layout.</summary>
+internal static class SpaceHealth
+{
+    /// <summary>A disk is nearly full when less than this part of it is free above its headroom.</summary>
+    private const double NearlyFull = 0.05;
+
+    public static IEnumerable<HealthProblem> Problems(OperationFacts facts)
+    {
+        var places = facts.Places;
+        foreach (var (name, space) in places.View.Spaces.OrderBy(space => space.Key, StringComparer.Ordinal))
+        {
+            var (choice, refusal) = ChoiceIn(name, facts);
+            if (refusal?.Why == Errno.NoSpace)
+                yield return new(
+                    HealthLevel.Fail,
+                    "placement",
+                    $"space {name} is full: it has reached its nominal size",
+                    $"Remove files, or raise it with 'eos space config {name} space.nominalsize=SIZE'."
+                );
+            else if (LacksRoom(space, choice.Layout, places, 0))
+                yield return Full(HealthLevel.Fail, $"space {name} is full");
+            else if (LacksRoom(space, choice.Layout, places, NearlyFull))
+                yield return Full(HealthLevel.Warning, $"space {name} is nearly full");
+        }
+    }
+
+    /// <summary>The tolerance of a file with the default layout, spread evenly over the online nodes.</summary>
+    public static FaultTolerance DefaultTolerance(OperationFacts facts)
+    {
+        var places = facts.Places;
+        var layout = ChoiceIn(facts.Settings.Usual.Space, facts).Choice.Layout;
+        var disks = places.View.Filesystems.Keys.Select(places.Of).Where(fs => fs.Presence == Presence.Online);
+        var nodes = disks
+            .GroupBy(fs => fs.Node)
+            .SelectMany(node => node.Take(layout.IsCoded ? layout.Stripes : 1).Index())
+            .OrderBy(copy => copy.Index)
+            .Select(copy => copy.Item.Node);
+        return FaultTolerance.Of(layout, nodes.Take(layout.Stripes));
+    }
+
+    private static (LayoutChoice Choice, Refusal? Refusal) ChoiceIn(string space, OperationFacts facts) =>
+        LayoutPolicy.FindSpace(facts.QuestionOf(new Dictionary<string, string> { ["sys.forced.space"] = space }));
+
+    /// <summary>Whether room is what keeps new files out. Disks that are offline are another problem.</summary>
+    private static bool LacksRoom(SpaceMembers space, LayoutId layout, Places places, double minFree)
+    {
+        if (space.ByGroup.Values.Any(group => CountTargets(group, HasRoom) >= layout.Stripes))
+            return false;
+
+        var groups = space.ByGroup.Values.Select(group =>
+            (All: CountTargets(group, _ => true), WithRoom: CountTargets(group, HasRoom))
+        );
+        return groups.Any(group => group.WithRoom < group.All && (group.All >= layout.Stripes || group.WithRoom == 0));
+
+        bool HasRoom(FstProtocol.FsUsage usage) =>
+            usage.Free > usage.Headroom + (minFree * usage.Capacity) && (usage.Inodes == 0 || usage.InodesFree > 0);
+
+        // Stripes need different disks, and replicas different nodes.
+        int CountTargets(GroupMembers group, Func<FstProtocol.FsUsage, bool> fits) =>
+            group
+                .Seats.Where(seat => places.IsWritable(seat.Fs) && fits(places.View.Filesystems[seat.Fs].Report.Usage))
+                .DistinctBy(seat => (seat.Node, layout.IsCoded ? seat.Fs : default))
+                .Take(layout.Stripes)
+                .Count();
+    }
+
+    private static HealthProblem Full(HealthLevel level, string text) =>
+        new(level, "placement", text, "See 'eos fs ls'; add filesystems, or remove files.");
+}

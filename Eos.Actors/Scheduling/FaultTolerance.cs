@@ -1,0 +1,31 @@
+using System.Globalization;
+using Eos.Kernel;
+
+namespace Eos.Scheduling;
+
+/// <summary>How many nodes, or else disks, may fail in the worst case while a file stays readable. Pure.</summary>
+internal readonly record struct FaultTolerance(int Nodes, int Disks)
+{
+    private const string KeyPrefix = "tolerance";
+
+    /// <summary>The name under which files with this tolerance are counted.</summary>
+    public string Key => string.Create(CultureInfo.InvariantCulture, $"{KeyPrefix}:{Nodes}:{Disks}");
+
+    /// <param name="nodes">The node of each copy.</param>
+    public static FaultTolerance Of(LayoutId layout, IEnumerable<string> nodes)
+    {
+        var fullestFirst = nodes.CountBy(node => node).Select(node => node.Value).OrderDescending().ToList();
+        var disks = Math.Max(0, fullestFirst.Sum() - layout.Needed);
+        var lost = 0;
+        return new FaultTolerance(fullestFirst.TakeWhile(copies => (lost += copies) <= disks).Count(), disks);
+    }
+
+    /// <summary>The lowest tolerance among counted files. Null: none was counted.</summary>
+    public static FaultTolerance? Lowest(IEnumerable<string> keys)
+    {
+        var counted = keys.Select(key => key.Split(':')).Where(parts => parts is [KeyPrefix, _, _]).ToList();
+        return counted.Count == 0 ? null : new FaultTolerance(Min(1), Min(2));
+
+        int Min(int part) => counted.Min(parts => int.Parse(parts[part], CultureInfo.InvariantCulture));
+    }
+}

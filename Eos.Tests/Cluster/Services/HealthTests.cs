@@ -1,0 +1,44 @@
+using Eos.Instance;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>What `eos health` says of a running instance, and what waits while deletion is paused.</summary>
+[Collection(ServicesCollection.Name)]
+public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance)
+{
+    [Fact]
+    public async Task The_file_with_the_weakest_layout_decides_how_many_disks_may_fail()
+    {
+        var coded = await NewSpaceAsync("raid6", 0, 0, 1, 1, 2, 2);
+        await coded.PutAsync("f");
+        await SaysAsync("redundancy: 0 more nodes or 2 more disks may fail", "health");
+
+        await MustAsync($"fs config {coded.Filesystems[0]} configstatus=off");
+        await SaysAsync("tolerance.disks=1", "health -m");
+
+        await (await NewSpaceAsync("plain", 0)).PutAsync("f");
+        await SaysAsync("tolerance.disks=0", "health -m");
+    }
+
+    [Fact]
+    public async Task Nothing_expires_after_the_clock_of_any_node_has_jumped_until_the_release()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await space.PutAsync("f");
+        var jumped = new ClockRecord("other", "boot", 0, 0) { Jump = 86_400 };
+        await Instance.WriteRowAsync(DeletionRows.ClockKey("host", "other"), DeletionRows.Encode(jumped));
+        await SaysAsync("WARNING: nothing expires, because the clock of other has jumped 86400 s forward", "health");
+        await SaysAsync("service=recycle state=paused", "service ls -m");
+
+        await MustAsync($"attr set sys.lru.expire.match=*:0s {space.Directory}");
+        await SetAsync("space config default space.lru.interval=", "1", "3600");
+        await SetAsync("space config default space.lru=", "on", "off");
+        await SaysAsync("(?s)service=lru state=paused.*service=tracker state=paused", "service ls -m");
+        await space.ReadsRightAsync();
+
+        await MustAsync("service release");
+        await Eventually.Is(() => MustAsync($"ls {space.Directory}"), names => names == "", "the file expires");
+        await SaysAsync(Healthy, "health");
+    }
+}
