@@ -116,7 +116,11 @@ public abstract record AdminVerdict
     internal sealed record Consult(Func<RosterState, AdminVerdict> Decide) : AdminVerdict;
 
     /// <summary>Make the change that a <see cref="Consult"/> has decided, unless the roster has changed.</summary>
-    internal sealed record Amend(Revision Revision, AdminVerdict Then) : AdminVerdict;
+    internal sealed record Amend(Revision Revision, AdminVerdict Then) : AdminVerdict
+    {
+        /// <summary>Runs first, and may refuse the change.</summary>
+        public Func<OperationFacts, Operation>? Check { get; init; }
+    }
 }
 
 /// <summary>One row of the table: what may be asked, by whom, and the pure rule that decides it.</summary>

@@ -34,7 +34,10 @@ internal static class RosterCommands
             "drain",
             "Keep clients from a node, and wait until it may stop. Its files stay.",
             Node(),
-            new Option<bool>("--force") { Description = "Also while another node is drained or away." }
+            new Option<bool>("--force")
+            {
+                Description = "Also while another node is drained or away, or files need this one.",
+            }
         );
 
     public static Command Resume(Session session) =>

@@ -52,10 +52,21 @@ internal static class RestartVerbs
                     + "missing. Bring it back first, or use --force"
             );
 
+        var voter = MemberHealthRules.UnreliableVoters(roster).FirstOrDefault(place => place != card.Place);
+        if (voter is not null && roster.Members.Contains(card.Place) && !f.Has("force"))
+            return Refuse(
+                Errno.Busy,
+                $"the metadata member on {MemberHealthRules.NameOf(roster, voter)} is not well: without {card.Name} "
+                    + "too, the majority may be missing. See 'eos health', or use --force"
+            );
+
         var begun = Revision.Set(NodeDrain.Section, card.Place, $"{new NodeDrain(f.Now, card.DataPlace)}");
         if (roster.Master == card.Place && SuccessorOf(roster, card) is { } successor)
             begun = begun with { Rows = MasterBook.Want(successor) };
-        return Begin(begun, $"waiting for the clients of {card.Name}");
+        return Begin(begun, $"waiting for the clients of {card.Name}") with
+        {
+            Check = f.Has("force") ? null : facts => new StopCheckOperation(card, f.Request.Head, facts),
+        };
     }
 
     private static string? SuccessorOf(RosterState roster, NodeCard card) =>

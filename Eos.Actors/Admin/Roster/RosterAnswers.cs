@@ -17,7 +17,7 @@ internal static class RosterAnswers
     public static AdminVerdict Wait(string text) => AdminVerdict.Rows([AdminRecord.Empty.Add("waiting", text)]);
 
     /// <summary>Makes a change, and waits for its effect.</summary>
-    public static AdminVerdict Begin(Revision change, string text) =>
+    public static AdminVerdict.Amend Begin(Revision change, string text) =>
         new AdminVerdict.Amend(change, AdminVerdict.Rows([AdminRecord.Empty.Add("waiting", text).Add("begun", "yes")]));
 
     /// <summary>A change of rows of the roster.</summary>

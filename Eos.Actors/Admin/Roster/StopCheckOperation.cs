@@ -1,0 +1,78 @@
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Roster;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// Refuses with EBUSY if a file with a redundant layout would be unreadable while a node is stopped. It checks all
+/// files that are known not to be healthy, and then the node's other files as long as its time lasts.
+/// </summary>
+internal sealed class StopCheckOperation(NodeCard node, Head head, OperationFacts facts)
+    : Operation(head, RecycleBin.Keeper, facts)
+{
+    private readonly Head _head = head;
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var filesystems = Facts.View().Filesystems;
+        var own = filesystems
+            .Where(fs => fs.Value.Report.Identity.Node == node.DataPlace)
+            .Select(fs => fs.Key)
+            .ToList();
+
+        // No layout protects against the stop of the only node with disks.
+        if (own.Count == 0 || own.Count == filesystems.Count)
+            return new Done(Op);
+
+        var absent = await HealthOperation.ReadAbsentAsync(Context, Facts.Places);
+        var known = await CheckAsync(DegradedFiles.Sources(absent), Facts.Settings.RequestDeadline / 2);
+        if (known is Unknown)
+            return Busy($"too many files lack copies to check whether {node.Name} may stop");
+        if (known is Refused)
+            return known;
+
+        var others = await CheckAsync(own.Select(FileSource.OnFilesystem), Facts.Settings.RequestDeadline / 10);
+        return others is Refused ? others : new Done(Op);
+    }
+
+    /// <returns><see cref="Unknown"/>: the time has run out.</returns>
+    private async Task<IFinal> CheckAsync(IEnumerable<FileSource> sources, TimeSpan timeout)
+    {
+        var deadline = Facts.Now + timeout;
+        foreach (var source in sources)
+        {
+            for (byte[]? after = []; after is not null; )
+            {
+                if (
+                    Facts.Now > deadline
+                    || await new SourceReader(source, after, _head, Facts).RunAsync(Context) is not SourcePage page
+                )
+                    return new Unknown(Op, "not all files were checked");
+                if (page.Items.FirstOrDefault(NeedsNode) is { Entry.Name: var name } item)
+                {
+                    var path = await AscendAsync(item.Directory, new([name]));
+                    return Busy($"without {node.Name}, {PlainText.Name(path?.ToString() ?? name)} can't be read");
+                }
+
+                after = page.Next;
+            }
+        }
+
+        return new Done(Op);
+    }
+
+    private bool NeedsNode(SourceItem item)
+    {
+        if (item.Entry is not { File.Content: { NeedsNoPlace: false, Layout: var layout } content })
+            return false;
+
+        var health = Facts.Places.Judge(content, item.Findings);
+        var left = health.Good.Concat(health.Surplus).Count(copy => copy.Node != node.DataPlace);
+        return layout.Stripes > layout.Needed && health.Spare >= 0 && left < layout.Needed;
+    }
+
+    private Refused Busy(string why) =>
+        Refuse(Errno.Busy, $"{why}. Wait for the repair ('eos health'), or use --force");
+}

@@ -1,0 +1,131 @@
+using Eos.Admin;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Roster;
+using Eos.Scheduling;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Services;
+
+/// <summary>What `eos health` and `node drain` conclude from voters, disks and files.</summary>
+public sealed class HealthRulesTests
+{
+    private const string Voters = "h1:1 h2:1 h3:1";
+
+    private readonly NamespaceInMemory _eos = new();
+
+    [Theory]
+    [InlineData(1, 0, "a", 0, 0)]
+    [InlineData(2, 0, "ab", 1, 1)]
+    [InlineData(2, 0, "aa", 0, 1)]
+    [InlineData(6, 2, "aabbcc", 1, 2)]
+    [InlineData(6, 2, "aaabbc", 0, 2)]
+    [InlineData(6, 2, "abcdef", 2, 2)]
+    [InlineData(6, 2, "abc", 0, 0)]
+    public void The_nodes_with_the_most_copies_fail_first(int stripes, int parities, string on, int nodes, int disks)
+    {
+        var layout = new LayoutChoice(parities > 0 ? LayoutType.Raid6 : LayoutType.Replica, stripes, default, 0, "")
+        {
+            Parities = parities,
+        }.Layout;
+
+        Assert.Equal(new FaultTolerance(nodes, disks), FaultTolerance.Of(layout, on.Select(node => $"{node}")));
+    }
+
+    [Fact]
+    public void One_of_three_healthy_voters_may_fail() =>
+        Assert.Equal(("", 1), Judge(Roster(Card(1) with { Voters = Voters }, Card(2), Card(3))));
+
+    [Theory]
+    [InlineData(Voters)]
+    [InlineData("")]
+    public void A_dead_voter_is_a_warning_also_if_its_node_is_forgotten(string namedByLeader) =>
+        Assert.Equal(
+            ("voter h3:1 is missing from the metadata store", 0),
+            Judge(Roster(Card(1) with { Voters = namedByLeader }, Card(2)))
+        );
+
+    [Fact]
+    public void A_running_voter_that_the_leader_does_not_reach_is_a_warning() =>
+        Assert.Equal(
+            ("voter node2 is missing from the metadata store", 0),
+            Judge(Roster(Card(1) with { Voters = Voters, UnreachedVoters = "h2:1" }, Card(2), Card(3)))
+        );
+
+    [Fact]
+    public void The_trouble_of_a_member_travels_on_its_card()
+    {
+        var card = NodeCard.Parse($"{Card(2) with { MemberTrouble = "its disk is full" }}")!;
+
+        Assert.Equal(
+            ("the metadata member on node2 is not well: its disk is full", 0),
+            Judge(Roster(Card(1), card, Card(3)))
+        );
+    }
+
+    [Theory]
+    [InlineData(500, 100, "health: OK")]
+    [InlineData(410, 100, "WARNING: space default is nearly full")]
+    [InlineData(400, 100, "FAIL: space default is full")]
+    [InlineData(500, 0, "FAIL: space default is full")]
+    public void A_space_is_full_when_only_its_headroom_is_free(ulong free, ulong inodes, string said)
+    {
+        ChangeReport(1, report => report with { Usage = new FstProtocol.FsUsage(1000, free, 400, 100, inodes, 0) });
+
+        Assert.Contains(said, Health());
+    }
+
+    [Fact]
+    public void A_space_is_full_when_only_one_node_has_room_for_two_replicas()
+    {
+        _eos.AddFilesystem(2);
+        Administer("space", "config", "default", "space.policy.layout=replica");
+        ChangeReport(2, report => report with { Usage = report.Usage with { Headroom = 1000 } });
+
+        Assert.Contains("FAIL: space default is full", Health());
+    }
+
+    [Fact]
+    public void A_node_may_not_stop_with_the_last_copy_of_a_replicated_file()
+    {
+        _eos.Put("/eos/dev/plain");
+        _eos.AddFilesystem(2);
+        _eos.Must(h => new ChangeAttributes(h, "/eos/dev", NoOptions.Add("sys.forced.layout", "replica"), "", false));
+        _eos.Put("/eos/dev/twice");
+        Assert.IsType<Done>(CheckStop());
+
+        ChangeReport(2, report => report with { Status = FstProtocol.ConfigStatus.Off });
+
+        Assert.StartsWith("without node1, /eos/dev/twice can't be read", Assert.IsType<Refused>(CheckStop()).Text);
+    }
+
+    private static NodeCard Card(int n) =>
+        new(new($"h{n}:1", n), $"node{n}", "1", Levels.OfThisBuild) { DataPlace = $"node{n}:8001" };
+
+    private static RosterState Roster(params NodeCard[] cards) =>
+        new(1, [.. cards], [.. cards.Select(card => card.Node)])
+        {
+            Members = [.. Voters.Split(' ')],
+            Gateways = [.. cards.Select(card => card.Place)],
+        };
+
+    private static (string Problems, int Nodes) Judge(RosterState roster) =>
+        (
+            string.Join("; ", MemberHealthRules.Problems(roster).Select(problem => problem.Text)),
+            MemberHealthRules.NodeTolerance(roster)
+        );
+
+    private IFinal CheckStop() => _eos.Do(new StopCheckOperation(Card(1), _eos.Head(), _eos.Facts).RunAsync);
+
+    private string Health() => string.Join('\n', Administer("health", "").Lines);
+
+    private Report Administer(string noun, string verb, params string[] words) =>
+        Assert.IsType<Report>(_eos.Do(h => new Administer(h, noun, verb, [.. words], NoOptions)));
+
+    private void ChangeReport(uint fs, Func<FstProtocol.FsReport, FstProtocol.FsReport> change)
+    {
+        var last = _eos.View.Reported[new FsId(fs)].Report;
+        _eos.View = _eos.View.Apply(change(last) with { Sequence = last.Sequence + 100 }, _eos.Now);
+    }
+}
