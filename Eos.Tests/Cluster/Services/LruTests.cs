@@ -51,6 +51,24 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance)
         await MustAsync($"quota rmnode --really-want -p {space.Directory}");
     }
 
+    [Theory]
+    [InlineData(10, 20, "watermarks need a project quota")]
+    [InlineData(20, 10, "sys.lru.lowwatermark is above sys.lru.highwatermark")]
+    public async Task Watermarks_that_make_no_sense_remove_nothing_and_are_reported(int low, int high, string error)
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await MustAsync($"quota set -u 4001 -v 1k -p {space.Directory}");
+        await MustAsync($"attr set sys.lru.lowwatermark={low} {space.Directory}");
+        await MustAsync($"attr set sys.lru.highwatermark={high} {space.Directory}");
+        await space.PutAsync("f");
+        await StartLruAsync();
+
+        await SaysAsync(error, "service status lru");
+        Assert.Equal("f\n", await MustAsync($"ls {space.Directory}"));
+        await MustAsync($"attr rm sys.lru.lowwatermark {space.Directory}");
+        await MustAsync($"quota rmnode --really-want -p {space.Directory}");
+    }
+
     [Fact]
     public async Task Versions_do_not_count_for_the_watermarks_in_any_later_walk()
     {

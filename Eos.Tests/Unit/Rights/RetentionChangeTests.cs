@@ -1,0 +1,31 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Rights;
+
+public sealed class RetentionChangeTests
+{
+    [Theory]
+    [InlineData(true, 2000L, true)]
+    [InlineData(true, 2001L, true)]
+    [InlineData(true, 1999L, false)]
+    [InlineData(false, 3000L, false)]
+    [InlineData(true, null, false)]
+    public void A_retention_can_only_be_extended_in_its_mode(bool isCompliance, long? until, bool isAllowed)
+    {
+        var eos = new NamespaceInMemory();
+        eos.Put("/eos/dev/f");
+        var file = Assert.IsType<FileInformation>(eos.Do(h => new Inform(h, "/eos/dev/f"))).File;
+        var retained = file with { Attributes = file.Attributes.Add(ObjectAttributes.Retention, "COMPLIANCE,2000") };
+
+        var refusal = RetentionRules.AgainstChange(
+            retained,
+            until is { } end ? new Retention(isCompliance, end) : null
+        );
+
+        Assert.Equal(isAllowed ? null : Errno.NotPermitted, refusal?.Why);
+    }
+}
