@@ -116,7 +116,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
             mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
             exec 3> m/l; flock 3; kill -9 $server $(pgrep -P $server); killed=$SECONDS
-            exec 3>&-; eos umount m --lazy; fails '' flock -n $B/l true
+            exec 3>&-; eos umount m --lazy; is 75 $(flock -n -E 75 $B/l true || echo $?)
             { flock $B/l true; echo $((SECONDS - killed)) > waited; } & waiting=$!
 
             for d in $(seq 20); do mkdir -p tree/$d; (cd tree/$d; seq 100 | split -l 1); done
@@ -189,11 +189,10 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
-    [FuseFact("python3")]
+    [FuseFact("python3", MinKernel = "6.9")]
     public Task Calls_under_way_count_once_when_the_worker_is_killed() =>
         eos.RunAsync(
             $$"""
-            printf '%s\n' 6.9 $(uname -r) | sort -VC || exit 0 # older kernels fail them
             mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
             {{Calls}} calls_under_way $server $L/m 5
             eos umount m; wait $server

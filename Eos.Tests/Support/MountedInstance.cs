@@ -10,6 +10,18 @@ public sealed class FuseFactAttribute : FactAttribute
                 ["fusermount3", .. programs]
             )
             : "needs root and /dev/fuse";
+
+    /// <summary>On an older version of Linux the test is reported as not run.</summary>
+    public string MinKernel
+    {
+        get;
+        init
+        {
+            field = value;
+            if (Environment.OSVersion.Version < Version.Parse(value))
+                Skip ??= $"needs Linux {value}";
+        }
+    } = "";
 }
 
 /// <summary>
@@ -76,7 +88,7 @@ public sealed class MountedInstance : IAsyncLifetime
             export L=$(mktemp -d $PWD/t{{line}}-XXXX); N=${L##*/}; export A=$PWD/a/$N B=$PWD/b/$N E=/eos/dev/$N
             chmod 755 $L; mkdir -m 777 $A; cd $L
             is() { [ "$1" = "$2" ] || { echo "line ${BASH_LINENO[0]}: '$2' is not '$1'" >&2; exit 1; }; }
-            fails() { local why=$1; shift; ! said=$("$@" 2>&1) && [[ $said = *"$why"* ]] || is "$why" "$said"; }
+            fails() { local why=$1; shift; ! said=$("$@" 2>&1) && [[ $said = *"$why"* ]] || is "error $why" "$said"; }
             soon() { for _ in $(seq 600); do ! "$@" || return 0; sleep 0.1; done; "$@"; }
             as() { setpriv --reuid "$1" --regid "$1" --clear-groups "${@:2}"; }
             {{lines}}
