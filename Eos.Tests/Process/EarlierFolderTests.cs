@@ -31,10 +31,11 @@ public sealed class EarlierFolderTests
         "deque-len q",
     ];
 
-    /// <summary>The folder of format 2 is that of format 1, after the second release has run on it.</summary>
+    /// <summary>Each folder is the one before it, after the next release has run on it.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [InlineData(4)]
     public async Task An_earlier_folder_has_its_files_attributes_quota_and_keys_and_gets_packs_on_command(int format)
     {
         await using var node = new EosProcess();
@@ -53,7 +54,7 @@ public sealed class EarlierFolderTests
         foreach (var question in Keys)
             seen.Append($"> {question}\n{await redis.AskAsync(question)}\n");
         RepositoryFile.MustEqual($"{Folder}1.txt", seen.ToString());
-        if (format == 2)
+        if (format >= 2)
         {
             Assert.Equal(
                 "CHANGED by the second release\n",
@@ -61,19 +62,32 @@ public sealed class EarlierFolderTests
             );
             Assert.Equal(":5000", await redis.AskAsync("strlen large"));
         }
+        if (format == 4)
+            await HasFilesOfFormat4Async(line);
 
         (await line.RunAsync(["token", "--path", "/eos/", "--expires", "4000000000"])).MustBe(
             Errno.AccessDenied,
             "switched off"
         );
-        await StoresSmallFilesAsync(node, line, "before", hasPacks: false);
-        Assert.Equal("3\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+        await StoresSmallFilesAsync(node, line, "before", hasPacks: format == 4);
+        Assert.Equal($"{Math.Max(format, 3)}\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
         Assert.Equal(0, (await line.RunAsync(["upgrade", "finish"])).Code);
         await Eventually.True(() => File.ReadAllText(Path.Combine(node.Data, "format")) == "5\n", "it has format 5");
         await StoresSmallFilesAsync(node, line, "after", hasPacks: true);
         await node.KillAsync();
         using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
         Assert.Equal(3, state.Number("PRAGMA user_version"));
+    }
+
+    private static async Task HasFilesOfFormat4Async(CommandLineInProcess line)
+    {
+        async Task<string> CatAsync(string name) => (await line.RunAsync(["cat", $"/eos/dev/third/{name}"])).Output;
+
+        Assert.Equal("packed by the third release\n", await CatAsync("small"));
+        Assert.Equal(string.Concat(Enumerable.Range(1, 20000).Select(n => $"{n}\n")), await CatAsync("large"));
+        Assert.Equal("second version\n", await CatAsync("letter"));
+        var version = (await line.RunAsync(["ls", "/eos/dev/third/.sys.v#.letter"])).Output.Trim();
+        Assert.Equal("first version\n", await CatAsync($".sys.v#.letter/{version}"));
     }
 
     private static async Task StoresSmallFilesAsync(
