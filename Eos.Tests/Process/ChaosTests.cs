@@ -11,12 +11,13 @@ namespace Eos.Tests.Processes;
 public class ChaosTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task Three_nodes_under_a_nemesis_stay_linearizable()
-    {
-        var result = await ProcessChaos.RunAsync(3, TimeSpan.FromSeconds(25), output.WriteLine);
-        Assert.True(result.Fault is null, result.Fault);
-        Assert.True(result.Acknowledged > 1000, $"only {result.Acknowledged} operations were acknowledged");
-    }
+    public Task Three_nodes_under_a_nemesis_stay_linearizable() =>
+        Seeds.RunAsync(async seed =>
+        {
+            var result = await ProcessChaos.RunAsync(3, TimeSpan.FromSeconds(25), seed, output.WriteLine);
+            Assert.True(result.Fault is null, result.Fault);
+            Assert.True(result.Acknowledged > 1000, $"only {result.Acknowledged} operations were acknowledged");
+        });
 
     /// <summary>It stands still longer than any lease lasts. `./eos chaos --pause` stops another node too.</summary>
     [Fact]

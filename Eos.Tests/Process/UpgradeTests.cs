@@ -11,7 +11,11 @@ public sealed class UpgradeTests(ITestOutputHelper output)
     [Fact]
     public async Task Three_nodes_are_upgraded_and_one_goes_back_while_no_request_fails()
     {
-        var faults = await UpgradeChaos.RunAsync(null, output.WriteLine);
+        using var folder = new TemporaryFolder();
+        var faults = await UpgradeChaos.RunAsync(
+            UpgradeChaos.Step.FromThisBuild(NextBuild.Create(folder)),
+            output.WriteLine
+        );
 
         Assert.True(faults.Length == 0, string.Join('\n', faults));
     }

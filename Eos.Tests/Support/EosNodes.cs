@@ -69,7 +69,16 @@ internal sealed class EosNodes : IAsyncDisposable
 
     /// <summary>The nodes keep their ports of HTTP when they are started again, as installed ones do.</summary>
     public static Task<EosNodes> StartedOnFixedPortsAsync(int count, params string[] more) =>
-        StartAllAsync(new EosNodes(count, _ => [], more) { _httpPorts = FreePort.Take(2 * count) });
+        StartedWithProgramAsync(count, EosProcess.ThisBuild, more);
+
+    /// <summary>The same with the node program of another build.</summary>
+    public static Task<EosNodes> StartedWithProgramAsync(int count, string program, string[] more)
+    {
+        var nodes = new EosNodes(count, _ => [], more) { _httpPorts = FreePort.Take(2 * count) };
+        foreach (var node in nodes.All)
+            node.Program = program;
+        return StartAllAsync(nodes);
+    }
 
     /// <summary>Further nodes have disks only, and all are connected by <see cref="Links"/>.</summary>
     public static Task<EosNodes> StartedWithDiskNodesAsync(int gateways, int diskNodes, params string[] more)

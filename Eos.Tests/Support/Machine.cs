@@ -92,6 +92,14 @@ internal sealed class Machine : IAsyncDisposable
         await _service.WaitForExitAsync().WaitAsync(StartLimit);
     }
 
+    public async Task KillAsync()
+    {
+        if (!Runs)
+            return;
+        _service!.Kill();
+        await _service.WaitForExitAsync();
+    }
+
     /// <summary>It dies with all its disks, and a new one gets its name.</summary>
     public async Task LoseAsync()
     {
@@ -116,14 +124,6 @@ internal sealed class Machine : IAsyncDisposable
             ("EOS_KEYTAB", null),
             ("EOS_SOCKET", null),
         ];
-
-    private async Task KillAsync()
-    {
-        if (!Runs)
-            return;
-        _service!.Kill();
-        await _service.WaitForExitAsync();
-    }
 
     /// <summary>With this machine's folders for paths, and the loopback address for its name.</summary>
     private List<string> Local(IEnumerable<string> words)

@@ -15,10 +15,14 @@ internal sealed partial class Site : IAsyncDisposable
 
     public Machine this[string name] => _machines[name];
 
+    public IReadOnlyList<Machine> Machines => [.. _machines.Values];
+
     /// <summary>Runs the lines below a heading, each on the machines that its comment names, else on host1.</summary>
+    /// <param name="adapt">Changes the names and numbers of the example in each line, and the name host1.</param>
     /// <returns>What they have printed.</returns>
-    public async Task<string> FollowAsync(string page, string heading)
+    public async Task<string> FollowAsync(string page, string heading, Func<string, string>? adapt = null)
     {
+        adapt ??= text => text;
         var lines = File.ReadLines(RepositoryFile.Path(page))
             .SkipWhile(line => line != $"## {heading}")
             .Skip(1)
@@ -27,11 +31,11 @@ internal sealed partial class Site : IAsyncDisposable
             .ToList();
         Assert.NotEmpty(lines);
         var printed = "";
-        foreach (var parts in lines.Select(line => line.Split('#', 2)))
+        foreach (var parts in lines.Select(line => adapt(line).Split('#', 2)))
         {
             var comment = parts.ElementAtOrDefault(1) ?? "";
             var meant = _machines.Values.Where(m => comment.Contains("on each") || comment.Contains($"on {m.Name}"));
-            foreach (var machine in meant.DefaultIfEmpty(this["host1"]))
+            foreach (var machine in meant.DefaultIfEmpty(this[adapt("host1")]))
                 printed += await TypeAsync(machine, parts[0]);
         }
         return printed;

@@ -15,6 +15,7 @@ internal static class ChaosCommand
                ./eos chaos --services [MINUTES [SEED]]       nodes are killed, disks damaged and filled: does all heal without a command?
                ./eos chaos --mount [MINUTES [SEED]]          two mounts while nodes are killed: does each open see what was closed?
                ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
+               ./eos chaos --disaster [ROUNDS [SEED]]        a stored file or folder is deleted, rolled back or damaged: does the runbook save every file?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
                ./eos chaos --failover [KILLS [PRESET]]
@@ -29,24 +30,23 @@ internal static class ChaosCommand
         if (words is ["--sim", "--files", ..] && MinutesOf(words.ElementAtOrDefault(2)) is { } simulated)
             return Files.FileFilms.Show(1, ulong.MaxValue, simulated);
         if (words is ["--files", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } real)
-            return await FileChaos.RunAsync(
-                real,
-                int.TryParse(words.ElementAtOrDefault(2), out var given) ? given : Random.Shared.Next()
-            );
+            return await FileChaos.RunAsync(real, SeedOf(words.ElementAtOrDefault(2)));
         if (words is ["--services", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } tended)
-            return await ServiceChaos.RunAsync(
-                tended,
-                int.TryParse(words.ElementAtOrDefault(2), out var chosen) ? chosen : Random.Shared.Next()
-            );
+            return await ServiceChaos.RunAsync(tended, SeedOf(words.ElementAtOrDefault(2)));
         if (words is ["--mount", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } mounted)
-            return await MountChaos.RunAsync(
-                mounted,
-                int.TryParse(words.ElementAtOrDefault(2), out var named) ? named : Random.Shared.Next()
-            );
+            return await MountChaos.RunAsync(mounted, SeedOf(words.ElementAtOrDefault(2)));
         if (words is ["--catch-up", var size] && int.TryParse(size, out var mebibytes) && mebibytes > 0)
             return await CatchUp.RunAsync(mebibytes, Console.WriteLine);
-        if (words is ["--upgrade"] or ["--upgrade", _])
-            return await UpgradeAsync(words.ElementAtOrDefault(1));
+        if (
+            words is ["--disaster", ..]
+            && int.TryParse(words.ElementAtOrDefault(1) ?? "10", out var disasters)
+            && disasters > 0
+        )
+            return await DisasterChaos.RunAsync(disasters, SeedOf(words.ElementAtOrDefault(2)));
+        if (words is ["--upgrade", var newer])
+            return await UpgradeAsync(UpgradeChaos.Step.FromThisBuild(Path.GetFullPath(newer)));
+        if (words is ["--upgrade-from", var release])
+            return await UpgradeAsync(UpgradeChaos.Step.FromLastRelease(release));
         if (words.Count > 0 && words[0] == "--sim")
             return Raft.SimChaos.Run([.. words.Skip(1)]);
         if (
@@ -73,10 +73,7 @@ internal static class ChaosCommand
         )
             return await new NamespaceFailover(Console.WriteLine).RunAsync(kills);
         if (words is ["--instance", ..] && MinutesOf(words.ElementAtOrDefault(1) ?? "5") is { } harmed)
-            return await new InstanceChaos(
-                int.TryParse(words.ElementAtOrDefault(2), out var drawn) ? drawn : Random.Shared.Next(),
-                Console.WriteLine
-            ).RunAsync(harmed);
+            return await new InstanceChaos(SeedOf(words.ElementAtOrDefault(2)), Console.WriteLine).RunAsync(harmed);
         if (
             words.Count is 1 or 2 or 3
             && words[0] == "--trees"
@@ -85,7 +82,7 @@ internal static class ChaosCommand
         )
             return await TreesAsync(
                 rounds,
-                ulong.TryParse(words.ElementAtOrDefault(2), out var seed) ? seed : (ulong)Random.Shared.NextInt64()
+                ulong.TryParse(words.ElementAtOrDefault(2), out var seed) ? seed : (ulong)SeedOf(null)
             );
         if (
             words.Count is 1 or 2
@@ -112,7 +109,9 @@ internal static class ChaosCommand
             await Console.Error.WriteLineAsync(Usage);
             return 22;
         }
-        var result = await ProcessChaos.RunAsync(nodes, TimeSpan.FromMinutes(minutes), Console.WriteLine);
+        var nemesisSeed = SeedOf(null);
+        Console.WriteLine($"seed {nemesisSeed}");
+        var result = await ProcessChaos.RunAsync(nodes, TimeSpan.FromMinutes(minutes), nemesisSeed, Console.WriteLine);
         Console.WriteLine(
             $"{nodes} nodes, {minutes} min: {result.Acknowledged} operations acknowledged, {result.Unknown} with "
                 + "unknown outcome"
@@ -129,14 +128,20 @@ internal static class ChaosCommand
         return result.Fault is null ? 0 : 1;
     }
 
+    /// <summary>The argument, else `EOS_SEED`, else a new seed.</summary>
+    private static int SeedOf(string? argument) =>
+        int.TryParse(argument ?? Environment.GetEnvironmentVariable("EOS_SEED"), out var seed)
+            ? seed
+            : Random.Shared.Next();
+
     private static TimeSpan? MinutesOf(string? word) =>
         double.TryParse(word ?? "2", CultureInfo.InvariantCulture, out var minutes) && minutes > 0
             ? TimeSpan.FromMinutes(minutes)
             : null;
 
-    private static async Task<int> UpgradeAsync(string? program)
+    private static async Task<int> UpgradeAsync(UpgradeChaos.Step step)
     {
-        var faults = await UpgradeChaos.RunAsync(program is null ? null : Path.GetFullPath(program), Console.WriteLine);
+        var faults = await UpgradeChaos.RunAsync(step, Console.WriteLine);
         Console.WriteLine(faults.Length == 0 ? "no request has failed" : "FAULT: " + string.Join('\n', faults));
         return faults.Length == 0 ? 0 : 1;
     }

@@ -8,11 +8,12 @@ namespace Eos.Tests.Support.Chaos;
 /// What clients asked of a store and what they were told, with times on one clock. Values are written once; a counter's
 /// are given by the store.
 /// </summary>
-internal sealed class History
+internal sealed class History(int seed = 1)
 {
     private readonly ConcurrentBag<(string Key, Call Call)> _registers = [];
     private readonly ConcurrentBag<(string Key, Call Call)> _counters = [];
     private readonly Lock _gate = new();
+    private int _seed = seed;
     private long _value,
         _acknowledged,
         _unknown,
@@ -26,6 +27,9 @@ internal sealed class History
     public long Unknown => Interlocked.Read(ref _unknown);
 
     public static long Now => Stopwatch.GetTimestamp();
+
+    /// <summary>For the random choices of one more client.</summary>
+    public int NextSeed() => Interlocked.Increment(ref _seed) & int.MaxValue;
 
     public long NextValue() => Interlocked.Increment(ref _value);
 

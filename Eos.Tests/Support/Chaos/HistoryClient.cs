@@ -16,9 +16,9 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
     public sealed record Work(int Keys, TimeSpan Pause, TimeSpan Patience, double Writes = 0.5);
 
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(5);
-    private readonly Random _random = new();
+    private readonly Random _random = new(history.NextSeed());
     private RespClient? _connection;
-    private int _port = ports[Random.Shared.Next(ports.Count)];
+    private int _port = ports[history.NextSeed() % ports.Count];
 
     public async Task RunAsync(CancellationToken end)
     {

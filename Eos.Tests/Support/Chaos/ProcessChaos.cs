@@ -24,7 +24,7 @@ internal static class ProcessChaos
         Patience: TimeSpan.FromSeconds(2)
     );
 
-    public static async Task<Result> RunAsync(int nodes, TimeSpan time, Action<string> tell)
+    public static async Task<Result> RunAsync(int nodes, TimeSpan time, int seed, Action<string> tell)
     {
         var root = Environment.UserName == "root";
         await using var group = new QdbProcesses(nodes, ["eos.raft.keep-entries=20000"], smallDisk: root ? 512 : 0);
@@ -33,11 +33,11 @@ internal static class ProcessChaos
         tell(
             $"{nodes} nodes lead and follow after {clock.Elapsed.TotalSeconds:0.0} s; the disk that is filled is {group.SmallDisk?.Kind ?? "none: mounting one takes root"}"
         );
-        var history = new History();
+        var history = new History(seed);
         using var end = new CancellationTokenSource(time);
         var clients = Enumerable.Range(0, Clients).Select(_ => new HistoryClient(history, group.Ports, Work)).ToList();
         var runs = clients.Select(c => c.RunAsync(end.Token)).ToList();
-        var nemesis = new ProcessNemesis(group, Random.Shared.Next(), what =>
+        var nemesis = new ProcessNemesis(group, seed, what =>
             tell($"{clock.Elapsed.TotalSeconds, 6:0.0} s  {history.Acknowledged, 8} acknowledged  {what}")
         );
         await nemesis.RunAsync(end.Token);

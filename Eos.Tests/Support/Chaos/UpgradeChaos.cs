@@ -6,20 +6,27 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>`./eos chaos --upgrade`: three nodes are upgraded as docs/upgrade.md says, while users work.</summary>
-/// <param name="next">The path of the node's program of the next version.</param>
-internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string next, Action<string> say)
+internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeChaos.Step step, Action<string> say)
 {
-    private static readonly int Format = Levels.OfThisBuild.Formats.Highest;
-    private static readonly int Level = Levels.OfThisBuild.Messages.Highest;
-
-    /// <param name="program">Of a build with the next format; null: <see cref="NextBuild"/>.</param>
-    /// <returns>The requests that have failed.</returns>
-    public static async Task<string[]> RunAsync(string? program, Action<string> say)
+    /// <summary>The node programs before and after the upgrade. The newer one has one format and level more.</summary>
+    public sealed record Step(string Older, Levels OlderLevels, string Newer)
     {
-        using var folder = new TemporaryFolder();
-        await using var nodes = await EosNodes.StartedOnFixedPortsAsync(3);
+        public static Step FromLastRelease(string program) =>
+            new(program, Levels.Parse("messages 1..3, formats 3..4")!, EosProcess.ThisBuild);
+
+        public static Step FromThisBuild(string newer) => new(EosProcess.ThisBuild, Levels.OfThisBuild, newer);
+    }
+
+    private int Format => step.OlderLevels.Formats.Highest;
+
+    private int Level => step.OlderLevels.Messages.Highest;
+
+    /// <returns>The requests that have failed.</returns>
+    public static async Task<string[]> RunAsync(Step step, Action<string> say)
+    {
+        await using var nodes = await EosNodes.StartedWithProgramAsync(3, step.Older, []);
         await using var users = await SteadyUsers.StartAsync(nodes, alsoByHttp: true);
-        var run = new UpgradeChaos(nodes, users, program ?? NextBuild.Create(folder), say);
+        var run = new UpgradeChaos(nodes, users, step, say);
 
         await run.UpgradeAsync();
         var faults = await users.FinishAsync();
@@ -33,13 +40,13 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string nex
     private async Task UpgradeAsync()
     {
         await DrainUnderAnUploadAsync(nodes[0]);
-        await RestartAsync(0, next);
+        await RestartAsync(0, step.Newer);
         await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages={Level}");
         await ExpectAsync("upgrade finish", "not known to node2, node3", Errno.Busy);
-        await RestartAsync(1, next);
-        await RestartAsync(0, EosProcess.ThisBuild);
-        await RestartAsync(2, next);
-        await RestartAsync(0, next);
+        await RestartAsync(1, step.Newer);
+        await RestartAsync(0, step.Older);
+        await RestartAsync(2, step.Newer);
+        await RestartAsync(0, step.Newer);
         await ExpectAsync("upgrade status -m", $"state=ready format={Format} messages={Level + 1}");
         Assert.All(nodes.All, node => Assert.Equal($"{Format}\n", FormatOf(node)));
 
@@ -87,7 +94,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string nex
     private async Task RestartAsync(int index, string program)
     {
         var node = nodes[index];
-        users.Phase = $"{node.Name} to {(program == next ? "the next" : "this")} version";
+        users.Phase = $"{node.Name} to {(program == step.Newer ? "the newer" : "the older")} version";
         say(users.Phase);
         await ExpectAsync($"node drain {node.Name}", "may stop");
         await ExpectAsync($"node drain {nodes[(index + 1) % 3].Name}", $"{node.Name} is drained", Errno.Busy);
@@ -102,11 +109,11 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, string nex
     private async Task RefuseTheWayBackAsync()
     {
         await nodes[2].StopAsync();
-        nodes[2].Program = EosProcess.ThisBuild;
+        nodes[2].Program = step.Older;
         foreach (var subject in new[] { $"the data folder {nodes[2].Data}", "the instance" })
         {
             await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(2));
-            var text = $"{subject} has format {Format + 1}, this version of Eos knows {Levels.OfThisBuild.Formats}";
+            var text = $"{subject} has format {Format + 1}, this version of Eos knows {step.OlderLevels.Formats}";
             await Eventually.True(() => nodes[2].Log.Contains(text, StringComparison.Ordinal), text);
             File.Delete(Path.Combine(nodes[2].Data, "format"));
         }

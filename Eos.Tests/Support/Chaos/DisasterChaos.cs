@@ -1,0 +1,225 @@
+using System.Text.RegularExpressions;
+using Xunit.Sdk;
+
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>
+/// `./eos chaos --disaster`: in each round one of three installed nodes loses one stored file or folder, or the
+/// metadata go back to a backup. Then the runbook is followed. No read may give wrong bytes, no file may be lost, and
+/// whenever health is OK, every file must be readable with one node stopped.
+/// </summary>
+internal sealed class DisasterChaos(Site site, Random random)
+{
+    private const string Runbook = "docs/runbook.md";
+
+    private readonly DisasterFiles _files = new(new Random(random.Next()));
+    private int _restores;
+
+    public static async Task<int> RunAsync(int rounds, int seed)
+    {
+        Console.WriteLine($"seed {seed}");
+        await using var site = new Site();
+        var chaos = new DisasterChaos(site, new Random(seed));
+        try
+        {
+            await chaos.InstallAsync();
+            for (var round = 1; round <= rounds; round++)
+                await chaos.RunRoundAsync(round);
+        }
+        catch (Exception error) when (error is XunitException or TimeoutException)
+        {
+            foreach (var machine in site.Machines)
+                Console.WriteLine($"-- {machine.Name}\n{machine.Log}");
+            Console.WriteLine($"FAULT: {error.Message}");
+            return 1;
+        }
+
+        Console.WriteLine($"{rounds} rounds: no wrong bytes, no lost file, and health was OK only when that was true");
+        return 0;
+    }
+
+    private async Task InstallAsync()
+    {
+        await site.FollowAsync("docs/install.md", "Three machines");
+        foreach (var machine in site.Machines)
+            await AddSecondDiskAsync(machine);
+        await using var line = site["host1"].CommandLine();
+        foreach (var directory in DisasterFiles.Directories)
+        {
+            await RunAsync(line, $"mkdir {directory}");
+            await RunAsync(line, $"attr set default={Path.GetFileName(directory)} {directory}");
+        }
+        await WaitUntilHealthyAsync(line);
+        await _files.ChangeAsync(line);
+    }
+
+    private async Task AddSecondDiskAsync(Machine machine)
+    {
+        Directory.CreateDirectory(machine.Of("/data2/eos"));
+        await site.EosAsync($"fs add {machine.Name} /data2/eos");
+    }
+
+    private async Task RunRoundAsync(int round)
+    {
+        Console.Write($"{DateTime.UtcNow:HH:mm:ss} round {round}: ");
+        var first = random.Next(3);
+        var (victim, other) = (site.Machines[first], site.Machines[(first + random.Next(1, 3)) % 3]);
+        if (random.Next(5) == 0)
+            await RestoreAsync(isMetadataLost: random.Next(2) == 0);
+        else
+            await DamageAsync(victim, other);
+        await ProveRedundancyAsync(victim, other);
+    }
+
+    private async Task DamageAsync(Machine victim, Machine console)
+    {
+        await victim.StopAsync();
+        using var damage = new StoredDamage(victim, new Random(random.Next()));
+        Console.WriteLine(damage.Description);
+        await damage.SaveAsync();
+        await victim.StartAsync();
+
+        await using var line = console.CommandLine();
+        await WaitUntilHealthyAsync(line);
+        await _files.ChangeAsync(line);
+        await (random.Next(2) == 0 ? victim.StopAsync() : victim.KillAsync());
+        await damage.ApplyAsync();
+
+        if (!await TryStartAsync(victim))
+            await RecoverNodeAsync(victim, console, line);
+        await using (var damaged = victim.CommandLine())
+            await _files.ReadAllAsync(damaged);
+        await RepairAsync(victim, console, line);
+    }
+
+    private static async Task<bool> TryStartAsync(Machine machine)
+    {
+        try
+        {
+            await machine.StartAsync();
+            return true;
+        }
+        catch (XunitException)
+        {
+            Console.WriteLine($"  {machine.Name} does not start: {machine.Log.TrimEnd().Split('\n')[^1]}");
+            await machine.KillAsync();
+            return false;
+        }
+    }
+
+    /// <summary>The node gets the metadata from the others. If it does not start even then, it is replaced.</summary>
+    private async Task RecoverNodeAsync(Machine victim, Machine console, CommandLineInProcess line)
+    {
+        Console.WriteLine("  it rejoins");
+        await victim.StopAsync();
+        await Eventually.Is(
+            () => line.RunAsync(["qdb", "rm", victim.Name]),
+            removed => removed.Code is 0 or 2,
+            "qdb rm"
+        );
+        var token = Regex.Match(await RunAsync(line, "node token"), @"eosjoin:\S+").Value;
+        var rejoined = await victim.EosAsync("server", "--init", "--rejoin", token);
+        if (rejoined.Code == 0 && await TryStartAsync(victim))
+            return;
+
+        Console.WriteLine($"  it is replaced {rejoined.Error}");
+        await victim.LoseAsync();
+        await Eventually.Is(() => RunAsync(line, "health"), health => health.Contains("offline"), "it is offline");
+        await site.FollowAsync(Runbook, "A node is lost", text =>
+            Regex.Replace(text, "host[13]", name => name.Value == "host3" ? victim.Name : console.Name)
+        );
+        await AddSecondDiskAsync(victim);
+    }
+
+    /// <summary>Has every copy read, as the scanners do in time, and does what health advises until it is OK.</summary>
+    private async Task RepairAsync(Machine victim, Machine console, CommandLineInProcess line)
+    {
+        for (var step = 0; step < 4; step++)
+        {
+            foreach (var path in _files.Contents.Keys)
+                await line.RunAsync(["file", "verify", path, "-checksum"]);
+            var health = await Eventually.Is(
+                async () => (await line.RunAsync(["health"])).Output,
+                text => IsOk(text) || BrokenFilesystem(text) is not null || text.Contains("stopped"),
+                "health is OK, or says what to do"
+            );
+            if (IsOk(health))
+                return;
+            Console.WriteLine($"  {health.TrimEnd().Replace("\n", "\n  ")}");
+            if (BrokenFilesystem(health) is { } id)
+                await ReplaceDiskAsync(id, console, line);
+            else
+                await RecoverNodeAsync(victim, console, line);
+        }
+        await WaitUntilHealthyAsync(line);
+    }
+
+    private async Task ReplaceDiskAsync(string id, Machine console, CommandLineInProcess line)
+    {
+        var listed = (await RunAsync(line, "fs ls -m")).Split('\n').Single(fs => fs.Contains($" id={id} "));
+        var path = Regex.Match(listed, @"\bpath=(\S+)").Groups[1].Value;
+        if (Directory.Exists(path))
+            Directory.Delete(path, recursive: true);
+        Directory.CreateDirectory(path);
+        await site.FollowAsync(Runbook, "A disk is dead", text =>
+            text.Replace("replace 3", $"replace {id}").Replace("host1", console.Name)
+        );
+        await Eventually.Is(() => RunAsync(line, "health"), text => BrokenFilesystem(text) != id, "the disk serves");
+    }
+
+    /// <param name="isMetadataLost">All nodes have lost their metadata, and the backup is the one on the disks.</param>
+    private async Task RestoreAsync(bool isMetadataLost)
+    {
+        Console.WriteLine(isMetadataLost ? "all metadata are lost" : "an old backup is restored");
+        var atBackup = _files.Contents.ToDictionary();
+        if (isMetadataLost)
+            await site.EosAsync("backup --node host1");
+        else
+            await site.FollowAsync("docs/backup.md", "Make one now");
+        await using (var line = site["host1"].CommandLine())
+            await _files.ChangeAsync(line);
+        if (isMetadataLost)
+            await LoseAllMetadataAsync();
+
+        var cluster = $"restored-{++_restores}";
+        await site.FollowAsync(Runbook, "The metadata must be restored", text => text.Replace("dev-2", cluster));
+        await using var restored = site["host1"].CommandLine();
+        await _files.AcceptRestoreAsync(restored, atBackup);
+    }
+
+    private async Task LoseAllMetadataAsync()
+    {
+        foreach (var machine in site.Machines)
+        {
+            await machine.KillAsync();
+            Directory.Delete(machine.Of("/var/lib/eos/qdb"), recursive: true);
+        }
+        Assert.False(await TryStartAsync(site["host1"]), "host1 has started without its metadata");
+        site.Meanings["BACKUP"] = site["host1"].Of("/data1/eos");
+    }
+
+    /// <summary>Health is OK, so the repaired node and one other must have all metadata and all files.</summary>
+    private async Task ProveRedundancyAsync(Machine repaired, Machine stopped)
+    {
+        await using var line = repaired.CommandLine();
+        await WaitUntilHealthyAsync(line);
+        await stopped.StopAsync();
+        Assert.Empty(await _files.ReadAllAsync(line));
+        await Eventually.Is(() => RunAsync(line, "health"), text => !IsOk(text), "health notices the stopped node");
+        await stopped.StartAsync();
+        await WaitUntilHealthyAsync(line);
+    }
+
+    private static Task WaitUntilHealthyAsync(CommandLineInProcess line) =>
+        Eventually.Is(async () => (await line.RunAsync(["health"])).Output, IsOk, "health is OK");
+
+    private static bool IsOk(string health) => health.StartsWith("health: OK", StringComparison.Ordinal);
+
+    private static string? BrokenFilesystem(string health) =>
+        Regex.Match(health, @"filesystems? (\d+)[\d, ]* (is|are) broken") is { Success: true } match
+            ? match.Groups[1].Value
+            : null;
+
+    private static async Task<string> RunAsync(CommandLineInProcess line, string command) =>
+        (await line.RunAsync(command.Split(' '))).MustBe(0, "").Output;
+}

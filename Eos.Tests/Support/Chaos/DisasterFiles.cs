@@ -1,0 +1,80 @@
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>The files that users have stored, with the contents that each name must have.</summary>
+internal sealed class DisasterFiles(Random random)
+{
+    public static readonly string[] Directories = ["/eos/dev/replica", "/eos/dev/raid6"];
+
+    private const string Salvaged = "/eos/dev/lost+found";
+
+    private readonly SortedDictionary<string, string> _contents = new(StringComparer.Ordinal);
+    private int _created;
+
+    public IReadOnlyDictionary<string, string> Contents => _contents;
+
+    /// <summary>Creates a small and a large file in each layout, then replaces one file and removes one.</summary>
+    public async Task ChangeAsync(CommandLineInProcess line)
+    {
+        foreach (var directory in Directories)
+        foreach (var size in (int[])[1000, 200_000])
+            await StoreAsync(line, $"{directory}/f{++_created}", size);
+        await StoreAsync(line, AnyPath(), random.Next(1, 150_000));
+        var removed = AnyPath();
+        (await line.RunAsync(["rm", removed])).MustBe(0, "");
+        _contents.Remove(removed);
+    }
+
+    /// <summary>Fails if a read succeeds with other bytes than were stored.</summary>
+    /// <returns>The errors of the files that can't be read.</returns>
+    public async Task<List<string>> ReadAllAsync(CommandLineInProcess line)
+    {
+        var errors = new List<string>();
+        foreach (var (path, expected) in _contents)
+        {
+            var (code, output, error) = await line.RunAsync(["cat", path]);
+            Assert.True(code != 0 || output == expected, $"{path} gives wrong bytes");
+            if (code != 0)
+                errors.Add($"{path}: {error}");
+        }
+        return errors;
+    }
+
+    /// <summary>
+    /// Checks the files after a restore and a salvage, and takes them as the new expectation. A name of the backup has
+    /// contents that it had then or later, unless it was replaced or removed since. No current contents are gone.
+    /// </summary>
+    public async Task AcceptRestoreAsync(CommandLineInProcess line, IReadOnlyDictionary<string, string> atBackup)
+    {
+        var found = new Dictionary<string, string>();
+        foreach (var (path, earlier) in atBackup)
+        {
+            var (code, output, error) = await line.RunAsync(["cat", path]);
+            var latest = _contents.GetValueOrDefault(path);
+            Assert.True(code == 0 || latest != earlier, $"{path} is unchanged since the backup, and lost: {error}");
+            Assert.True(code != 0 || output == earlier || output == latest, $"{path} gives wrong bytes");
+            if (code == 0)
+                found[path] = output;
+            else
+                (await line.RunAsync(["rm", path])).MustBe(0, "");
+        }
+
+        var names = (await line.RunAsync(["ls", Salvaged])).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        foreach (var path in names.Select(name => $"{Salvaged}/{name}").Except(atBackup.Keys))
+            found[path] = (await line.RunAsync(["cat", path])).MustBe(0, "").Output;
+        foreach (var (path, latest) in _contents)
+            Assert.True(found.ContainsValue(latest), $"the contents of {path} are under no name");
+
+        _contents.Clear();
+        foreach (var (path, contents) in found)
+            _contents[path] = contents;
+    }
+
+    private string AnyPath() => _contents.Keys.ElementAt(random.Next(_contents.Count));
+
+    private async Task StoreAsync(CommandLineInProcess line, string path, int size)
+    {
+        var contents = random.GetHexString(size);
+        (await line.RunAsync(["cp", "-", path], contents)).MustBe(0, "");
+        _contents[path] = contents;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using FsCheck;
+
+namespace Eos.Tests.Support;
+
+/// <summary>
+/// The seeds of random tests. They are fixed, so that a run can be repeated. `EOS_SEED` replaces them, to replay a
+/// failure or to search for one.
+/// </summary>
+internal static class Seeds
+{
+    private const int Default = 1;
+
+    /// <summary>Seeds that have found a fault, by the file name of the test.</summary>
+    private static readonly ILookup<string, int> Regressions = File.ReadLines(
+            RepositoryFile.Path("Eos.Tests/seeds.txt")
+        )
+        .Where(line => line.Length > 0 && !line.StartsWith('#'))
+        .Select(line => line.Split(' '))
+        .ToLookup(words => words[0], words => int.Parse(words[1], CultureInfo.InvariantCulture));
+
+    private static readonly int? Requested = Environment.GetEnvironmentVariable("EOS_SEED") is { Length: > 0 } text
+        ? int.Parse(text, CultureInfo.InvariantCulture)
+        : null;
+
+    /// <summary>Checks a property with that many consecutive seeds.</summary>
+    public static void ForAll(int count, Action<Random> property, [CallerFilePath] string test = "")
+    {
+        foreach (var seed in Of(test, count))
+        {
+            try
+            {
+                property(new Random(seed));
+            }
+            catch (Exception error)
+            {
+                throw Failed(seed, error);
+            }
+        }
+    }
+
+    /// <summary>Checks a property of FsCheck, which derives all its cases from one seed.</summary>
+    public static void Check(Property property, Config? config = null, [CallerFilePath] string test = "")
+    {
+        foreach (var seed in Of(test, 1))
+        {
+            try
+            {
+                var replay = new Replay(new Rnd((ulong)seed), null);
+                FsCheck.Check.One((config ?? Config.QuickThrowOnFailure).WithReplay(replay), property);
+            }
+            catch (Exception error)
+            {
+                throw Failed(seed, error);
+            }
+        }
+    }
+
+    /// <summary>Runs a long test with one seed.</summary>
+    public static async Task RunAsync(Func<int, Task> run, [CallerFilePath] string test = "")
+    {
+        foreach (var seed in Of(test, 1))
+        {
+            try
+            {
+                await run(seed);
+            }
+            catch (Exception error)
+            {
+                throw Failed(seed, error);
+            }
+        }
+    }
+
+    private static IEnumerable<int> Of(string test, int count) =>
+        Requested is { } first
+            ? Enumerable.Range(first, count)
+            : Enumerable.Range(Default, count).Union(Regressions[Path.GetFileNameWithoutExtension(test)]);
+
+    private static InvalidOperationException Failed(int seed, Exception error) =>
+        new($"replay with EOS_SEED={seed}: {error.Message}", error);
+}
