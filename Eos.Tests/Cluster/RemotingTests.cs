@@ -38,7 +38,7 @@ public sealed class RemotingTests : IAsyncDisposable
 
         Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Patience));
         var large = new byte[100_000];
-        Random.Shared.NextBytes(large);
+        new Random(1).NextBytes(large);
         Assert.Equal(large, await echo.Ask<byte[]>(large, Hearing.Patience));
     }
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Eos.Kernel;
 using Eos.Tests.Support;
 
@@ -19,7 +18,7 @@ public sealed class PartJoinTests
         await node.StartAsync("--set", "eos.fst.headroom=0");
         using var user = await S3User.CreateAsync(node, 2001);
         await user.PutBucketAsync("xfs");
-        var bytes = RandomNumberGenerator.GetBytes((40 << 20) + 1);
+        var bytes = HttpFiles.Bytes(1, (40 << 20) + 1);
         var parts = await user.PutPartsAsync("xfs", "f", bytes, 8 << 20);
         var written = WrittenBy(node);
 
@@ -42,7 +41,7 @@ public sealed class PartJoinTests
         await using var nodes = await EosNodes.StartedAsync(3, "--set", "eos.fst.filesystems=2");
         var node = nodes[0];
         using var user = await S3User.CreateAsync(node, 2001);
-        var bytes = RandomNumberGenerator.GetBytes((5 << 20) + 1000);
+        var bytes = HttpFiles.Bytes(2, (5 << 20) + 1000);
         foreach (var layout in (string[])["replica", "raid6"])
         {
             await user.PutBucketAsync(layout);

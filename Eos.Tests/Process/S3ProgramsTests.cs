@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -130,7 +129,7 @@ public sealed class S3ProgramsTests : IDisposable
         Directory.CreateDirectory(_folder.Of("in/a b"));
         await File.WriteAllTextAsync(_folder.Of("in/small"), "hello");
         await File.WriteAllTextAsync(_folder.Of("in/a b/\u00e4+%2F;&.txt"), "");
-        await File.WriteAllBytesAsync(_folder.Of("in/large"), RandomNumberGenerator.GetBytes(20_000_000));
+        await File.WriteAllBytesAsync(_folder.Of("in/large"), HttpFiles.Bytes(1, 20_000_000));
         await File.WriteAllTextAsync(_folder.Of("sdk.js"), JavaScript);
         await File.WriteAllTextAsync(_folder.Of("sdk.py"), Python);
         Directory.CreateSymbolicLink(_folder.Of("docs"), RepositoryFile.Path("hocon"));

@@ -106,7 +106,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     [Fact]
     public async Task Parts_in_any_order_make_one_file_and_its_completion_may_be_repeated()
     {
-        var bytes = RandomNumberGenerator.GetBytes((10 << 20) + 77);
+        var bytes = HttpFiles.Bytes(1, (10 << 20) + 77);
         var completion = await Ann.PutPartsAsync(B, "d/big", bytes);
         Assert.Empty(await Ann.KeysAsync(B));
         Assert.Equal("d/big", Assert.Single((await Ann.ListMultipartUploadsAsync(B)).MultipartUploads).Key);

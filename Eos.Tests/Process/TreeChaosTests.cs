@@ -10,6 +10,8 @@ namespace Eos.Tests.Processes;
 public sealed class TreeChaosTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task The_namespace_behaves_like_a_tree_in_memory_while_nodes_are_killed() =>
-        Assert.Empty(await new TreeChaos((ulong)Random.Shared.NextInt64(), output.WriteLine).RunAsync(rounds: 2));
+    public Task The_namespace_behaves_like_a_tree_in_memory_while_nodes_are_killed() =>
+        Seeds.RunAsync(async seed =>
+            Assert.Empty(await new TreeChaos((ulong)seed, output.WriteLine).RunAsync(rounds: 2))
+        );
 }

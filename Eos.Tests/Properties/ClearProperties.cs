@@ -1,8 +1,6 @@
 using Eos.Kv;
 using Eos.Raft;
 using Eos.Tests.Support;
-using FsCheck;
-using FsCheck.Fluent;
 using static Eos.Kv.KvProtocol;
 
 namespace Eos.Tests.Properties;
@@ -15,11 +13,7 @@ public class ClearProperties
 {
     private const ulong Unbounded = 1 << 30;
 
-    private static void ForAllSeeds(Action<Random> law) =>
-        Check.One(Config.QuickThrowOnFailure.WithMaxTest(30), Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                law(new Random(seed));
-            }));
+    private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(30, law);
 
     [Fact]
     public void Parts_are_bounded_leave_whole_keys_and_come_to_the_digest_of_a_clear_at_once() =>

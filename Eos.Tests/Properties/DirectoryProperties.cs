@@ -4,8 +4,6 @@ using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Tests.Support;
 using Eos.Wire;
-using FsCheck;
-using FsCheck.Fluent;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Properties;
@@ -14,11 +12,7 @@ public class DirectoryProperties
 {
     private static readonly Manifest Snapshot = Manifests.Find(typeof(DirectoryState))!;
 
-    private static void ForAllSeeds(Action<Random> law) =>
-        Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                law(new Random(seed));
-            }));
+    private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(100, law);
 
     [Fact]
     public void Replaying_the_journal_gives_the_live_state() =>

@@ -3,8 +3,6 @@ using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Tests.Support;
-using FsCheck;
-using FsCheck.Fluent;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Properties;
@@ -17,11 +15,7 @@ public class HandoverProperties
 {
     private static readonly DirectoryId Home = new(7);
 
-    private static void ForAllSeeds(Action<Random> law) =>
-        Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                law(new Random(seed));
-            }));
+    private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(100, law);
 
     [Fact]
     public void A_replaced_file_is_in_exactly_one_place_whatever_is_lost() =>

@@ -1,7 +1,6 @@
 using Eos.Kv;
 using Eos.Raft;
-using FsCheck;
-using FsCheck.Fluent;
+using Eos.Tests.Support;
 using static Eos.Kv.KvProtocol;
 
 namespace Eos.Tests.Properties;
@@ -10,11 +9,7 @@ public class KvProperties
 {
     private static readonly string[] Words = ["a", "b", "c", "0", "1", "7", "x*", "500"];
 
-    private static void ForAllSeeds(Action<Random> law) =>
-        Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                law(new Random(seed));
-            }));
+    private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(100, law);
 
     [Fact]
     public void Machines_with_the_same_log_agree_in_replies_and_digest_across_restarts() =>

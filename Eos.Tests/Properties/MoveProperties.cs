@@ -2,8 +2,6 @@ using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 using Eos.Tests.Support;
-using FsCheck;
-using FsCheck.Fluent;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Properties;
@@ -18,18 +16,12 @@ public class MoveProperties
 
     [Fact]
     public void Renamings_that_are_cut_and_mixed_lose_nothing_and_make_no_circle() =>
-        Check.One(Config.QuickThrowOnFailure.WithMaxTest(200), Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                Law(new Random(seed));
-            }));
+        Seeds.ForAll(200, random => Law(random));
 
     /// <summary>Where a recycle bin takes what is replaced, every file is somewhere for ever.</summary>
     [Fact]
     public void Files_that_are_replaced_are_in_the_recycle_bin() =>
-        Check.One(Config.QuickThrowOnFailure.WithMaxTest(100), Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                Law(new Random(seed), replace: true);
-            }));
+        Seeds.ForAll(100, random => Law(random, replace: true));
 
     private static void Law(Random random, bool replace = false)
     {

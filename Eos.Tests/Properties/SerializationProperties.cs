@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Serialization;
+using Eos.Tests.Support;
 using FsCheck;
 using FsCheck.Fluent;
 
@@ -29,7 +30,7 @@ public sealed class SerializationProperties : IAsyncLifetime
     }
 
     private void ComesBack<T>(Arbitrary<T> values, Func<T, object> message, Func<T, bool>? when = null) =>
-        Check.QuickThrowOnFailure(
+        Seeds.Check(
             Prop.ForAll(values, value =>
                 !(when?.Invoke(value) ?? true) || Equals(RoundTrip(message(value)), message(value))
             )
@@ -54,7 +55,7 @@ public sealed class SerializationProperties : IAsyncLifetime
 
     [Fact]
     public void Every_failure_keeps_its_message() =>
-        Check.QuickThrowOnFailure(
+        Seeds.Check(
             Prop.ForAll(ArbMap.Default.ArbFor<NonEmptyString>(), text =>
                 ((Status.Failure)RoundTrip(new Status.Failure(new InvalidOperationException(text.Get)))).Cause.Message
                 == text.Get

@@ -1,8 +1,6 @@
 using Eos.Kv;
 using Eos.Raft;
 using Eos.Tests.Support;
-using FsCheck;
-using FsCheck.Fluent;
 
 namespace Eos.Tests.Properties;
 
@@ -13,11 +11,7 @@ public class StateProperties
 {
     private const int Keys = 12;
 
-    private static void ForAllSeeds(Action<Random> law) =>
-        Check.One(Config.QuickThrowOnFailure.WithMaxTest(20), Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                law(new Random(seed));
-            }));
+    private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(20, law);
 
     [Fact]
     public void Rows_and_ranges_are_those_of_the_table_in_memory_also_after_it_was_opened_anew() =>

@@ -2,8 +2,6 @@ using Eos.Kernel;
 using Eos.Kv;
 using Eos.Raft;
 using Eos.Tests.Support;
-using FsCheck;
-using FsCheck.Fluent;
 using static Eos.Kv.KvProtocol;
 using static Eos.Kv.SystemProtocol;
 
@@ -11,11 +9,7 @@ namespace Eos.Tests.Properties;
 
 public class SystemProperties
 {
-    private static void ForAllSeeds(Action<Random> law) =>
-        Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                law(new Random(seed));
-            }));
+    private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(100, law);
 
     [Fact]
     public void Machines_with_the_same_log_agree_whether_they_restart_and_whether_they_read_the_bytes() =>

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Tests.Support;
 using Eos.Tests.Support.Posix;
 using FsCheck;
 using FsCheck.Fluent;
@@ -17,9 +18,9 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
 
     [Fact]
     public void The_namespace_behaves_like_a_tree_in_memory() =>
-        Check.One(
-            Config.QuickThrowOnFailure.WithMaxTest(Sequences).WithStartSize(Commands).WithEndSize(Commands),
-            Prop.ForAll(Arb.From(Gen.ArrayOf(TreeCommand.Any, Commands), Shorter), RunAsync)
+        Seeds.Check(
+            Prop.ForAll(Arb.From(Gen.ArrayOf(TreeCommand.Any, Commands), Shorter), RunAsync),
+            Config.QuickThrowOnFailure.WithMaxTest(Sequences).WithStartSize(Commands).WithEndSize(Commands)
         );
 
     [Theory]

@@ -8,6 +8,7 @@ internal sealed class Link
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource _open = new();
+    private readonly Random _random = new(1);
     private TimeSpan _delay,
         _jitter;
 
@@ -39,7 +40,7 @@ internal sealed class Link
     public TimeSpan NextDelay()
     {
         lock (_gate)
-            return _delay + _jitter * Random.Shared.NextDouble();
+            return _delay + _jitter * _random.NextDouble();
     }
 
     /// <summary>Returns while the link is open.</summary>

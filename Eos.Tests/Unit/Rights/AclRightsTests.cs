@@ -1,6 +1,5 @@
 using Eos.Identity;
-using FsCheck;
-using FsCheck.Fluent;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Rights;
 
@@ -69,40 +68,35 @@ public class AclRightsTests
 
     /// <summary>Rules are a set: order, and in which of the two system lists one stands, says nothing.</summary>
     [Fact]
-    public void The_order_of_rules_says_nothing() =>
-        Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                var random = new Random(seed);
-                var rules = Enumerable.Range(0, random.Next(1, 6)).Select(_ => AnyRule(random)).ToArray();
-                var expected = Of(string.Join(',', rules));
-                random.Shuffle(rules);
-                var cut = random.Next(rules.Length + 1);
-                Assert.Equal(expected, Of(string.Join(',', rules[..cut]), "", string.Join(',', rules[cut..])));
-            }));
+    public void The_order_of_rules_says_nothing() => Seeds.ForAll(100, random =>
+        {
+            var rules = Enumerable.Range(0, random.Next(1, 6)).Select(_ => AnyRule(random)).ToArray();
+            var expected = Of(string.Join(',', rules));
+            random.Shuffle(rules);
+            var cut = random.Next(rules.Length + 1);
+            Assert.Equal(expected, Of(string.Join(',', rules[..cut]), "", string.Join(',', rules[cut..])));
+        });
 
     /// <summary>A grant more never takes a right away, a denial more never gives one.</summary>
     [Fact]
-    public void More_grants_give_more_and_more_denials_less() =>
-        Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                var random = new Random(seed);
-                var rules = string.Join(',', Enumerable.Range(0, random.Next(1, 6)).Select(_ => AnyRule(random)));
-                var before = Of(rules);
-                var granted = Of(rules + ",u:7:rx");
-                var denied = Of(rules + ",u:7:!r!x");
-                Assert.Equal(before.Granted, before.Granted & granted.Granted);
-                Assert.Equal(denied.Granted, denied.Granted & before.Granted);
-            }));
+    public void More_grants_give_more_and_more_denials_less() => Seeds.ForAll(100, random =>
+        {
+            var rules = string.Join(',', Enumerable.Range(0, random.Next(1, 6)).Select(_ => AnyRule(random)));
+            var before = Of(rules);
+            var granted = Of(rules + ",u:7:rx");
+            var denied = Of(rules + ",u:7:!r!x");
+            Assert.Equal(before.Granted, before.Granted & granted.Granted);
+            Assert.Equal(denied.Granted, denied.Granted & before.Granted);
+        });
 
     [Fact]
-    public void Any_rule_is_written_as_it_was_read() =>
-        Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
-            {
-                var text = AnyRule(new Random(seed));
-                var (rules, bad) = AclText.Parse(text, false);
-                Assert.Null(bad);
-                Assert.Equal(rules, AclText.Parse(AclText.Write(rules), false).Rules.AsEnumerable());
-            }));
+    public void Any_rule_is_written_as_it_was_read() => Seeds.ForAll(100, random =>
+        {
+            var text = AnyRule(random);
+            var (rules, bad) = AclText.Parse(text, false);
+            Assert.Null(bad);
+            Assert.Equal(rules, AclText.Parse(AclText.Write(rules), false).Rules.AsEnumerable());
+        });
 
     private static string AnyRule(Random random)
     {
