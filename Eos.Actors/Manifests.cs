@@ -32,6 +32,7 @@ public static class Manifests
         .. HardLinkProtocol.Manifests,
         .. GhostWire.Manifests,
         ChangeTape.Manifest,
+        TapeCopyDropped.Manifest,
         TakeVersion.Manifest,
         .. KeyCommands.Manifests,
         .. QuotaStore.Manifests,

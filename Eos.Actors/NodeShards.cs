@@ -21,6 +21,7 @@ internal static class NodeShards
         IActorRef views,
         AwakeDirectories awake,
         Action<DirectoryId> changed,
+        Func<int> format,
         IClock clock
     )
     {
@@ -41,6 +42,7 @@ internal static class NodeShards
             KeepsRows = KeepsRows(system),
             Awake = awake,
             Changed = changed,
+            Format = format,
             FindHome = hidden =>
                 KeepsRows(system)
                     ? FileIndex.HomeOf(KvGroup.Get(system).Client, hidden, stores.Patience)

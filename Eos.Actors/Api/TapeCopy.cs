@@ -17,6 +17,13 @@ public static class TapeCopy
     /// <summary>Names the bytes: it is another after each change of them.</summary>
     internal static string VersionOf(FileRecord file) => $"{file.Id}.{file.Content.Generation}.{file.Content.Size}";
 
+    /// <summary>The version of this file that a tape has, which may be an earlier one. Null: there is none.</summary>
+    internal static string? TapeVersion(this FileRecord file) =>
+        file.Attributes.TryGetValue(CopyKey, out var version)
+        && version.StartsWith($"{file.Id}.", StringComparison.Ordinal)
+            ? version
+            : null;
+
     /// <summary>A tape has the bytes that the file has now.</summary>
     public static bool IsOnTape(this FileRecord file) =>
         file.Attributes.TryGetValue(CopyKey, out var version) && version == VersionOf(file);

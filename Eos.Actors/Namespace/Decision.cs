@@ -12,6 +12,9 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
 
     /// <inheritdoc cref="DeletionPause.ExpiryTime"/>
     internal Instant ExpiryTime => DeletionPause.ExpiryTime(Now);
+
+    /// <inheritdoc cref="DirectoryParts.Format"/>
+    internal int Format { get; init; } = Levels.OfThisBuild.Formats.Highest;
 }
 
 /// <summary>Something to do when the events are stored.</summary>

@@ -59,6 +59,9 @@ public sealed partial class DirectoryActor
             case Effect.TellHome tell:
                 _ = TellHomeAsync(_parts, tell.Command, Self);
                 break;
+            case TapeNotice notice:
+                Context.ActorSelection($"/user/{TapeNotice.Relay}").Tell(notice, Self);
+                break;
             case Effect.FileArrived settled:
                 HandleArrived(settled.Handover);
                 break;

@@ -226,7 +226,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         get
         {
             var now = _parts.Clock.Now;
-            return new Facts(now, _parts.Settings) { DeletionPause = _deletion.PauseAt(now) };
+            return new Facts(now, _parts.Settings) { DeletionPause = _deletion.PauseAt(now), Format = _parts.Format() };
         }
     }
 }

@@ -31,6 +31,9 @@ public sealed record DirectoryParts(
     /// <summary>The directory that has a hidden file with links in others; null: there is no such file.</summary>
     internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);
 
+    /// <summary>The format of the instance, which says what may be stored.</summary>
+    internal Func<int> Format { get; init; } = () => Levels.OfThisBuild.Formats.Highest;
+
     public AwakeDirectories Awake { get; init; } = new();
 
     /// <summary>Who is told what a directory uses, and how often at most.</summary>

@@ -104,6 +104,9 @@ public static partial class DirectoryProtocol
         /// <summary>EBUSY if the file is being written, or has other bytes than this open's; null: any.</summary>
         internal OpenId? Unwritten { get; init; }
 
+        /// <summary>A sudoer wants no workflows, so a copy on tape stays there.</summary>
+        internal bool SkipsWorkflows { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>

@@ -126,7 +126,9 @@ public static partial class DirectoryProtocol
 
     // values
 
-    /// <summary>A file on its way to another directory, or a removed hard link on its way to its file.</summary>
+    /// <summary>
+    /// A file on its way to another directory, a removed hard link on its way to its file, or a tape notice.
+    /// </summary>
     /// <param name="Number">In the order of this directory's outbox, never used again.</param>
     /// <param name="Op">The operation that let it go.</param>
     /// <param name="Name">What it is called there.</param>

@@ -97,9 +97,11 @@ public static class DirectoryWire
                     w.Optional(13, m.Only?.Value);
                     if (m.Unwritten is { } open)
                         w.Value(14, KernelShapes.Open, open);
+                    w.Flag(15, m.SkipsWorkflows);
                 },
                 r => new RemoveFile(To(r), CallOf(r), r.Text(3))
                 {
+                    SkipsWorkflows = r.Flag(15),
                     IsAlone = r.Flag(12),
                     Only = r.Optional(13) is { } only ? new FileId(only) : null,
                     Unwritten = r.OptionalValue(14, KernelShapes.Open),

@@ -235,6 +235,8 @@ public static class HandoverRules
     public static Effect Order(DirectoryState s, Handover handover)
     {
         var call = CallOf(s, handover, ofBegin: false);
+        if (TapeNotices.IsNotice(handover))
+            return new TapeNotice(call.Op, s.Self!, handover.Name, handover.File);
         if (handover.File.IsHardLink)
             return new Effect.TellHome(new HardLinkProtocol.ForgetLink(default, call, handover.Name, handover.File.Id));
         return new Effect.SendCommand(

@@ -164,7 +164,7 @@ public static class MoveRules
     /// <summary>In the target: the answer to <see cref="AskMove"/>.</summary>
     public static Decision HandleDecided(DirectoryState s, MoveDecided m, Facts facts) =>
         s.Prepared.TryGetValue(m.Name, out var held) && held.Op == m.Op && held.Source == m.Directory
-            ? LinkCounts.Add(s, End(s, held, m.Entry, null, facts))
+            ? TapeNotices.Add(s, m, LinkCounts.Add(s, End(s, held, m.Entry, null, facts)), facts)
             : Decision.Nothing;
 
     /// <summary>The held name becomes the entry's, or is free again.</summary>

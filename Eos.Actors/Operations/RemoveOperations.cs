@@ -108,6 +108,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
                 IsAlone = true,
                 Only = request.Only,
                 Unwritten = Unwritten,
+                SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,
             };
     }
 

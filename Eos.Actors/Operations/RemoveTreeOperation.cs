@@ -178,7 +178,9 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (_keepsHistory && role.IsObjectHistory())
             return;
         directory.Pending++;
-        if (_keepsHistory && role != EntryRole.HardLinkTarget)
+        if (role == EntryRole.HardLinkTarget)
+            _removals.Start(RemoveFileAsync(directory, file.Name)); // it goes with its last name, which has the event
+        else if (_keepsHistory || (_events is not null && file.File.IsHardLink))
             _toRemoveAlone.Enqueue((directory, file));
         else if (_events is null || file.File.IsLink)
             _removals.Start(RemoveFileAsync(directory, file.Name));
@@ -294,7 +296,10 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     private async Task RemoveFileAsync(TreeNode directory, string name)
     {
-        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory.Id, call, name));
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory.Id, call, name)
+        {
+            SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,
+        });
         var left = WhyLeft(reply, name, directory.PathOf(name));
         if (reply is DirectoryProtocol.Done)
             _report.Files++;

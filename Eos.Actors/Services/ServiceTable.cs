@@ -117,6 +117,7 @@ public static class ServiceTable
                 )
             ),
             new(RouteWatch.Name, RouteWatch.Props(parts.Instance, RouteSettings.From(parts.Section("eos.routes")))),
+            new(Namespace.TapeNotice.Relay, TapeNoticeRelay.Props(parts.Gateway)),
         ];
 
     /// <summary>The services that go through files, in the order in which they are started.</summary>

@@ -21,6 +21,8 @@ internal abstract record WorkflowAction
             _ => throw Invalid("an action begins with bash:, mail:, notify: or proto"),
         };
 
+    public static bool IsTape(string text) => text.Split(':', 2)[0] == "proto";
+
     private static Program ParseProgram(string[] parts) =>
         parts[0] is "" or "." or ".." || parts[0].Contains('/')
             ? throw Invalid("a program is a name in the folder of workflow programs")

@@ -49,6 +49,9 @@ internal sealed record WorkflowEvent(
 {
     /// <summary>The id of a request to stage, or what the tape system has said.</summary>
     public string Detail { get; init; } = "";
+
+    /// <summary>The version on tape that no file has any more; null: the event is about the file as it is.</summary>
+    public string? DroppedVersion { get; init; }
 }
 
 /// <summary>One run of an action.</summary>
@@ -143,6 +146,7 @@ internal sealed partial record WorkflowJob(string Id, string Action, WorkflowEve
             "vpath" => Entry,
             "action" => Action,
             "detail" => Event.Detail,
+            "version" => Event.DroppedVersion,
             _ => null,
         };
 

@@ -40,6 +40,7 @@ internal static class WorkflowNames
         Caller = "sys.vid",
         Path = "sys.wfe.path",
         Detail = "sys.wfe.detail",
+        Version = "sys.wfe.version",
         Retries = "sys.wfe.retry",
         Error = "sys.wfe.errmsg",
         Code = "sys.wfe.retc",

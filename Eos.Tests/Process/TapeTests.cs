@@ -57,6 +57,25 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
         await Eventually.Is(() => one.Node.CliAsync("ns", "check"), check => check.Code == 0, "the disk has reported");
     }
 
+    [Fact]
+    public async Task The_tape_forgets_a_copy_when_its_file_is_overwritten_or_removed()
+    {
+        var path = await ArchivedAsync("forgotten");
+        var first = await CopyOnTapeAsync();
+        await _http.PutAsync(Http, path, Bytes);
+        await Eventually.True(() => !File.Exists(first), "the copy of the overwritten file is deleted");
+        await CopiesAsync(path, "d1::t1");
+        var second = await CopyOnTapeAsync();
+        Assert.True(File.Exists(second));
+
+        await one.CliAsync("rm", path);
+
+        Assert.False(File.Exists(second));
+
+        async Task<string> CopyOnTapeAsync() =>
+            Path.Combine(one.Programs, (await one.CliAsync("attr", "get", "sys.archive.copy", path)).Split('"')[1]);
+    }
+
     [XRootDPeerFact]
     public async Task Requests_by_root_wait_together_and_the_last_one_tells_the_tape_system()
     {

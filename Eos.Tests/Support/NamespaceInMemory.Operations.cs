@@ -201,6 +201,9 @@ public sealed partial class NamespaceInMemory
             return Task.FromResult<ImmutableArray<OrderResult>>([.. orders.Select(order => OrderResult.Of(order))]);
         }
 
+        Task<Workflows.WorkflowOutcome> IOperationContext.RunWorkflowAsync(Workflows.WorkflowJob job) =>
+            Task.FromResult(eos.Running(job));
+
         public Task SendPartAsync(TreePart part)
         {
             eos.Parts.Add(part);

@@ -39,7 +39,7 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Commands of directories to each other are lost, until they are said again.</summary>
     public bool LosesCommands { get; set; }
 
-    /// <summary>Files don't hear that their hard links were removed elsewhere, until that is said again.</summary>
+    /// <summary>Notices of removed hard links and of dropped tape copies are lost, until they are said again.</summary>
     public bool LosesNotices { get; set; }
 
     /// <summary>False: directories can't be listed, as without a metadata group.</summary>
@@ -73,6 +73,10 @@ public sealed partial class NamespaceInMemory : IClock
 
     /// <summary>Gets the orders of directories to delete replicas.</summary>
     public Action<FstProtocol.DropReplicas> Deleting { get; set; } = _ => { };
+
+    /// <summary>Runs the synchronous actions of workflows.</summary>
+    internal Func<Workflows.WorkflowJob, Workflows.WorkflowOutcome> Running { get; set; } =
+        _ => Workflows.WorkflowOutcome.Done;
 
     /// <summary>What nodes answer to a question that goes to all of them.</summary>
     public Func<object, IEnumerable<INodeReply>> Nodes { get; set; } = _ => [];
@@ -199,6 +203,11 @@ public sealed partial class NamespaceInMemory : IClock
                     Tell(effect.Command with { Directory = NamespaceIndex.DirectoryOf(row.Value.Span) })!
                 : effect.Command.Done();
             Follow(from, HandoverRules.HandleReply(State(from), answer, facts));
+        }
+        foreach (var notice in decision.Effects.OfType<TapeNotice>().Where(_ => !LosesNotices))
+        {
+            Assert.IsType<Done>(Do(new TapeDeleteOperation(notice, Head() with { Op = notice.Op }, Facts).RunAsync));
+            Follow(from, HandoverRules.HandleReply(State(from), new DirectoryProtocol.Done(default, notice.Op), facts));
         }
         foreach (var effect in decision.Effects.OfType<Effect.SendCommand>().Where(_ => !LosesCommands))
         {

@@ -76,14 +76,49 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             Detail = detail,
         };
         var atOnce = what with { Name = WorkflowNames.Sync + name };
+        var hasNotice =
+            name == WorkflowNames.Delete
+            && record?.TapeVersion() is not null
+            && Facts.Format >= Levels.VerifiedMetadata;
         if (
             ActionOf(atOnce) is { } action
+            && !(hasNotice && WorkflowAction.IsTape(action))
             && SwitchesOf(Facts).Runs
             && await RunAsync(atOnce, action, path) is { } failure
         )
             return failure;
-        return ActionOf(what) is { } queued ? await QueueAsync(what, queued) : null;
+        return ActionOf(what) is { } queued && !(hasNotice && WorkflowAction.IsTape(queued))
+            ? await QueueAsync(what, queued)
+            : null;
     }
+
+    public async Task<bool> HasTapeDeleteAsync(DirectoryRecord directory) =>
+        TapeDeleteOf(await AttributesOfAsync(directory)) is not null;
+
+    /// <summary>
+    /// Tells the tape system of a copy whose file is gone. A synchronous action that fails, or may not run now, is
+    /// queued, because the removal can't be refused any more.
+    /// </summary>
+    /// <returns>Why it is neither told nor queued.</returns>
+    public async Task<Refused?> FireTapeDeleteAsync(EosPath path, DirectoryRecord directory, FileRecord file)
+    {
+        var attributes = await AttributesOfAsync(directory);
+        if (TapeDeleteOf(attributes) is not { } action)
+            return null;
+        var name = WorkflowNames.Delete;
+        var what = new WorkflowEvent(name, Workflow, caller, $"{path}", file.Id, file, directory.Id, attributes)
+        {
+            DroppedVersion = file.TapeVersion(),
+        };
+        var atOnce = what with { Name = WorkflowNames.Sync + name };
+        var runsNow = ActionOf(atOnce) == action && SwitchesOf(Facts).Runs && !Facts.DeletionPause.StopsCleanup;
+        return runsNow && await RunAsync(atOnce, action, path) is null ? null : await QueueAsync(what, action);
+    }
+
+    private string? TapeDeleteOf(ImmutableSortedDictionary<string, string> attributes) =>
+        ((string[])[WorkflowNames.Sync + WorkflowNames.Delete, WorkflowNames.Delete])
+            .Select(name => attributes.GetValueOrDefault(WorkflowNames.KeyOf(name, Workflow), ""))
+            .FirstOrDefault(WorkflowAction.IsTape);
 
     private static string? ActionOf(WorkflowEvent what) =>
         what.Attributes.GetValueOrDefault(WorkflowNames.KeyOf(what.Name, what.Workflow));
@@ -99,7 +134,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         var outcome = await Context.RunWorkflowAsync(job);
         if (outcome.ForClient(what.Name) is { } failure)
             return Refuse(failure, path);
-        if (outcome.OfFile.IsEmpty || what.Record is null)
+        if (outcome.OfFile.IsEmpty || what.Record is null || what.DroppedVersion is not null)
             return null;
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
             what.Directory,
@@ -126,6 +161,8 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             .SetItem(WorkflowNames.Retries, "0");
         if (what.Detail.Length > 0)
             attributes = attributes.SetItem(WorkflowNames.Detail, what.Detail);
+        if (what.DroppedVersion is { } version)
+            attributes = attributes.SetItem(WorkflowNames.Version, version);
         var file = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
         var made = await MakeAsync();
         if (made is Refused { Why: Errno.NoEntry })

@@ -154,6 +154,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         )
         {
             Detail = own.GetValueOrDefault(WorkflowNames.Detail, ""),
+            DroppedVersion = own.GetValueOrDefault(WorkflowNames.Version),
         };
     }
 

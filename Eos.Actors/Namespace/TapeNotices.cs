@@ -1,0 +1,91 @@
+using Akka.Actor;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Asks this node to tell the tape system that no name leads to a copy any more. It is repeated until it is answered
+/// <see cref="Done"/>.
+/// </summary>
+/// <param name="Name">The last name of the file in <paramref name="Directory"/>.</param>
+internal sealed record TapeNotice(OpId Op, DirectoryRecord Directory, string Name, FileRecord File)
+    : Effect,
+        INoSerializationVerificationNeeded
+{
+    /// <summary>The name of the actor that takes it.</summary>
+    public const string Relay = "tape-notices";
+}
+
+/// <summary>A copy on tape is not needed any more. The notice waits in the outbox until it is delivered.</summary>
+internal sealed record TapeCopyDropped(Stamp Stamp, Handover Notice) : IRepeatableEvent
+{
+    public static Manifest Manifest =>
+        DirectoryStore.Event<TapeCopyDropped>(
+            "dir.e.tape-copy-dropped",
+            (m, w) => w.Part(2, HandoverWire.Shape, m.Notice),
+            r => new TapeCopyDropped(DirectoryStore.At(r), r.Part(2, HandoverWire.Shape))
+        );
+
+    DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLeaving(Notice);
+
+    Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
+}
+
+/// <summary>
+/// Finds the copies on tape that a decision leaves without a file, whatever its command was. The notice is stored with
+/// the change, so the tape system hears of it after the change and in spite of a crash.
+/// </summary>
+internal static class TapeNotices
+{
+    /// <summary>Such an entry of the outbox goes to no directory.</summary>
+    public static bool IsNotice(Handover handover) => handover.To == default && !handover.File.IsHardLink;
+
+    /// <summary>A removal is answered when its notice is delivered. An upload or a rename does not wait.</summary>
+    public static Decision Add(DirectoryState s, object message, Decision decision, Facts facts)
+    {
+        if (
+            decision.Events.IsEmpty
+            || facts.Format < Levels.VerifiedMetadata
+            || message is RemoveFile { SkipsWorkflows: true }
+        )
+            return decision;
+
+        var names = decision.Events.SelectMany(e => e.TouchedIn(s).Names).Distinct().ToList();
+        var adopted = decision.Events.OfType<FileAdopted>().Select(e => new FileEntry(e.Name, e.File));
+        var archived = FilesOf(s, names).Concat(adopted).Where(entry => entry.File.TapeVersion() is not null).ToList();
+        if (archived.Count == 0)
+            return decision;
+
+        var after = decision.Events.Aggregate(s, (state, e) => state.Apply(e));
+        var staying = FilesOf(after, names).Select(entry => entry.File).ToList();
+        var leaving = after
+            .Outbox.Values.Where(handover => handover.Number > s.Handed)
+            .Select(handover => handover.File)
+            .Concat(FilesOf(s, decision.Events.OfType<EntryMoved>().Select(e => e.Name)).Select(entry => entry.File));
+        var stamp = decision.Events[0].Stamp;
+        foreach (var entry in archived.ExceptBy(leaving.Select(file => file.Id), entry => entry.File.Id).ToList())
+        {
+            if (staying.Find(file => file.Id == entry.File.Id) is { } now && !IsArchivedAgain(entry.File, now))
+                continue;
+
+            var file = entry.File.WithLocations([]);
+            var notice = new Handover(after.Handed + 1, stamp.Op, default, entry.Name, file, VersionRules.All, null);
+            after = after.WithLeaving(notice);
+            decision = decision.And(new TapeCopyDropped(stamp, notice)).And(HandoverRules.Order(after, notice));
+            if (message is RemoveFile)
+                decision = decision with { Until = decision.Until ?? notice.Number };
+        }
+
+        return decision;
+    }
+
+    /// <summary>The copy of a file that was changed in place stays until the new contents are on tape.</summary>
+    private static bool IsArchivedAgain(FileRecord before, FileRecord now) =>
+        now.IsOnTape() && now.TapeVersion() != before.TapeVersion();
+
+    private static IEnumerable<FileEntry> FilesOf(DirectoryState s, IEnumerable<string> names) =>
+        names.Select(name => s.Entries.Find(name)).OfType<FileEntry>();
+}

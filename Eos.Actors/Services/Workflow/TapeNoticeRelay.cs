@@ -1,0 +1,37 @@
+using Akka.Actor;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Has the gateway deliver the tape notices of this node's directories. Directories repeat a notice, so one that is
+/// being delivered is not started again, and one that has failed gets no answer.
+/// </summary>
+internal sealed class TapeNoticeRelay : ReceiveActor
+{
+    private readonly Dictionary<OpId, IActorRef> _directories = [];
+
+    public TapeNoticeRelay(IActorRef gateway)
+    {
+        Receive<TapeNotice>(notice =>
+        {
+            if (!_directories.TryAdd(notice.Op, Sender))
+                return;
+            gateway.Tell(
+                new GatewaySignals.RunForService(notice.Op, "", (head, facts) =>
+                    new TapeDeleteOperation(notice, head, facts)
+                )
+            );
+        });
+        Receive<IFinal>(answer =>
+        {
+            if (_directories.Remove(answer.Op, out var directory) && answer is Done)
+                directory.Tell(new DirectoryProtocol.Done(default, answer.Op));
+        });
+    }
+
+    public static Props Props(IActorRef gateway) => Akka.Actor.Props.Create(() => new TapeNoticeRelay(gateway));
+}
