@@ -138,7 +138,7 @@ public sealed partial class DirectoryActor
         {
             var before = state;
             state = before.Apply(e);
-            stored.Add(_parts.KeepsRows ? new Indexed(e, IndexRules.Changes(before, e, state)) : e);
+            stored.Add(_parts.KeepsRows ? new Indexed(e, IndexRules.Changes(before, e, state, _parts.Format())) : e);
         }
         return new Turn(decision, reports, stored, state)
         {

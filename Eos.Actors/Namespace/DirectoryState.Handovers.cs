@@ -61,9 +61,18 @@ public sealed partial record DirectoryState
         return this with { Departed = departed.Enqueue((file, at)), Away = away.Add(file) };
     }
 
+    /// <summary>
+    /// A file may come back before its arrival elsewhere is confirmed. Its replicas then count for its entry alone.
+    /// </summary>
+    private DirectoryState WithReturned(FileId file) =>
+        Outbox
+            .Values.Where(handover => handover.File.Id == file)
+            .Aggregate(this, (state, left) => state.WithLeaving(left with { File = left.File.WithLocations([]) }));
+
     internal DirectoryState WithAdopted(FileAdopted x)
     {
-        var next = WithoutFile(x.Name, x.Leaves, x.Stamp.At)
+        var next = WithReturned(x.File.Id)
+            .WithoutFile(x.Name, x.Leaves, x.Stamp.At)
             .WithEntry(new FileEntry(x.Name, x.File))
             .WithUnlinked(x.File.Id, x.Unlinked);
         return x.Dropped.Aggregate(next, (state, version) => state.WithoutEntry(version));

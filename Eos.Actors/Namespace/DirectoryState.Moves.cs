@@ -63,7 +63,8 @@ public sealed partial record DirectoryState
 
         return x.Entry switch
         {
-            FileEntry moved => next.WithEntry(new FileEntry(x.Name, moved.File.ChangedAt(x.Stamp.At)))
+            FileEntry moved => next.WithReturned(moved.File.Id)
+                .WithEntry(new FileEntry(x.Name, moved.File.ChangedAt(x.Stamp.At)))
                 .WithUnlinked(moved.File.Id, moved.Unlinked),
             ChildEntry child => next.WithEntry(new ChildEntry(x.Name, child.Seed with { Parent = Self!.Id })),
             var other => throw new InvalidOperationException($"no way to move {other.GetType().Name} in"),

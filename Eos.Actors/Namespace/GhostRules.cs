@@ -34,13 +34,15 @@ public static class GhostRules
             )),
         ];
 
-    /// <summary>Files that are being renamed away and have their rows here.</summary>
+    /// <summary>Files that are being renamed or handed over, and have their rows here.</summary>
     private static HashSet<FileId> LeavingFrom(DirectoryState s, FsId fs) =>
         s
             .Moves.Values.Where(move => move.HasRows)
             .Select(move => move.Entry)
             .OfType<FileEntry>()
-            .Where(moved => moved.File.Content.Locations.Contains(fs))
-            .Select(moved => moved.File.Id)
+            .Select(moved => moved.File)
+            .Concat(s.Outbox.Values.Select(handover => handover.File))
+            .Where(file => file.Content.Locations.Contains(fs))
+            .Select(file => file.Id)
             .ToHashSet();
 }

@@ -36,9 +36,15 @@ public static class IndexRules
     }
 
     /// <summary>Deletions and settings that turn the rows of one state into those of the next.</summary>
-    public static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after)
+    public static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after) =>
+        Changes(before, e, after, Levels.OfThisBuild.Formats.Highest);
+
+    /// <param name="format">Earlier releases would never delete the rows of files in the outbox.</param>
+    internal static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after, int format)
     {
         var touched = e.TouchedIn(before);
+        if (format >= Levels.VerifiedMetadata && !ReferenceEquals(before.Outbox, after.Outbox))
+            touched = touched with { Handovers = ChangedHandovers(before, after) };
         if (before.Outbox.IsEmpty != after.Outbox.IsEmpty)
             touched = touched with { IsSelf = true };
         if (touched == Touched.Nothing || IsWithoutRows(touched, before, after))
@@ -55,10 +61,18 @@ public static class IndexRules
         return [.. Difference(RowsOf(before, all), RowsOf(after, all)), .. touched.Ghosts];
     }
 
+    private static ImmutableArray<ulong> ChangedHandovers(DirectoryState before, DirectoryState after) =>
+        [
+            .. before
+                .Outbox.Keys.Union(after.Outbox.Keys)
+                .Where(n => !ReferenceEquals(before.Outbox.GetValueOrDefault(n), after.Outbox.GetValueOrDefault(n))),
+        ];
+
     /// <summary>An event that leaves the entries as they are has touched them in vain.</summary>
     private static bool IsWithoutRows(Touched touched, DirectoryState before, DirectoryState after) =>
         touched.Detached.IsEmpty
         && touched.Moves.IsEmpty
+        && touched.Handovers.IsEmpty
         && !touched.IsSelf
         && ReferenceEquals(before.Entries, after.Entries)
         && ReferenceEquals(before.Unlinked, after.Unlinked);
@@ -86,6 +100,7 @@ public static class IndexRules
             Names = [.. s.Entries.All.Select(entry => entry.Name)],
             Detached = [.. s.Unlinked.Values.SelectMany(files => files).Distinct()],
             Moves = [.. s.Moves.Keys],
+            Handovers = [.. s.Outbox.Keys],
             IsSelf = true,
         };
         return RowsOf(s, everything).Select(row => new IndexOp(row.Index, row.Key, IndexChange.Set, row.Value, 0));
@@ -132,6 +147,8 @@ public static class IndexRules
             rows.AddRange(DetachedRows(s, self, file));
         foreach (var op in touched.Moves)
             rows.AddRange(MoveRows(s, op));
+        foreach (var number in touched.Handovers)
+            rows.AddRange(HandoverRows(s, self, number));
         if (touched.IsSelf)
             rows.AddRange(OwnRows(s));
         return rows;
@@ -164,6 +181,16 @@ public static class IndexRules
             yield return new Row(Homes, HomeKey(move.NewName), spot);
         foreach (var fs in file.Content.Locations)
             yield return new Row(Replicas, Key(fs, file.Id), Key(move.Target));
+    }
+
+    /// <summary>A file on its way to the bin or its versions has no name, but a drain must see it.</summary>
+    private static IEnumerable<Row> HandoverRows(DirectoryState s, DirectoryId self, ulong number)
+    {
+        if (s.Outbox.GetValueOrDefault(number)?.File is not { Content.Locations.IsEmpty: false } file)
+            yield break;
+        yield return new Row(Files, Key(file.Id), Value(new Spot(self, "")));
+        foreach (var fs in file.Content.Locations)
+            yield return new Row(Replicas, Key(fs, file.Id), Key(self));
     }
 
     /// <summary>What a directory is listed for itself.</summary>

@@ -10,7 +10,7 @@ namespace Eos.Namespace;
 /// big-endian, so that rows are ordered by them.
 /// <code>
 ///   index     key                value              says
-///   files     file               directory, name    where a file is; name empty: it was removed, its replicas are not
+///   files     file               directory, name    where a file is; name empty: it is in the outbox, or detached
 ///   dirs      directory          parent, name       where a sub-directory is
 ///   fs        filesystem, file   directory          a replica of a file
 ///   unlinked  filesystem, file   directory          a replica that waits to be deleted

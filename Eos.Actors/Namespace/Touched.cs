@@ -27,6 +27,9 @@ public sealed record Touched
     /// <summary>Renamings out of this directory whose rows lead to the target, from now on or no longer.</summary>
     public ImmutableArray<OpId> Moves { get; init; } = [];
 
+    /// <summary>Entries of the outbox that come, go or change.</summary>
+    internal ImmutableArray<ulong> Handovers { get; init; } = [];
+
     public bool IsSelf { get; init; }
 
     /// <summary>Rows that go although the directory has nothing that they are about.</summary>

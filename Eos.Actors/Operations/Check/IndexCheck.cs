@@ -130,8 +130,8 @@ internal sealed class IndexCheck(
     {
         if (!await IsStoredAsync(row))
             return;
-        if (row.IsOfFile)
-            await AwaitRenameAsync(row);
+        if (row.IsOfFile && !await AwaitRenameAsync(row))
+            return;
         if (await FindLoneAsync([row]) is [] || !await IsStoredAsync(row))
             return;
 
@@ -142,10 +142,16 @@ internal sealed class IndexCheck(
     }
 
     /// <summary>Rows of a renamed file lead to its target before it is there. A lookup of its name waits.</summary>
-    private async Task AwaitRenameAsync(Row row)
+    /// <returns>False: the file has no name now, as on its way to the bin or to its versions.</returns>
+    private async Task<bool> AwaitRenameAsync(Row row)
     {
-        if (await context.ReadRowsAsync(NamespaceIndex.Files, row.Key.AsMemory(^8), default, 1) is { Rows: [var file] })
-            await HasEntryAsync(row, NamespaceIndex.SpotOf(file.Value.Span));
+        var read = await context.ReadRowsAsync(NamespaceIndex.Files, row.Key.AsMemory(^8), default, 1);
+        if (read is not { Rows: [var file] })
+            return true;
+        var spot = NamespaceIndex.SpotOf(file.Value.Span);
+        if (spot.Name.Length > 0)
+            await HasEntryAsync(row, spot);
+        return spot.Name.Length > 0;
     }
 
     private async Task ScanAsync(string index, ReadOnlyMemory<byte> after, Func<List<Row>, Task> take)

@@ -1,0 +1,66 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>A file on its way to the bin or to its versions stays in the index by which a drain goes.</summary>
+public sealed class HandoverRowTests
+{
+    private const string D = "/eos/dev/d";
+    private static readonly FsId Disk = new(1);
+
+    private readonly NamespaceInMemory _eos = new();
+    private readonly FileInformation _file;
+
+    public HandoverRowTests()
+    {
+        _eos.Must(h => new MakeDirectory(h, D, false, null));
+        _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle"), "", false));
+        _eos.Put($"{D}/f");
+        _file = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, $"{D}/f")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Its_rows_stay_against_a_drain_until_it_has_arrived(bool becomesVersion)
+    {
+        _eos.LosesCommands = true;
+        if (becomesVersion)
+            _eos.Put($"{D}/f", versions: 1);
+        else
+            _eos.Must(h => new RemoveFile(h, $"{D}/f"));
+        var item = new SourceItem(_file.File.Id, _file.Parent, null);
+        _eos.Do(new GhostJob(item, Disk, new JobStart(_eos.Head(), _eos.Facts, JobTerms.OfCommand)).RunAsync);
+        Assert.Contains(_file.File.Id, _eos.FilesOn(Disk));
+        Assert.Equal(_file.Parent, _eos.FindOwner(_file.File.Id));
+
+        _eos.LosesCommands = false;
+        _eos.Heal();
+
+        Assert.Contains(_file.File.Id, _eos.FilesOn(Disk));
+        Assert.NotEqual(_file.Parent, _eos.FindOwner(_file.File.Id));
+        _eos.MustBeOneTree();
+    }
+
+    [Fact]
+    public void A_file_that_returns_before_its_arrival_is_confirmed_keeps_its_rows()
+    {
+        _eos.LosesCommands = true;
+        _eos.Must(h => new RemoveFile(h, $"{D}/f"));
+        var order = Assert.Single(HandoverRules.Repeat(_eos.State(_file.Parent)).Effects);
+        _eos.Tell(Assert.IsType<Effect.SendCommand>(order).Command);
+        var key = new RecycleKey(_file.File.Id.Value, IsTree: false);
+        Assert.IsType<Report>(_eos.Do(h => new Administer(h, "recycle", "restore", [$"{key}"], NoOptions)));
+
+        _eos.LosesCommands = false;
+        _eos.Heal();
+
+        Assert.Equal([_file.File.Id], _eos.FilesOn(Disk));
+        _eos.MustBeOneTree();
+    }
+}
