@@ -23,6 +23,9 @@ public static partial class GatewayProtocol
         /// <summary>A sudoer's wish that no event of a workflow comes of it.</summary>
         internal bool SkipsWorkflows { get; init; }
 
+        /// <summary>S3 versions stay even if their whole bucket is in the tree.</summary>
+        internal bool KeepsHistory { get; init; }
+
         string IRequest.Command => "RmTree";
     }
 

@@ -106,8 +106,14 @@ public static partial class GatewayWire
                     w.Text(2, m.Path);
                     w.Flag(12, m.IsForced);
                     w.Flag(14, m.SkipsWorkflows);
+                    w.Flag(15, m.KeepsHistory);
                 },
-                r => new RemoveTree(HeadOf(r), r.Text(2)) { IsForced = r.Flag(12), SkipsWorkflows = r.Flag(14) }
+                r => new RemoveTree(HeadOf(r), r.Text(2))
+                {
+                    IsForced = r.Flag(12),
+                    SkipsWorkflows = r.Flag(14),
+                    KeepsHistory = r.Flag(15),
+                }
             ),
             Request<CheckNamespace>(
                 "gw.check",

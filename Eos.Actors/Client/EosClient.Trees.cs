@@ -37,6 +37,10 @@ public sealed partial class EosClient
             cancel
         );
 
+    /// <summary>The same for a client that can't see S3 versions, and so does not mean them.</summary>
+    internal Task<TreeDone> RemoveVisibleTreeAsync(string path, Action<TreePart> take, CancellationToken cancel) =>
+        ChangeAsync(head => new RemoveTree(head, path) { KeepsHistory = true }, take, cancel);
+
     /// <summary>
     /// Compares everything with what is said of it elsewhere: <paramref name="take"/> hears of each difference.
     /// </summary>

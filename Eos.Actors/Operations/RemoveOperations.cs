@@ -50,7 +50,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return null;
         if (EntryRoles.OfName(entry.Name).IsObjectHistory())
             return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it by S3 with its version id");
-        if (!KeyHistory.HasVersionId(entry))
+        if (!KeyHistory.IsObject(entry))
             return null;
         if ((request.Only ?? entry.File.Id) != entry.File.Id)
             return Refuse(Errno.Stale, $"{real}: is another file by now");

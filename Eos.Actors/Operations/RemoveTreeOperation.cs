@@ -53,7 +53,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (await CheckRightsAsync(path, real, found.Self, child) is { } denied)
             return denied;
-        var (above, missing) = await KnowAsync(real.Parent);
+        var (above, missing) = await KnowAsync(request.KeepsHistory ? real : real.Parent);
         if (missing is not null)
             return missing;
         _keepsHistory = above.HasVersioning && !request.IsForced;
@@ -145,9 +145,19 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         return end ?? new TreeDone(Op, 0, 1, 0, Errno.None) { RestoreKey = key.ToString() };
     }
 
+    private bool KeepsHistory(TreeNode? directory)
+    {
+        for (var at = directory; request.KeepsHistory && at is not null; at = at.Parent)
+        {
+            if (at.Self?.Attributes.ContainsKey(ObjectAttributes.Versioning) == true)
+                return true;
+        }
+        return _keepsHistory;
+    }
+
     /// <summary>`rm` of a file takes care of its versions.</summary>
     TreeStep ITreeVisitor.Plan(TreeNode directory) =>
-        _keepsHistory && EntryRoles.OfName(directory.Entry?.Name ?? "") == EntryRole.VersionDirectory
+        EntryRoles.OfName(directory.Entry?.Name ?? "") == EntryRole.VersionDirectory && KeepsHistory(directory.Parent)
             ? TreeStep.Skip
             : TreeStep.Descend;
 
@@ -160,7 +170,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (directory.Parent is not { } parent)
             return;
         parent.Pending++;
-        if (request.IsForced || _keepsHistory)
+        if (request.IsForced || KeepsHistory(directory))
             return;
         var (takes, wrong) = RecycleBin.Takes(Policy, Bin, RealPathOf(directory), directory.Self!);
         directory.IsClosed = takes || wrong is not null;
@@ -175,12 +185,12 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     void ITreeVisitor.File(TreeNode directory, FileEntry file)
     {
         var role = EntryRoles.OfName(file.Name);
-        if (_keepsHistory && role.IsObjectHistory())
+        if (role.IsObjectHistory() && KeepsHistory(directory))
             return;
         directory.Pending++;
         if (role == EntryRole.HardLinkTarget)
             _removals.Start(RemoveFileAsync(directory, file.Name)); // it goes with its last name, which has the event
-        else if (_keepsHistory || (_events is not null && file.File.IsHardLink))
+        else if (KeepsHistory(directory) || (_events is not null && file.File.IsHardLink))
             _toRemoveAlone.Enqueue((directory, file));
         else if (_events is null || file.File.IsLink)
             _removals.Start(RemoveFileAsync(directory, file.Name));
@@ -335,7 +345,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             : await RemoveDirectoryAsync(directory.Path, _above, _top, Call);
         if (left is null)
             _report.Directories++;
-        else if (left.Why == Errno.NotEmpty && _keepsHistory)
+        else if (left.Why == Errno.NotEmpty && KeepsHistory(directory))
             Fail(directory, left with { Text = $"{left.Text}; S3 versions stay until they are removed by their ids" });
         else if (left.Why != Errno.NoEntry)
             Fail(directory, left);

@@ -98,6 +98,22 @@ public sealed class KeyHistoryTests
         Assert.Equal(["s3"], Eos.Ls("/eos/dev"));
     }
 
+    [Theory]
+    [InlineData("/eos/dev/above")]
+    [InlineData("/eos/dev/above/b")]
+    public void A_client_that_sees_no_versions_removes_none_with_their_bucket(string tree)
+    {
+        _bucket.Versioning = BucketVersioning.Off;
+        _bucket.Put("older", 3, (ObjectAttributes.ETag, "3"));
+        Eos.Must(h => new MakeDirectory(h, "/eos/dev/above", false, null));
+        Eos.Must(h => new Rename(h, B, "/eos/dev/above/b", false));
+
+        Eos.Do(h => new RemoveTree(h, tree) { KeepsHistory = true });
+
+        Eos.Must(h => new Rename(h, "/eos/dev/above/b", B, false));
+        Assert.Equal("0 2 1 0 3", History);
+    }
+
     [Fact]
     public void A_directory_that_has_only_its_folder_marker_is_empty()
     {

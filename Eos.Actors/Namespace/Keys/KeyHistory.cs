@@ -7,9 +7,11 @@ namespace Eos.Namespace;
 internal static class KeyHistory
 {
     /// <summary>Whether the entry is the current version of a key, and was stored while versions were kept.</summary>
-    public static bool HasVersionId(FileEntry entry) =>
-        !entry.File.IsNullVersion()
-        && EntryRoles.OfName(entry.Name) is EntryRole.Current or EntryRole.EscapedKey or EntryRole.FolderMarker;
+    public static bool HasVersionId(FileEntry entry) => HasKey(entry) && !entry.File.IsNullVersion();
+
+    /// <summary>The same, or S3 has stored it before its bucket kept versions.</summary>
+    public static bool IsObject(FileEntry entry) =>
+        HasVersionId(entry) || (HasKey(entry) && entry.File.Attributes.ContainsKey(ObjectAttributes.ETag));
 
     /// <summary>The name under which a replaced file stays. Null: it does not stay.</summary>
     public static string? NameToKeep(DirectoryState s, FileEntry replaced)
@@ -41,6 +43,9 @@ internal static class KeyHistory
             ],
         };
     }
+
+    private static bool HasKey(FileEntry entry) =>
+        EntryRoles.OfName(entry.Name) is EntryRole.Current or EntryRole.EscapedKey or EntryRole.FolderMarker;
 
     /// <summary>
     /// A directory does not know its path, so traces of S3 decide. A file that has left its bucket leaves no versions.

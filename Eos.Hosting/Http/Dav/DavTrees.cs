@@ -62,7 +62,7 @@ internal static class DavTrees
         }
 
         TreeFault? first = null;
-        await call.Client.RemoveTreeAsync(path, part => first ??= part.Faults.FirstOrDefault(), cancel: call.Cancel);
+        await call.Client.RemoveVisibleTreeAsync(path, part => first ??= part.Faults.FirstOrDefault(), call.Cancel);
         if (first is not null)
             throw new EosException(first.Why, $"{first.Path}: {first.Text}");
     }
