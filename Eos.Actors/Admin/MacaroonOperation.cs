@@ -1,7 +1,6 @@
 using System.Globalization;
 using Eos.Identity;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -39,7 +38,9 @@ internal sealed class MacaroonOperation(Administer request, VirtualIdentity who,
             return refused;
 
         var seconds = Math.Min(wanted, MostSeconds);
-        var origin = new MacaroonOrigin(generation, Who.Uid, Who.Gid, $"{path}", $"{await FindRealAsync(path)}");
+        var traced = await new PathTracer(request.Head, Who, Facts, Context).TraceAsync(path);
+        var real = traced.ForeignLink is null ? traced.Real : path;
+        var origin = new MacaroonOrigin(generation, Who.Uid, Who.Gid, $"{path}", $"{real}");
         var text = request
             .Arguments.Skip(1)
             .Prepend(MacaroonRules.Before(Facts.Now + TimeSpan.FromSeconds(seconds)))
@@ -54,17 +55,5 @@ internal sealed class MacaroonOperation(Administer request, VirtualIdentity who,
                 useless.Why == Errno.Invalid ? "the caveats are too many or too long" : useless.Text
             )
             : new Report(Op, [AdminRecord.Empty.Add("macaroon", text).Add("seconds", seconds)], []);
-    }
-
-    /// <summary>Without the links in the part of the path that exists, and that the caller may enter.</summary>
-    private async Task<EosPath> FindRealAsync(EosPath path)
-    {
-        for (var depth = path.Names.Length; depth > 0; depth--)
-        {
-            var (found, end) = await FindAsync(path.Above(depth), follow: true);
-            if (end is null)
-                return path.Names[depth..].Aggregate(found.Path, (real, name) => real.Child(name));
-        }
-        return path;
     }
 }

@@ -38,7 +38,39 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             foreach (var path in draft.Paths)
                 if (await CheckRightsAsync(path, draft) is { } refused)
                     return refused;
-        return new Report(Op, [], [SignedToken.Sign(draft, Facts.TokenKey())]);
+        var (token, end) = await BindAsync(draft);
+        return end ?? new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
+    }
+
+    /// <summary>Writes into the token where its paths lead now, and whose directory that is.</summary>
+    private async Task<Result<EosToken>> BindAsync(EosToken draft)
+    {
+        var tracer = new PathTracer(request.Head, Who, Facts, Context);
+        var real = new List<string>();
+        var owners = new HashSet<Owner?>();
+        foreach (var text in draft.Paths)
+        {
+            var path = EosPath.Parse(text).Path!;
+            var isDirectory = text.EndsWith('/') || path.IsRoot;
+            var traced = await tracer.TraceAsync(isDirectory ? path : path.Parent);
+            if (traced.ForeignLink is { } link)
+                return Refuse(Errno.NotPermitted, $"{link}: is a symbolic link of another user; name its target");
+            real.Add(isDirectory ? $"{traced.Real}".TrimEnd('/') + "/" : $"{traced.Real.Child(path.Name)}");
+            owners.Add(OwnerOf(traced));
+        }
+
+        var isForUser = Who.IsRoot && owners.Count == 1 && Facts.Users().Uid(draft.Owner) != 0;
+        return draft with { RealPaths = [.. real], DirectoryOwner = isForUser ? owners.Single() : null };
+    }
+
+    /// <summary>Null: the directory is root's, or its owner cannot reach it to move anything there.</summary>
+    private Owner? OwnerOf(TracedPath traced)
+    {
+        if (traced.Directories is not [.., { Owner: { Uid: not 0 } owner }])
+            return null;
+        var user = Mapping.WithGroups(owner.Uid, owner.Gid, Facts.Users());
+        var caller = AccessRules.WithoutToken(user, Caller);
+        return traced.Directories.All(directory => AccessRules.May(caller, directory, Intent.Enter)) ? owner : null;
     }
 
     private IFinal Show(string text)

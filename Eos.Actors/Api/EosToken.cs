@@ -28,7 +28,14 @@ public sealed record EosToken(
     ImmutableArray<string> Origins,
     string Voucher,
     string Requester
-);
+)
+{
+    /// <summary>Its paths without symbolic links, as they were at the issue. Empty in older tokens.</summary>
+    internal ImmutableArray<string> RealPaths { get; init; } = [];
+
+    /// <summary>Of a token that root has issued for the directory of a user: that user.</summary>
+    internal Owner? DirectoryOwner { get; init; }
+}
 
 /// <summary>A token that was opened, genuine in every respect, or why it counts for nothing.</summary>
 public readonly record struct TokenCheck(EosToken? Token, Refusal? Refusal);
@@ -59,6 +66,9 @@ public static class SignedToken
             w.Text(8, string.Join('\n', v.Origins));
             w.Text(9, v.Voucher);
             w.Text(10, v.Requester);
+            w.Text(11, string.Join('\0', v.RealPaths));
+            w.UInt(12, v.DirectoryOwner?.Uid ?? 0);
+            w.UInt(13, v.DirectoryOwner?.Gid ?? 0);
         },
         r => new EosToken(
             r.Text(1),
@@ -72,6 +82,10 @@ public static class SignedToken
             r.Text(9),
             r.Text(10)
         )
+        {
+            RealPaths = ImmutableArray.Create(r.Text(11).Split('\0', StringSplitOptions.RemoveEmptyEntries)),
+            DirectoryOwner = r.UInt32(12) == 0 ? null : new Owner(r.UInt32(12), r.UInt32(13)),
+        }
     );
 
     private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> Whole = new(

@@ -81,6 +81,21 @@ public sealed record TokenGrant(string Permission, ImmutableArray<string> Paths,
 {
     /// <summary>The user who issued it, and who can't give more than he may do himself. Null: root did.</summary>
     public TokenIssuer? Issuer { get; init; }
+
+    /// <summary>
+    /// The user for whose directory root has issued it. That user can move directories of others there, so the token
+    /// gives no more in those than he has. Null: there is none.
+    /// </summary>
+    internal TokenIssuer? DirectoryOwner { get; init; }
+
+    /// <summary>The user whose own rights limit the token in a directory of that owner. Null: nobody's do.</summary>
+    internal TokenIssuer? LimitIn(uint owner, uint bearer)
+    {
+        if (DirectoryOwner is not { } user)
+            return Issuer;
+        var isSharedByRoot = owner == 0 && bearer != user.Uid;
+        return owner == user.Uid || owner == bearer || isSharedByRoot ? null : user;
+    }
 }
 
 /// <summary>Who issued a token: a user with his group and further groups, as <see cref="Caller"/> has them.</summary>

@@ -29,8 +29,13 @@ public static class CallerWire
             w.Parts(2, NameShape, v.Paths);
             w.Flag(3, v.Tree);
             w.Part(4, IssuerShape, v.Issuer);
+            w.Part(5, IssuerShape, v.DirectoryOwner);
         },
-        r => new TokenGrant(r.Text(1), r.Parts(2, NameShape), r.Flag(3)) { Issuer = r.OptionalPart(4, IssuerShape) }
+        r => new TokenGrant(r.Text(1), r.Parts(2, NameShape), r.Flag(3))
+        {
+            Issuer = r.OptionalPart(4, IssuerShape),
+            DirectoryOwner = r.OptionalPart(5, IssuerShape),
+        }
     );
 
     private static readonly Shape<SpaceRule> RuleShape = new(

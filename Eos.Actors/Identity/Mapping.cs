@@ -142,7 +142,11 @@ public static class Mapping
         };
         var owner = (users.Uid(token.Owner) ?? who.Uid, users.Gid(token.Group) ?? who.Gid);
         var bearer = isOwner ? ToIdentity(owner, who, users) : who;
-        var grant = new TokenGrant(token.Permission, token.Paths, token.Tree) { Issuer = IssuerOf(token, users) };
+        var grant = new TokenGrant(token.Permission, [.. token.Paths.Union(token.RealPaths)], token.Tree)
+        {
+            Issuer = IssuerOf(token, users),
+            DirectoryOwner = token.DirectoryOwner is { } user ? WithGroups(user.Uid, user.Gid, users) : null,
+        };
         var caller = bearer.Caller with { Token = grant, IsSudoer = false };
         return new Mapped(bearer with { Token = token, Caller = caller }, null);
     }
@@ -157,8 +161,11 @@ public static class Mapping
             return null;
         const uint nobody = VirtualIdentity.NobodyId;
         var (uid, gid) = users.Find(token.Owner) ?? (users.Uid(token.Owner) ?? nobody, nobody);
-        if (uid == 0)
-            return null;
+        return uid == 0 ? null : WithGroups(uid, gid, users);
+    }
+
+    internal static TokenIssuer WithGroups(uint uid, uint gid, UserBook users)
+    {
         var gids = users.Memberships(users.User(uid));
         return new TokenIssuer(uid, gid, gids, [.. gids.Append(gid).Distinct().Select(users.Group)]);
     }

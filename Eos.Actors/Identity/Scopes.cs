@@ -47,4 +47,15 @@ internal sealed record Scopes(ImmutableArray<Scope> All)
     public bool Allow(string path) =>
         At(path).HasFlag(Needed)
         || (OpensWay && All.Any(scope => scope.Activities.HasFlag(Needed) && IsWithin(scope.Path, path)));
+
+    /// <summary>Whether an entry, or one below it, could be read, changed or removed only after a rename.</summary>
+    public bool GainsByMove(string from, string to)
+    {
+        const Activities guarded =
+            Activities.List | Activities.Download | Activities.Delete | Activities.UpdateMetadata | Activities.Stage;
+        return All.Where(scope => IsWithin(scope.Path, to))
+            .Select(scope => scope.Path[to.Length..])
+            .Append("")
+            .Any(below => (At(to + below) & ~At(from + below) & guarded) != Activities.None);
+    }
 }

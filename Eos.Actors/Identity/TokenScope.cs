@@ -28,8 +28,8 @@ public sealed record TokenScope(ImmutableArray<string> Paths, bool Tree)
     public bool Has(string path) => HasFile(path) || HasDirectory(path);
 
     /// <summary>
-    /// The same after a symbolic link. A link on the way to the token's paths leads to what its issuer meant. One that
-    /// its bearer could have made opens nothing: what it points to must be covered already.
+    /// The same after a symbolic link that the bearer cannot have placed. One on the way to the token's paths leads to
+    /// what its issuer meant. One within them opens nothing: what it points to must be covered already.
     /// </summary>
     public TokenScope After(string link, string target)
     {

@@ -101,7 +101,7 @@ public static class AccessRules
     {
         if (caller.IsRoot)
             return null;
-        if (caller.Token is { Issuer: { } issuer })
+        if (caller.Token?.LimitIn(directory.Owner.Uid, caller.Uid) is { } issuer)
         {
             var refusalOfIssuer = JudgeRights(WithoutToken(issuer, caller), directory, intent, of, file);
             if (refusalOfIssuer is not null)
@@ -174,7 +174,7 @@ public static class AccessRules
         return rights.Denies(AclFlags.Delete) && !isExempt ? No("no permission to remove") : null;
     }
 
-    private static Caller WithoutToken(TokenIssuer issuer, Caller bearer) =>
+    internal static Caller WithoutToken(TokenIssuer issuer, Caller bearer) =>
         new(issuer.Uid, issuer.Gid)
         {
             Gids = issuer.Gids,

@@ -12,7 +12,7 @@ public partial class DirectoryClient
     private const int MaxWalks = 4;
 
     /// <summary>How many symbolic links are followed for one path, as on Linux; with more it is a loop.</summary>
-    private const int MaxLinks = 40;
+    private protected const int MaxLinks = 40;
 
     /// <summary>A directory that was found by its path.</summary>
     /// <param name="Path">The way there without symbolic links.</param>
@@ -152,6 +152,8 @@ public partial class DirectoryClient
                     at = child.Id;
                     break;
                 case FileEntry { File: { IsLink: true, IsHardLink: false } } link:
+                    if (link.File.Owner.Uid == 0 && point.Record.Owner.Uid == 0)
+                        Limits.FollowLinkOfRoot(way.Above(depth + 1), link.File.Link);
                     (way, var end) = FollowLink(way, depth, link.File.Link, ++links);
                     if (end is not null)
                         return new(end);
@@ -206,7 +208,6 @@ public partial class DirectoryClient
         var file = await Shared.LocateAsync(place.Directory, link, target) ?? link;
         if (place.Links > 0)
             ForgetWay(file, file.Names.Length - 1); // this may be a second try, after an old way has misled the first
-        Limits.Follow(link, file);
         return file;
     }
 
@@ -221,7 +222,6 @@ public partial class DirectoryClient
         var (path, refusal) = way.Above(depth).Follow(target);
         if (path is null)
             return Refuse(refusal!);
-        Limits.Follow(way.Above(depth + 1), path);
         return way.Names[(depth + 1)..].Aggregate(path, (p, name) => p.Child(name));
     }
 

@@ -46,8 +46,24 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
             _ => Open(directory),
         };
 
-    /// <summary>A symbolic link was followed.</summary>
+    /// <summary>A symbolic link was followed that the bearer of a token cannot have placed.</summary>
     public void Follow(EosPath link, EosPath target) => _scope = _scope?.After(link.ToString(), target.ToString());
+
+    /// <summary>
+    /// A token says where its paths led when it was issued, and no link adds to that. An older token does not say it,
+    /// and follows root's links in root's directories.
+    /// </summary>
+    internal void FollowLinkOfRoot(EosPath link, string target)
+    {
+        if (who.Token is { RealPaths.IsEmpty: true } && link.Parent.Follow(target).Path is { } path)
+            Follow(link, path);
+    }
+
+    /// <summary>To rename: the bearer must not be able to do more with an entry under its new name.</summary>
+    internal Refusal? Move(EosPath from, EosPath to) =>
+        who.Scopes?.GainsByMove($"{from}", $"{to}") == true
+            ? new Refusal(Errno.AccessDenied, $"{to}: the token allows more there than at {from}")
+            : null;
 
     private Refusal? Check(EosPath path, Func<TokenScope, string, bool> isCovered)
     {

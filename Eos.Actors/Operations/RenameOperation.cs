@@ -51,7 +51,14 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             : await FindTargetAsync(from, to, moved);
         if (end is not null)
             return end;
-        if ((LimitOf(moved, target.Path) ?? ReservedNames.CheckRename(source, target.Path, moved)) is { } limit)
+        if (
+            (
+                LimitOf(moved, target.Path)
+                ?? Limits.Move(source, target.Path)
+                ?? ReservedNames.CheckRename(source, target.Path, moved)
+            ) is
+            { } limit
+        )
             return Refuse(limit);
         if (request.Overwrite && moved is ChildEntry tree && target.There is ChildEntry empty && empty.Id != tree.Id)
         {

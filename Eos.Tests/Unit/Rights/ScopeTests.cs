@@ -60,6 +60,17 @@ public sealed class ScopeTests
     public void A_scope_allows_its_requests_at_its_path(string scope, string allowed) =>
         Assert.Equal(allowed, Allowed(w => Logins.WithScopes(w, Owner, scope)));
 
+    [Theory]
+    [InlineData("sub")]
+    [InlineData("way")]
+    public void A_bearer_does_not_move_a_file_to_where_he_may_read_it(string directory)
+    {
+        _world.Eos.Must(h => new MakeLink(h, $"{D}/way", "sub", false), Owner);
+        var bearer = Logins.WithScopes(_world, Owner, "storage.create:/dev/d storage.read:/dev/d/sub");
+
+        Assert.Equal(Errno.AccessDenied, Why(new Rename(bearer, $"{D}/two", $"{D}/{directory}/two", false)));
+    }
+
     [Fact]
     public void The_directories_above_a_scope_can_be_seen_and_made_but_not_listed_or_removed()
     {

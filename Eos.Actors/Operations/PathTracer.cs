@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Where a path leads now.</summary>
+/// <param name="Real">Without the links in the part that exists, and that the caller may enter.</param>
+/// <param name="Directories">Those of that part, from the top.</param>
+/// <param name="ForeignLink">
+/// A link on the way that belongs to neither root, the caller nor the owner of what it leads to. Null: there is none.
+/// </param>
+internal sealed record TracedPath(EosPath Real, ImmutableArray<DirectoryRecord> Directories, EosPath? ForeignLink);
+
+/// <summary>Resolves the path of a token at its issue, so that later changes of links do not move its scope.</summary>
+internal sealed class PathTracer(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
+    : DirectoryClient(head, who, facts, context)
+{
+    public async Task<TracedPath> TraceAsync(EosPath path)
+    {
+        var directories = new List<DirectoryRecord>();
+        var links = new List<FoundFile>();
+        while (directories.Count < path.Names.Length && links.Count <= MaxLinks)
+        {
+            var (found, _) = await FindAsync(path.Names[..(directories.Count + 1)].Aggregate(EosPath.Root, Below));
+            if (found is FoundDirectory directory)
+            {
+                directories.Add(directory.Record);
+                continue;
+            }
+
+            if (
+                found is not FoundFile { Record: { IsLink: true, IsHardLink: false } } link
+                || link.Path.Parent.Follow(link.Record.Link).Path is not { } target
+            )
+                break;
+            links.Add(link);
+            path = path.Names[(directories.Count + 1)..].Aggregate(target, Below);
+            directories.Clear();
+        }
+
+        uint[] trusted = [0, Who.Uid, directories.LastOrDefault()?.Owner.Uid ?? 0];
+        var foreign = links.Find(link => !trusted.Contains(link.Record.Owner.Uid));
+        return new TracedPath(path, [.. directories], foreign?.Path);
+    }
+
+    private static EosPath Below(EosPath directory, string name) => directory.Child(name);
+}
