@@ -12,6 +12,7 @@ internal sealed class ChangeStream
     /// <summary>Held while a change, or what keeps the connection, is written.</summary>
     private readonly SemaphoreSlim _writing = new(1);
     private readonly Pipe _changes = new();
+    private readonly CancellationTokenSource _abort = new();
     private readonly Task<string?> _sent;
     private bool _isComplete;
 
@@ -53,6 +54,13 @@ internal sealed class ChangeStream
         return await _sent.WaitAsync(cancel);
     }
 
+    /// <summary>Breaks the request off, so that the server drops the changes unless they are committed.</summary>
+    public async Task AbortAsync()
+    {
+        await _abort.CancelAsync();
+        await Task.WhenAny(_sent);
+    }
+
     /// <summary>A server gives up a client that is silent: between changes it gets some of no bytes.</summary>
     private async Task KeepAliveAsync()
     {
@@ -64,7 +72,7 @@ internal sealed class ChangeStream
     {
         try
         {
-            return await transfer.PatchAsync(redirect, _changes.Reader.AsStream(leaveOpen: true), default);
+            return await transfer.PatchAsync(redirect, _changes.Reader.AsStream(leaveOpen: true), _abort.Token);
         }
         finally
         {

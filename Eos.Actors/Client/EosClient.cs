@@ -209,7 +209,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     )
     {
         var wanted = options ?? new PutOptions();
-        var again = new ReplayStream(source, wanted.Replay ?? link.Transfer.Replay);
+        var again = new ReplayStream(source, wanted.Replay ?? link.Transfer.Replay, cancel);
         if (wanted.Size is null && again.Left is { } left)
             wanted = wanted with { Size = (ulong)left };
         return await new Upload(this, _transfer.Value, _suspects.Value, link.Transfer).RunAsync(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.ExceptionServices;
 using Eos.Kernel;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
@@ -8,7 +9,8 @@ namespace Eos.Client;
 /// <summary>
 /// A file that is open for reading and changing at any offset, under whatever name it has by now. Changes count
 /// together when <see cref="SyncAsync"/> returns: nobody sees some of them, and after a failure the file is as it was
-/// at the last one. Not thread-safe.
+/// at the last one. After a write has failed, or the first sync of a new file, nothing more is taken: open the file
+/// again. Not thread-safe.
 /// </summary>
 public sealed class OpenedFile : IAsyncDisposable
 {
@@ -29,6 +31,12 @@ public sealed class OpenedFile : IAsyncDisposable
 
     /// <summary>The changes since the last sync, to be sent again; null: they are too many.</summary>
     private MemoryStream? _replay = new();
+
+    /// <summary>Why changes were dropped without which later ones would give half a file.</summary>
+    private ExceptionDispatchInfo? _failure;
+
+    /// <summary>Those of the calls since the last sync.</summary>
+    private readonly HashSet<CancellationToken> _tokens = [];
 
     internal OpenedFile(EosClient client, Transfer transfer, string path, long mostReplayed)
     {
@@ -76,22 +84,55 @@ public sealed class OpenedFile : IAsyncDisposable
     /// <summary>Returns when all changes are on stable storage, and everybody reads them.</summary>
     public async Task SyncAsync(CancellationToken cancel = default)
     {
-        if (_changes is not { } changes)
+        _failure?.Throw();
+        if (_changes is null)
             return;
-        var replay = _replay;
-        (_changes, _replay) = (null, new MemoryStream());
+        try
+        {
+            await CommitAsync(cancel);
+        }
+        catch (Exception failure) when (_whole is not null)
+        {
+            _failure = ExceptionDispatchInfo.Capture(failure);
+            throw;
+        }
+        finally
+        {
+            await DropChangesAsync();
+        }
+    }
+
+    /// <summary>Drops the changes since the last sync, and takes no more. Call it when your own work fails.</summary>
+    public async Task AbortAsync()
+    {
+        _failure ??= ExceptionDispatchInfo.Capture(new InvalidOperationException($"{_path}: the file was aborted"));
+        await DropChangesAsync();
+    }
+
+    /// <summary>
+    /// Syncs first, and throws what fails then. It commits nothing after a call has failed. If the token of the open or
+    /// of a pending change is cancelled, it drops the changes and throws <see cref="OperationCanceledException"/>.
+    /// </summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_failure is null)
+            await SyncAsync(_tokens.FirstOrDefault(token => token.IsCancellationRequested));
+    }
+
+    private async Task CommitAsync(CancellationToken cancel)
+    {
         ImmutableArray<FsId> failed = [];
         for (var tries = 1; ; tries++)
         {
-            var mayTryAgain = replay is not null && tries < MostTries;
+            var mayTryAgain = _replay is not null && tries < MostTries;
             try
             {
                 if (tries > 1)
                 {
-                    changes = await BeginAsync(failed, cancel);
-                    await changes.WriteAsync(to => to.WriteAsync(replay!.ToArray(), cancel), cancel);
+                    _changes = await BeginAsync(failed, cancel);
+                    await _changes.WriteAsync(to => to.WriteAsync(_replay!.ToArray(), cancel), cancel);
                 }
-                _held = await changes.CommitAsync(cancel) ?? _held;
+                _held = await _changes!.CommitAsync(cancel) ?? _held;
                 _whole = null;
                 return;
             }
@@ -114,12 +155,10 @@ public sealed class OpenedFile : IAsyncDisposable
         }
     }
 
-    /// <summary>Syncs first. What fails then is thrown: who wants to know before calls that.</summary>
-    public async ValueTask DisposeAsync() => await SyncAsync();
-
     /// <summary>Asks now what can be refused now.</summary>
     internal async Task BeginAsync(OpenIntent intent, CancellationToken cancel)
     {
+        _tokens.Add(cancel);
         if (!intent.IsWhole)
         {
             await HoldAsync(cancel);
@@ -140,14 +179,34 @@ public sealed class OpenedFile : IAsyncDisposable
 
     private async Task ChangeAsync(Func<Stream, ValueTask> write, int bytes, CancellationToken cancel)
     {
+        _failure?.Throw();
         _changes ??= await BeginAsync([], cancel);
-        if (_replay?.Length + bytes <= _mostReplayed)
-            await write(_replay!);
-        else
-            _replay = null;
-        await _changes.WriteAsync(write, cancel);
-        if (_changes.HasFailed && _replay is null)
-            await SyncAsync(cancel); // throws why
+        _tokens.Add(cancel);
+        try
+        {
+            if (_replay?.Length + bytes <= _mostReplayed)
+                await write(_replay!);
+            else
+                _replay = null;
+            await _changes.WriteAsync(write, cancel);
+            if (_changes.HasFailed && _replay is null)
+                await CommitAsync(cancel); // throws why
+        }
+        catch (Exception failure)
+        {
+            _failure = ExceptionDispatchInfo.Capture(failure);
+            await DropChangesAsync();
+            throw;
+        }
+    }
+
+    private async Task DropChangesAsync()
+    {
+        if (_changes is not null)
+            await _changes.AbortAsync();
+        _changes = null;
+        _replay = new MemoryStream();
+        _tokens.Clear();
     }
 
     /// <param name="failed">Filesystems that a new file is not to go to.</param>

@@ -1,19 +1,25 @@
+using System.Runtime.ExceptionServices;
+
 namespace Eos.Client;
 
 /// <summary>
 /// A source that may be read again from where it began: by setting it back, or, if it can't be, as long as no more than
-/// so many bytes were taken.
+/// so many bytes were taken. A source that has failed is never read again: its end would pass for that of the file.
 /// </summary>
-internal sealed class ReplayStream(Stream inner, long limit) : Stream
+/// <param name="cancel">The caller's. A producer that is cancelled by it may end its stream without an error.</param>
+internal sealed class ReplayStream(Stream inner, long limit, CancellationToken cancel) : Stream
 {
     private readonly long _begin = inner.CanSeek ? inner.Position : 0;
     private MemoryStream? _taken = inner.CanSeek ? null : new MemoryStream();
     private long _replayed;
+    private ExceptionDispatchInfo? _failure;
 
     public bool CanRewind => inner.CanSeek || _taken is not null;
 
     /// <summary>Bytes that are to come, if the source knows.</summary>
     public long? Left => inner.CanSeek ? inner.Length - _begin : null;
+
+    public void ThrowIfFailed() => _failure?.Throw();
 
     public void Rewind()
     {
@@ -42,7 +48,7 @@ internal sealed class ReplayStream(Stream inner, long limit) : Stream
             return again;
         }
 
-        var read = await inner.ReadAsync(buffer, cancellationToken);
+        var read = await ReadSourceAsync(buffer, cancellationToken);
         if (_taken is null)
             return read;
         if (_taken.Length + read > limit)
@@ -63,4 +69,20 @@ internal sealed class ReplayStream(Stream inner, long limit) : Stream
     public override void SetLength(long value) => throw new NotSupportedException();
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    private async ValueTask<int> ReadSourceAsync(Memory<byte> buffer, CancellationToken attempt)
+    {
+        ThrowIfFailed();
+        try
+        {
+            var read = await inner.ReadAsync(buffer, attempt);
+            cancel.ThrowIfCancellationRequested();
+            return read;
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException || !attempt.IsCancellationRequested)
+        {
+            _failure = ExceptionDispatchInfo.Capture(failure);
+            throw;
+        }
+    }
 }

@@ -269,7 +269,13 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         {
             try
             {
-                return await source.ReadAsync(buffer, cancel);
+                var read = await source.ReadAsync(buffer, cancel);
+
+                // the server commits at the last announced byte, so that leaves only when the source has ended well
+                var isLast = read > 0 && (ulong)(Sent + read) == size;
+                if (isLast && await source.ReadAsync(new byte[1], cancel) > 0)
+                    throw new EosException(Errno.Invalid, $"the source has more than the {size} bytes announced");
+                return read;
             }
             catch (Exception failure)
             {

@@ -53,6 +53,7 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             }
             catch (TransferFault fault)
             {
+                source.ThrowIfFailed();
                 if (fault.IsOfServer && await EarlierAsync(path, cancel) is { } stored)
                     return stored; // only the answer was lost
                 if (!fault.IsOfServer || left == 0)

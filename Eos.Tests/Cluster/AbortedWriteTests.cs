@@ -1,0 +1,115 @@
+using System.Text;
+using Eos.Client;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>A write of an application that fails or is cancelled leaves the file as it was.</summary>
+[Collection(ClustersCollection.Name)]
+public sealed class AbortedWriteTests(ReplicaNodes nodes) : IClassFixture<ReplicaNodes>, IAsyncLifetime
+{
+    private const string Old = "old and whole";
+    private static readonly byte[] Piece = "new "u8.ToArray();
+
+    private readonly string _path = $"/eos/dev/{Guid.NewGuid():n}";
+
+    private EosClient Client => nodes.Members[0].Client;
+
+    public Task InitializeAsync() => Client.PutAsync(_path, new MemoryStream(Encoding.ASCII.GetBytes(Old)));
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, null)]
+    [InlineData(true, 4ul)]
+    [InlineData(false, 4ul)]
+    public async Task A_source_that_throws_and_then_ends_stores_nothing(bool isCancellation, ulong? size)
+    {
+        Exception failure = isCancellation ? new OperationCanceledException() : new IOException("broken");
+        var source = new EndingSource(() => throw failure);
+
+        Assert.Same(failure, await Record.ExceptionAsync(() => Client.PutAsync(_path, source, new PutOptions(size))));
+        Assert.Equal(Old, await ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_source_that_ends_because_its_work_is_cancelled_stores_nothing()
+    {
+        using var work = new CancellationTokenSource();
+        var put = Client.PutAsync(_path, new EndingSource(work.Cancel), cancel: work.Token);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => put);
+        Assert.Equal(Old, await ReadAsync());
+    }
+
+    [Theory]
+    [InlineData("write", true)]
+    [InlineData("write", false)]
+    [InlineData("sync", true)]
+    [InlineData("sync", false)]
+    [InlineData("elsewhere", true)]
+    [InlineData("elsewhere", false)]
+    public async Task Disposal_after_a_cancellation_commits_nothing(string noticedBy, bool replaces)
+    {
+        using var work = new CancellationTokenSource();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+        {
+            var intent = replaces ? OpenIntent.Replace : OpenIntent.Update;
+            await using var file = await Client.OpenAsync(_path, intent);
+            await file.WriteAsync(Piece, 0, noticedBy == "elsewhere" ? work.Token : default);
+            await work.CancelAsync();
+            if (noticedBy == "write")
+                await file.WriteAsync(Piece, 4, work.Token);
+            if (noticedBy == "sync")
+                await file.SyncAsync(work.Token);
+        });
+
+        Assert.Equal(Old, await ReadAsync());
+        await using (var again = await Client.OpenAsync(_path, OpenIntent.Update))
+            await again.WriteAsync("O"u8.ToArray(), 0);
+        Assert.Equal("Old and whole", await ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_handle_takes_nothing_more_after_a_failed_write_or_an_abort()
+    {
+        await using (var file = await Client.OpenAsync(_path, OpenIntent.Replace))
+        {
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => file.WriteAsync(Piece, 0, new(true)));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => file.WriteAsync(Piece, 4));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => file.SyncAsync());
+        }
+
+        await using (var file = await Client.OpenAsync(_path, OpenIntent.Replace))
+        {
+            await file.WriteAsync(Piece, 0);
+            await file.AbortAsync();
+            await Assert.ThrowsAsync<InvalidOperationException>(() => file.SyncAsync());
+        }
+
+        Assert.Equal(Old, await ReadAsync());
+    }
+
+    private async Task<string> ReadAsync()
+    {
+        var bytes = new MemoryStream();
+        await Client.GetAsync(_path, bytes);
+        return Encoding.ASCII.GetString(bytes.ToArray());
+    }
+
+    /// <summary>Gives one piece, runs the action at the second read, and then looks like a stream at its end.</summary>
+    private sealed class EndingSource(Action atSecondRead) : MemoryStream(Piece)
+    {
+        private int _reads;
+
+        public override bool CanSeek => false;
+
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (++_reads == 2)
+                atSecondRead();
+            return ValueTask.FromResult(Read(buffer.Span));
+        }
+    }
+}
