@@ -125,11 +125,12 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var (node, client) = (file.Node, request.Caller);
         if (wanted.Size is { } size)
         {
-            if (wanted.Handle is null && !node.IsRemoved)
-                await parts.Finder.LocateAsync(node, client, Rights.Write);
+            var writer = wanted.Handle is { } handle ? files[handle].Client : client;
+            if (!node.IsRemoved)
+                await parts.Finder.LocateAsync(node, writer, wanted.Handle is null ? Rights.Write : Rights.None);
             else if (wanted.Handle is null)
                 files.RequireAlikeOpen(file, client, reads: false, writes: true);
-            file.Truncate(wanted.Handle is { } handle ? files[handle].Client : client, size);
+            await file.TruncateAsync(writer, size);
             if (wanted.Handle is null)
                 await file.CommitAsync();
             return;

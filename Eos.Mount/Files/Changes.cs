@@ -36,16 +36,21 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     /// <summary>The ranges that were added to the journal since it has got all.</summary>
     private int _appended;
 
+    private bool _hasOnlyAppends = true;
+
     public Extents Written { get; } = new();
 
     /// <summary>Who has made the last of them.</summary>
     public EosClient Writer { get; set; } = writer;
 
-    /// <summary>The shortest that a truncate has made the file; null: there was none.</summary>
+    /// <summary>The shortest that a truncate has made the stored bytes; null: none has cut them.</summary>
     public long? Kept { get; private set; }
 
+    /// <summary>A truncate is among them.</summary>
+    public bool HasLength => _length is not null;
+
     /// <summary>All are appends, in one range. They go behind whatever the file has at the commit.</summary>
-    public bool AreAppends { get; private set; } = true;
+    public bool AreAppends => _hasOnlyAppends && Written.Bytes > 0;
 
     public Doubt? Doubt { get; private set; }
 
@@ -68,7 +73,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
             {
                 _length = row.Length,
                 Kept = row.Kept,
-                AreAppends = row.AreAppends,
+                _hasOnlyAppends = row.AreAppends,
                 Doubt = row.Doubt,
                 Modified = row.Modified,
             };
@@ -79,7 +84,8 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     }
 
     /// <summary>The length of the file with them.</summary>
-    public long LengthOver(ulong stored) => Math.Max(_length ?? (long)stored, Written.End);
+    public long LengthOver(ulong stored) =>
+        Math.Max(Math.Max(_length ?? 0, Kept is null ? (long)stored : 0), Written.End);
 
     public FuseAttributes Over(FuseAttributes stored) =>
         stored with
@@ -93,7 +99,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     {
         spool.Write(offset, bytes);
         Written.Add(offset, offset + bytes.Length);
-        AreAppends &= isAppend;
+        _hasOnlyAppends &= isAppend;
         if (++_appended > 1024 + Written.All.Count)
             NoteRanges();
         else
@@ -101,12 +107,14 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         SetModified(SystemClock.Instance.Now);
     }
 
-    public void Truncate(long length)
+    /// <param name="stored">The length that the instance has now. Bytes that others add later are not cut.</param>
+    public void Truncate(long length, ulong stored)
     {
         Written.Cut(length);
-        Kept = Math.Min(length, Kept ?? length);
+        if (length < (long)stored)
+            Kept = Math.Min(length, Kept ?? length);
         _length = length;
-        AreAppends = false;
+        _hasOnlyAppends = Kept is null && length == (long)stored && Written.Bytes == 0;
         NoteRanges();
         SetModified(SystemClock.Instance.Now);
     }
@@ -148,7 +156,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
 
     private void Note()
     {
-        var row = new Row(spool.Id, parts.Callers.LoginOf(Writer), _length, Kept, AreAppends, Modified, Doubt);
+        var row = new Row(spool.Id, parts.Callers.LoginOf(Writer), _length, Kept, _hasOnlyAppends, Modified, Doubt);
         parts.Journal.Put(Table.Changes, node, Row.Shape, row);
     }
 

@@ -88,27 +88,36 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
 
     private async Task TryAsync(string path)
     {
-        var hasNoBytes = node.Stored is { Size: 0, Replicas: 0 };
-        if (changes.Kept != 0 && !hasNoBytes)
+        if (changes.Kept == 0 || node.Stored.Size == 0)
         {
-            await UpdateAsync(path);
-            return;
+            var start = changes.AreAppends ? changes.Written.All[0].Start : 0;
+            var length = changes.LengthOver(0) - start;
+            if (length - changes.Written.Bytes > MostZeros)
+                await TryUploadAsync(path, 0, 0);
+            else if (await TryUploadAsync(path, start, length))
+                return;
         }
 
-        var start = changes.AreAppends ? changes.Written.All[0].Start : 0;
-        var length = changes.LengthOver(0) - start;
-        if (length - changes.Written.Bytes <= MostZeros)
-        {
-            await UploadAsync(path, start, length);
-            return;
-        }
-
-        await UploadAsync(path, 0, 0);
         await UpdateAsync(path);
     }
 
-    private async Task UploadAsync(string path, long start, long length) =>
-        await UploadAsync(await _client.OpenWriteAsync(path, OptionsFor(length), _retries.Avoided), start, length);
+    /// <returns>False: the file was empty, and somebody has written to it in place.</returns>
+    private async Task<bool> TryUploadAsync(string path, long start, long length)
+    {
+        // An update keeps the id of the file, so only a look after the open shows one. The open ends all earlier
+        // updates and is ended by a later one, if it is stored: that of a small size is not.
+        var mayBeUpdated = changes.Kept != 0 && node.Stored.Replicas > 0;
+        var options = OptionsFor(length);
+        if (mayBeUpdated && length <= Fst.Capability.SmallBytes)
+            options = options with { Size = null };
+
+        var redirect = await _client.OpenWriteAsync(path, options, _retries.Avoided);
+        if (mayBeUpdated && (await Finder.LookAsync(_client, path)).Entry.Size > 0)
+            return false;
+
+        await UploadAsync(redirect, start, length);
+        return true;
+    }
 
     private async Task UploadAsync(Redirect redirect, long start, long length)
     {
@@ -151,7 +160,7 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
                 await CopyAsync(start, end, (offset, piece) =>
                     UpdateFrames.WriteAsync(to, offset + shift, piece, default)
                 );
-            if (changes.Kept is not null)
+            if (changes.HasLength)
                 await UpdateFrames.WriteLengthAsync(to, length, default);
         }
     }

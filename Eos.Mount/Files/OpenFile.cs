@@ -107,7 +107,32 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     public void Write(EosClient writer, long offset, ReadOnlySpan<byte> bytes, bool isAppend) =>
         ChangesOf(writer).Write(isAppend ? End : offset, bytes, isAppend);
 
-    public void Truncate(EosClient writer, long length) => ChangesOf(writer).Truncate(length);
+    /// <summary>
+    /// Stored bytes are cut at once: a later commit would also cut what others have written meanwhile. The caller has
+    /// just asked the instance for the length of the file.
+    /// </summary>
+    public async Task TruncateAsync(EosClient writer, long length)
+    {
+        var hadChanges = Changes is not null;
+        var changes = ChangesOf(writer);
+        changes.Truncate(length, node.Stored.Size);
+        if (changes.Kept is null)
+            return;
+
+        try
+        {
+            await CommitAsync();
+        }
+        catch (EosException tooSmall) when (tooSmall.Why == Errno.Invalid)
+        {
+            // the directory has a minimum size, which only the bytes to come can meet
+        }
+        catch when (!hadChanges)
+        {
+            DropChanges();
+            throw;
+        }
+    }
 
     /// <summary>Returns when the instance has all changes. After a failure they stay, and can be tried again.</summary>
     public async Task CommitAsync()
@@ -116,7 +141,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             return;
 
         changes.WaitingSince = SystemClock.Instance.Now;
-        if (changes is { Kept: null, Written.Bytes: 0 }) // its one write has failed
+        if (changes is { HasLength: false, Written.Bytes: 0 }) // its one write has failed
         {
             DropChanges();
             return;

@@ -62,6 +62,9 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3")]
+    public Task A_truncate_keeps_what_another_writer_syncs_after_it() => eos.RunAsync($"{Calls} truncates");
+
+    [FuseFact("python3")]
     public Task Open_files_outlive_their_names_and_follow_renames() => eos.RunAsync($"{Calls} open_files");
 
     [FuseFact("python3")]

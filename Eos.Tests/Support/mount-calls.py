@@ -53,6 +53,32 @@ def random_changes(name):
     os.close(file)
 
 
+def truncates():
+    """A truncate cuts what the file has then, and nothing that another mount syncs afterwards."""
+    mine, theirs = b"A" * 4096, b"B" * 4096
+    for number, old in enumerate((b"", b"old", b"old" * 100_000)):
+        for how in ("open", "append", "length"):
+            name, append = f"{how}{number}", os.O_APPEND * (how == "append")
+            write(f"{A}/{name}", old)
+            first = os.open(f"{A}/{name}", os.O_WRONLY | append | os.O_TRUNC * (how != "length"))
+            if how == "length":
+                os.ftruncate(first, 4096)
+            second = os.open(f"{B}/{name}", os.O_WRONLY | append)
+            os.pwrite(second, theirs, 4096)
+            os.fsync(second)
+            os.close(second)
+            os.pwrite(first, mine, 0)
+            os.close(first)
+            assert read(f"{B}/{name}") == (theirs + mine if append else mine + theirs), name
+
+
+def rewrite_around(name, command):
+    """The command runs between the truncate and the first write."""
+    with open(f"{A}/{name}", "w") as file:
+        assert os.system(command) == 0
+        file.write("A")
+
+
 def open_files():
     """They outlive their names, and follow renames on any mount."""
     write(f"{A}/f", b"old bytes")
