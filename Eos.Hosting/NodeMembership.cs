@@ -32,6 +32,7 @@ internal static class NodeMembership
         {
             DataPlace = doors.FstPort == 0 ? "" : $"{settings.Host}:{doors.FstPort}",
             ConsoleUrl = ConsoleUrlOf(settings.Host, doors),
+            RootAddresses = RootAddressesOf(system, settings.Host, doors.RootPort),
             IsRedisOpen = cluster.SelfRoles.Contains(EosNode.Qdb) && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
             IsFolderOpen = !folder.IsPrivate,
             HasUplink = uplink is not null,
@@ -56,5 +57,11 @@ internal static class NodeMembership
     {
         var (scheme, port) = doors.TlsPort == 0 ? ("http", doors.MgmPort) : ("https", doors.TlsPort);
         return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleDoor.Path}/").Uri.AbsoluteUri;
+    }
+
+    private static string RootAddressesOf(ActorSystem system, string host, int port)
+    {
+        string[] names = [host, system.Settings.Config.GetString("eos.root.alias", "")];
+        return port == 0 ? "" : string.Join(',', names.Where(name => name.Length > 0).Select(name => $"{name}:{port}"));
     }
 }

@@ -127,7 +127,11 @@ internal static class ConsoleVerbs
     private static IEnumerable<AdminRecord> NodesOf(OperationFacts facts) =>
         facts.Roster() is { } roster
             ? roster.Cards.Select(card =>
-                RosterAnswers.RecordOf(roster, card).Add("data", card.DataPlace).Add("console", card.ConsoleUrl)
+                RosterAnswers
+                    .RecordOf(roster, card)
+                    .Add("data", card.DataPlace)
+                    .Add("console", card.ConsoleUrl)
+                    .Add("root", card.RootAddresses)
             )
             : [];
 

@@ -16,6 +16,9 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
     /// <summary>Where browsers find its console. Empty: it serves none.</summary>
     public string ConsoleUrl { get; init; } = "";
 
+    /// <summary>`host:port` of its `root://` endpoint, and after a comma the same by its alias.</summary>
+    public string RootAddresses { get; init; } = "";
+
     /// <summary>The format that its data folder is marked with.</summary>
     public int Format { get; init; }
 
@@ -88,6 +91,7 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
             ("redis", IsRedisOpen ? "open" : ""),
             ("folder", IsFolderOpen ? "open" : ""),
             ("console", ConsoleUrl),
+            ("root", RootAddresses),
             ("uplink", HasUplink ? "yes" : ""),
             ("member", MemberTrouble),
             ("voters", Voters),
@@ -106,6 +110,7 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
         {
             DataPlace = Text("data"),
             ConsoleUrl = Text("console"),
+            RootAddresses = Text("root"),
             Format = (int)Number("format"),
             ClusterKeys = new KeyPins(Text("keys")),
             Signs = Number("signs"),

@@ -83,6 +83,7 @@ internal static class CpCommand
             {
                 session.Terminal.RequireLocalFiles();
                 var all = parsed.GetValue(places)!.Select(Place.Parse).ToList();
+                await RootUrl.RequireOwnAsync(session, parsed.GetValue(places)!, cancel);
                 var sources = all[..^1];
                 var target = all[^1];
                 var quiet = parsed.GetValue(silent) || session.Options.Silent;

@@ -41,11 +41,8 @@ internal static class FindCommand
                         && output.Style(parsed) is null or { Shape: FindShape.Path, Keys.IsEmpty: true };
                     return LocalFind.Run(session, form, typed, isPlain ? query : null, output.Style(parsed) is null);
                 }
-                var target = session.Path(
-                    typed.StartsWith("root://", StringComparison.Ordinal) && typed.IndexOf('/', 7) is var begin and > 0
-                        ? typed[begin..]
-                        : typed
-                );
+                await RootUrl.RequireOwnAsync(session, [typed], cancel);
+                var target = session.Path(RootUrl.PathOf(typed) ?? typed);
                 if (action.IsAsked(parsed))
                     return await action.RunAsync(parsed, session, target, query, cancel);
                 if (output.Style(parsed) is not { } style)

@@ -22,8 +22,9 @@ internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarg
         Schemes.Refuse(typed);
         if (typed.StartsWith("file:", StringComparison.Ordinal))
             return new(PlaceKind.Local, Local(typed[5..]), slash);
-        if (typed.StartsWith("root://", StringComparison.Ordinal) && typed.IndexOf('/', 7) is var path and > 0)
-            return Remote(typed[path..]);
+        if (RootUrl.PathOf(typed) is { } path)
+            return Remote(path);
+        Schemes.RefuseRootUrl(typed);
         return typed == "/eos" || typed.StartsWith("/eos/", StringComparison.Ordinal)
             ? Remote(typed)
             : new(PlaceKind.Local, Local(typed), slash);

@@ -21,4 +21,11 @@ internal static class Schemes
             if (typed.StartsWith(scheme, StringComparison.Ordinal))
                 throw new EosException(Errno.NotSupported, $"{typed}: {scheme[..^1]} is not spoken here; {advice}");
     }
+
+    /// <summary>EINVAL for a URL of XRootD where a plain path is expected.</summary>
+    public static void RefuseRootUrl(string typed)
+    {
+        if (typed.Split("://", 2) is ["root" or "roots" or "xroot" or "xroots", _])
+            throw new EosException(Errno.Invalid, $"{typed}: only cp and find take a URL, as root://HOST:PORT//path");
+    }
 }

@@ -82,6 +82,7 @@ internal sealed class CommandLine
         var started = TimeProvider.System.GetTimestamp();
         try
         {
+            var typed = words;
             (words, var token) = IsExact ? (words, null) : PathToken.Take(words);
             var (parsed, problem) = Parse(words, inShell);
             _session.Options = _session.Standing with { Form = _globals.FormOf(parsed, _session.Standing) };
@@ -91,7 +92,12 @@ internal sealed class CommandLine
             if (!inShell)
                 _session.Standing = _session.Options;
             if (token is not null)
+            {
                 _session.Options = _session.Options with { Claim = _session.Options.Claim with { Token = token } };
+                await RootUrl.RequireOwnAsync(_session, typed.Where(PathToken.StandsForPath), cancel);
+            }
+            if (inShell)
+                await _globals.RequireSameInstanceAsync(parsed, _session, cancel);
             if (inShell && parsed.CommandResult.Command == _root && parsed.Action is not HelpAction)
                 throw new EosException(Errno.Invalid, "no command");
             return await parsed.InvokeAsync(

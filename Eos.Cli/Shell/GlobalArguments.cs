@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Shell;
@@ -126,6 +127,15 @@ internal sealed class GlobalArguments
             ),
             MayLeaveSockets = socket is null,
         };
+    }
+
+    /// <summary>A line of a shell runs on the shell's connection, so it must not name another instance.</summary>
+    public async Task RequireSameInstanceAsync(ParseResult parsed, Session session, CancellationToken cancel)
+    {
+        if (parsed.GetValue(_socket) is { } socket && !session.Options.Sockets.Contains(socket))
+            throw new EosException(Errno.CrossDevice, "a shell keeps its connection: give --socket at its start");
+        if (parsed.GetValue(_mgm) is { } mgm)
+            await RootUrl.RequireOwnAddressesAsync(session, GlobalOptions.ParseEndpoints(mgm), cancel);
     }
 
     /// <summary>The form of output alone, which counts for a line that is wrong too.</summary>

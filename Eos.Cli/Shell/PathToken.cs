@@ -40,6 +40,9 @@ internal static class PathToken
         return (plain, token);
     }
 
+    /// <summary>Whether a token stands for the path. <see cref="Take"/> drops the address before it.</summary>
+    public static bool StandsForPath(string word) => Whole(word) is not null;
+
     private static (string Path, string? Token) Split(string word)
     {
         if (Whole(word) is { } whole)
@@ -66,11 +69,7 @@ internal static class PathToken
 
     private static string? Whole(string word)
     {
-        var path =
-            word.StartsWith("root://", StringComparison.Ordinal)
-            && word.IndexOf('/', "root://".Length) is var slash and > 0
-                ? word[slash..]
-                : word;
+        var path = RootUrl.PathOf(word) ?? word;
         return SignedToken.IsToken(path.TrimStart('/')) ? path.TrimStart('/') : null;
     }
 }

@@ -144,6 +144,8 @@ internal sealed partial class FakeGateway : IGatewayLink
                     [AdminRecord.Empty.Add("uid", uid).Add("gid", gid)],
                     [$"Virtual Identity: uid={uid} gid={gid}"]
                 );
+            case Administer { Noun: "console", Verb: "status" }:
+                return new Report(op, [AdminRecord.Empty.Add("root", "127.0.0.1:1194,127.0.0.3:1094")], []);
             case Administer { Noun: "token" }:
                 return new Report(op, [], ["zteos64:abc="]);
             case Administer { Noun: "fs", Verb: "dumpmd", Arguments: ["1"] }:

@@ -152,7 +152,7 @@ public class FindCommandTests
             .File("/eos/dev/d/f", 1)
             .File("/eos/dev/d/e/g", 1);
         var run = new Run(gateway);
-        Assert.Equal(0, await run.Line("find", "--layoutstripes", "3", "root://host//eos/dev/d"));
+        Assert.Equal(0, await run.Line("find", "--layoutstripes", "3", "root://127.0.0.1:2552//eos/dev/d"));
         Assert.Equal(
             [("/eos/dev/d/e/g", 3), ("/eos/dev/d/f", 3)],
             gateway.Asked.OfType<ChangeLayout>().Select(c => (c.Path, c.Stripes!.Value)).Order()

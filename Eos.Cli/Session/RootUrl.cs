@@ -1,0 +1,120 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Eos.Cli.Commands;
+using Eos.Kernel;
+
+namespace Eos.Cli;
+
+/// <summary>
+/// `root://HOST:PORT//path`. A command has one connection, so it takes such a URL only if the address is one of the
+/// instance that it is connected to.
+/// </summary>
+internal static class RootUrl
+{
+    private const string Scheme = "root://";
+    private const int DefaultPort = 1094;
+
+    /// <summary>The path in a URL, with its leading slashes. Null: the text is no URL with a path.</summary>
+    public static string? PathOf(string typed) =>
+        typed.StartsWith(Scheme, StringComparison.Ordinal) && typed.IndexOf('/', Scheme.Length) is var slash and > 0
+            ? typed[slash..]
+            : null;
+
+    /// <param name="typed">Words that are no URLs with a path are skipped.</param>
+    /// <exception cref="EosException">EXDEV: an address is not one of the session's instance.</exception>
+    public static Task RequireOwnAsync(Session session, IEnumerable<string> typed, CancellationToken cancel) =>
+        RequireOwnAddressesAsync(
+            session,
+            typed.Where(url => PathOf(url) is not null).SelectMany(url => url.Split('/')[2].Split(',')),
+            cancel
+        );
+
+    /// <param name="addresses">`host` or `host:port`, each with or without `user@`.</param>
+    /// <inheritdoc cref="RequireOwnAsync"/>
+    public static async Task RequireOwnAddressesAsync(
+        Session session,
+        IEnumerable<string> addresses,
+        CancellationToken cancel
+    )
+    {
+        var connected = session.Options.Sockets.Count == 0 ? session.Options.Endpoints : [];
+        List<string>? nodes = null;
+        foreach (var address in addresses.Distinct())
+        {
+            if (await IsAmongAsync(address, connected, cancel))
+                continue;
+            nodes ??= await ListAddressesAsync(session, cancel);
+            if (!await IsAmongAsync(address, nodes, cancel))
+                throw new EosException(
+                    Errno.CrossDevice,
+                    $"'{address}' is no address of the instance that this command is connected to: connect to the "
+                        + "other with --mgm, use xrdcp, or name the path without an address"
+                );
+        }
+    }
+
+    private static async Task<List<string>> ListAddressesAsync(Session session, CancellationToken cancel)
+    {
+        var status = await session.Client.AdministerAsync("console", "status", [], cancel: cancel);
+        return [.. status.Records.SelectMany(node => node.ValueOf("root").Split(',').Append(node.ValueOf("node")))];
+    }
+
+    private static async Task<bool> IsAmongAsync(string address, IEnumerable<string> own, CancellationToken cancel)
+    {
+        if (Parse(address) is not { } named)
+            return false;
+        foreach (var known in own.Select(Parse).OfType<Uri>())
+        {
+            var isSamePort = known.Port == (named.Port < 0 ? DefaultPort : named.Port);
+            if (!isSamePort && named.Port >= 0)
+                continue;
+            if (
+                await IsSameHostAsync(named, known, cancel)
+                && (isSamePort || await HasNoDefaultPortAsync(named, cancel))
+            )
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Null: it is no address. The port is -1 if there is none.</summary>
+    private static Uri? Parse(string address) =>
+        Uri.TryCreate(Scheme + address, UriKind.Absolute, out var url) && url.Host.Length > 0 ? url : null;
+
+    private static async Task<bool> IsSameHostAsync(Uri one, Uri other, CancellationToken cancel)
+    {
+        if (one.Host == other.Host)
+            return true;
+        if (one.HostNameType != UriHostNameType.Dns && other.HostNameType != UriHostNameType.Dns)
+            return false;
+        var first = await ResolveAsync(one, cancel);
+        var second = await ResolveAsync(other, cancel);
+        return first.Intersect(second).Any() || (first.Any(IsLocal) && second.Any(IsLocal));
+    }
+
+    /// <summary>Whether the host is this machine, and no other instance can be meant by it alone.</summary>
+    private static async Task<bool> HasNoDefaultPortAsync(Uri named, CancellationToken cancel) =>
+        (await ResolveAsync(named, cancel)).Any(IsLocal)
+        && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().All(one => one.Port != DefaultPort);
+
+    private static bool IsLocal(IPAddress address) =>
+        IPAddress.IsLoopback(address)
+        || NetworkInterface
+            .GetAllNetworkInterfaces()
+            .SelectMany(card => card.GetIPProperties().UnicastAddresses)
+            .Any(own => own.Address.Equals(address));
+
+    private static async Task<IPAddress[]> ResolveAsync(Uri url, CancellationToken cancel)
+    {
+        try
+        {
+            return await Dns.GetHostAddressesAsync(url.DnsSafeHost, cancel);
+        }
+        catch (Exception unknown) when (unknown is SocketException or ArgumentException)
+        {
+            return [];
+        }
+    }
+}
