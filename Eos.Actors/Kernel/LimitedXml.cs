@@ -10,31 +10,41 @@ internal static class LimitedXml
 
     public const int MostNameLength = 256;
 
+    /// <summary>Of one element.</summary>
+    private const int MaxAttributes = 256;
+
+    /// <summary>Different names in a document of S3. Each stays in memory while any document is in use.</summary>
+    private const int MaxBareNames = 256;
+
+    /// <summary>Of a tag, comment or CDATA section. The reader takes each whole before it can be judged.</summary>
+    private const int MaxNodeBytes = 80 << 10;
+
+    private const int MaxErrorLength = 300;
+
     private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit };
 
     /// <param name="mostNodes">Elements and attributes.</param>
     /// <param name="why">The errno of what is not valid.</param>
     /// <exception cref="EosException">It is not valid, or over a limit.</exception>
-    public static XElement Parse(byte[] bytes, int mostNodes, Errno why)
+    public static XElement Parse(byte[] bytes, int mostNodes, Errno why, int maxNames = int.MaxValue)
     {
         try
         {
-            using (var reader = XmlReader.Create(new MemoryStream(bytes), Reading))
-                CheckLimits(reader, mostNodes);
-
+            CheckLimits(bytes, mostNodes, maxNames);
             using var again = XmlReader.Create(new MemoryStream(bytes), Reading);
             return XElement.Load(again, LoadOptions.PreserveWhitespace);
         }
         catch (Exception bad) when (bad is XmlException or ArgumentException)
         {
-            throw new EosException(why, $"the XML is not valid: {bad.Message}");
+            var text = string.Concat(bad.Message.EnumerateRunes().Take(MaxErrorLength));
+            throw new EosException(why, $"the XML is not valid: {text}");
         }
     }
 
     /// <summary>The same without namespaces and attributes. EBADMSG: it is not valid, or has another root.</summary>
     public static XElement ParseBare(byte[] bytes, int mostNodes, string root)
     {
-        var top = Parse(bytes, mostNodes, Errno.BadMessage);
+        var top = Parse(bytes, mostNodes, Errno.BadMessage, MaxBareNames);
         foreach (var element in top.DescendantsAndSelf())
         {
             element.Name = element.Name.LocalName;
@@ -50,19 +60,53 @@ internal static class LimitedXml
     private static bool IsOfContent(XAttribute attribute) =>
         !attribute.IsNamespaceDeclaration && attribute.Name.Namespace == XNamespace.None;
 
-    private static void CheckLimits(XmlReader reader, int mostNodes)
+    private static void CheckLimits(byte[] bytes, int maxNodes, int maxNames)
     {
-        for (var nodes = 0; reader.Read(); )
+        using var input = new MeteredInput(bytes);
+        using var reader = XmlReader.Create(input, Reading);
+        var names = new HashSet<(string Namespace, string Name)>();
+        var nodes = 0;
+        var texts = 0;
+        for (; reader.Read(); input.Allow(MaxNodeBytes))
         {
             if (reader.Depth > MostDepth)
                 throw new XmlException($"it is nested deeper than {MostDepth}");
-            if (reader.NodeType != XmlNodeType.Element)
-                continue;
+            if (reader.NodeType == XmlNodeType.Element)
+                CheckElement();
+            else if (reader.NodeType != XmlNodeType.EndElement && ++texts > 2 * maxNodes)
+                throw new XmlException($"it has more than {2 * maxNodes} texts and comments");
+
+            // a text comes in pieces, and its cost grows only with its length
+            input.Allow(bytes.Length);
+            _ = reader.Value;
+        }
+
+        void CheckElement()
+        {
+            if (reader.AttributeCount > MaxAttributes)
+                throw new XmlException($"an element has more than {MaxAttributes} attributes");
             do
             {
-                if (++nodes > mostNodes || reader.NamespaceURI.Length + reader.Name.Length > MostNameLength)
-                    throw new XmlException($"more than {mostNodes} names, or one longer than {MostNameLength}");
+                if (++nodes > maxNodes || reader.NamespaceURI.Length + reader.Name.Length > MostNameLength)
+                    throw new XmlException($"more than {maxNodes} names, or one longer than {MostNameLength}");
+                if (names.Add((reader.NamespaceURI, reader.LocalName)) && names.Count > maxNames)
+                    throw new XmlException($"it has more than {maxNames} different names");
             } while (reader.MoveToNextAttribute());
         }
+    }
+
+    /// <summary>Stops the reader in the middle of a node that is too long, in whatever encoding.</summary>
+    private sealed class MeteredInput(byte[] bytes) : MemoryStream(bytes)
+    {
+        private const int PieceSize = 4096;
+
+        private long _end = MaxNodeBytes;
+
+        public void Allow(int count) => _end = Position + count;
+
+        public override int Read(byte[] buffer, int offset, int count) =>
+            Position <= _end
+                ? base.Read(buffer, offset, Math.Min(count, PieceSize))
+                : throw new XmlException($"a tag or comment has more than {MaxNodeBytes} bytes");
     }
 }

@@ -31,9 +31,12 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
         path == top || path.StartsWith(Join(top, ""), StringComparison.Ordinal);
 
     /// <summary>The user whom the gateway takes the caller for.</summary>
-    public async Task<uint> UidAsync()
+    public Task<uint> UidAsync() => UidAsync(Client, Cancel);
+
+    /// <inheritdoc cref="UidAsync()"/>
+    public static async Task<uint> UidAsync(EosClient caller, CancellationToken cancel)
     {
-        var who = (await Client.AdministerAsync("whoami", "", [], cancel: Cancel)).Records[0];
+        var who = (await caller.AdministerAsync("whoami", "", [], cancel: cancel)).Records[0];
         return uint.Parse(who.Pairs.First(pair => pair.Key == "uid").Value, CultureInfo.InvariantCulture);
     }
 

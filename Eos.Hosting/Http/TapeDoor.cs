@@ -5,7 +5,6 @@ using Eos.Client;
 using Eos.Host.Callers;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Eos.Host.Http;
 
@@ -17,6 +16,7 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
     private const string Switch = "taperestapi.status";
     private const int LargestBody = 4 << 20;
     private const int MostPaths = 10_000;
+    private const int MaxTokens = 25 * MostPaths;
     private const int LongestPath = 4096;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -154,8 +154,8 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
 
         public async Task CancelAsync(Guid id)
         {
-            var paths = await ReadPathsAsync(body => body.Paths);
             var (_, staged) = await requests.ReadAsync(id, _cancel);
+            var paths = await ReadPathsAsync(body => body.Paths);
             if (paths.Except(staged.Select(one => one.Path)).FirstOrDefault() is { } other)
                 throw new EosException(Errno.Invalid, $"{other} is no file of the request");
             await EndAsync(paths, TapeStep.Abort, $"{id}");
@@ -211,10 +211,10 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
 
         private async Task<string[]> ReadPathsAsync(Func<Body, IEnumerable<string?>?> pathsOf)
         {
-            http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = LargestBody;
             try
             {
-                var body = await JsonSerializer.DeserializeAsync<Body>(http.Request.Body, Json, _cancel);
+                var bytes = await BufferedBody.ReadAsync(http, caller, LargestBody);
+                var body = BufferedBody.ParseJson<Body>(bytes, MaxTokens, Json);
                 var paths = (body is null ? null : pathsOf(body))?.Distinct().ToArray() ?? [];
                 return
                     paths.Length is > 0 and <= MostPaths
@@ -222,7 +222,8 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
                     ? [.. paths.OfType<string>()]
                     : throw new EosException(Errno.Invalid, $"a request has 1 to {MostPaths} absolute paths");
             }
-            catch (Exception wrong) when (wrong is JsonException or BadHttpRequestException)
+            catch (Exception wrong)
+                when (wrong is JsonException or BadHttpRequestException or EosException { Why: Errno.FileTooLarge })
             {
                 throw new EosException(Errno.Invalid, $"the body is no request: {wrong.Message}");
             }

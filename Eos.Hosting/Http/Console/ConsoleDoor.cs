@@ -83,12 +83,14 @@ internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
         var route = RouteOf(http, name);
         if (OtherSites.Sent(http.Request))
             throw new EosException(Errno.AccessDenied, "pages of other sites may not call the console");
-        var values = route.Method == ConsoleRoutes.Post ? await ReadBodyAsync(http.Request) : ReadQuery(http.Request);
-        route.Check(values);
 
         var shown = await parts.Logins.ReadAsync(http) with { App = ConsoleLogins.App };
         var proof = ConsoleLogins.WithCookie(shown, http, parts.Settings.ConsoleNeedsTls);
         var client = parts.Callers.ClientFor(parts.Node(), proof);
+        var values =
+            route.Method == ConsoleRoutes.Post ? await ReadBodyAsync(http.Request, client) : ReadQuery(http.Request);
+        route.Check(values);
+
         var call = new ConsoleCall(http, route, values, shown, client, parts);
         await (route.Answer is { } answer ? answer(call) : call.RunAsync());
     }
@@ -109,7 +111,7 @@ internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
         request.Query.ToDictionary(pair => pair.Key, pair => pair.Value.ToString());
 
     /// <summary>No form can send JSON, and no script of another site without asking first.</summary>
-    private static async Task<Dictionary<string, string>> ReadBodyAsync(HttpRequest request)
+    private static async Task<Dictionary<string, string>> ReadBodyAsync(HttpRequest request, Client.EosClient caller)
     {
         if (!request.HasJsonContentType())
             throw new HttpRefusal(
@@ -117,14 +119,10 @@ internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
                 Errno.Invalid,
                 "the body must be application/json"
             );
-        var body = new byte[LargestBody + 1];
-        var length = await request.Body.ReadAtLeastAsync(body, body.Length, false, request.HttpContext.RequestAborted);
-        if (length > LargestBody)
-            throw new EosException(Errno.FileTooLarge, $"a body has {LargestBody} bytes at most");
-
+        var body = await BufferedBody.ReadAsync(request.HttpContext, caller, LargestBody);
         try
         {
-            using var json = JsonDocument.Parse(body.AsMemory(0, length), new() { AllowDuplicateProperties = false });
+            using var json = JsonDocument.Parse(body, new() { AllowDuplicateProperties = false });
             return json.RootElement.EnumerateObject().ToDictionary(pair => pair.Name, pair => TextOf(pair.Value));
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException)

@@ -74,6 +74,7 @@ internal static class DavLocks
 
     public static async Task LockAsync(NamespaceCall call)
     {
+        var entry = await call.FindAsync(call.Name);
         var wanted = await ReadAsync(call, "lockinfo");
         var expires = Now + DavHeaders.Seconds(call.Request);
         if (wanted is null)
@@ -83,7 +84,6 @@ internal static class DavLocks
         }
 
         var fresh = Read(call, wanted, expires);
-        var entry = await call.FindAsync(call.Name);
         if (entry is null)
             await CreateAsync(call);
         var tree =

@@ -25,17 +25,11 @@ internal static class DavXml
     public static XNamespace Dav => "DAV:";
 
     /// <summary>The root of a request's body, which must have that name. Null: there is no body.</summary>
-    /// <exception cref="EosException">EINVAL, EFBIG.</exception>
+    /// <remarks>Look at the path first, so that nothing is parsed for a caller who may not.</remarks>
+    /// <exception cref="EosException">EINVAL, EFBIG, EAGAIN.</exception>
     public static async Task<XElement?> ReadAsync(NamespaceCall call, string root)
     {
-        var reader = call.Request.BodyReader;
-        var read = await reader.ReadAtLeastAsync(MostBytes + 1, call.Cancel);
-        var bytes = System.Buffers.BuffersExtensions.ToArray(
-            read.Buffer.Slice(0, Math.Min(read.Buffer.Length, MostBytes + 1))
-        );
-        reader.AdvanceTo(read.Buffer.End);
-        if (bytes.Length > MostBytes)
-            throw new EosException(Errno.FileTooLarge, $"the body has more than {MostBytes} bytes");
+        var bytes = await BufferedBody.ReadAsync(call.Http, call.Client, MostBytes);
         if (bytes.Length == 0)
             return null;
 

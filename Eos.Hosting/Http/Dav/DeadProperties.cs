@@ -22,6 +22,7 @@ internal static class DeadProperties
     /// <summary>PROPPATCH: all of its changes are made, or none.</summary>
     public static async Task PatchAsync(NamespaceCall call)
     {
+        await call.Client.StatStoredAsync(call.Name, call.Cancel);
         var update = await ReadAsync(call, "propertyupdate");
         var changes = new Dictionary<XName, string>();
         foreach (

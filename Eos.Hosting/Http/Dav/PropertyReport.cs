@@ -32,6 +32,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
 
     public static async Task FindAsync(NamespaceCall call)
     {
+        var entry = await call.Client.StatStoredAsync(call.Name, call.Cancel);
         var question = await ReadAsync(call, "propfind");
         var named = question?.Element(Dav + "prop")?.Elements().Select(one => one.Name).Distinct().ToList();
         var onlyNames = question?.Element(Dav + "propname") is not null;
@@ -41,7 +42,6 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
             throw new EosException(Errno.Invalid, $"more than {MostNamed} properties are asked for");
 
         var depth = DavHeaders.Depth(call.Request) ?? DavHeaders.Infinity;
-        var entry = await call.Client.StatStoredAsync(call.Name, call.Cancel);
         var lists = depth > 0 && entry.Kind == EntryKind.Directory;
         if (lists && depth > 1)
             await AnswerAsync(

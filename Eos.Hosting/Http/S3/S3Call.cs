@@ -125,6 +125,8 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
     /// <summary>Null: nobody.</summary>
     public uint? Uid => Signer?.Key.Uid;
 
+    public uint UidOrNobody => Uid ?? VirtualIdentity.NobodyId;
+
     public HttpResponse Response => Http.Response;
 
     public CancellationToken Cancel => Http.RequestAborted;
@@ -138,6 +140,15 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
 
     public EosClient ClientFor(S3Right right) =>
         IsGranted(Bucket, right) ? Parts.ClientFor(Http, Bucket.Owner) : Client;
+
+    /// <summary>Refuses a caller who can reach no key of the bucket to change it, before his body is read.</summary>
+    public async Task RequireEntryAsync()
+    {
+        if (Owns(Bucket.Owner) || IsGranted(Bucket, S3Right.WRITE))
+            return;
+        var path = $"{Bucket.Path}/";
+        await Client.AskAsync<Status>(head => new MountProtocol.Look(head, path, MountProtocol.Rights.Enter), Cancel);
+    }
 
     /// <summary>The body, checked against all that is said of it.</summary>
     public Payload OpenBody(PayloadTerms terms)

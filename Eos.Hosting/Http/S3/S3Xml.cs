@@ -40,9 +40,8 @@ internal static class S3Xml
         // a checksum in the header of a completion is that of the object
         var terms = PayloadTerms.Of(call.Request.Headers, hasOwnChecksum: !call.Request.Has("uploadId"));
         await using var body = call.OpenBody(terms with { MostBytes = mostBytes });
-        using var bytes = new MemoryStream();
-        await body.CopyToAsync(bytes, call.Cancel);
-        return bytes.Length == 0 ? null : S3Schema.Check(LimitedXml.ParseBare(bytes.ToArray(), MostNodes, root));
+        var bytes = await BufferedBody.ReadAsync(call.Http, body, mostBytes, () => Task.FromResult(call.UidOrNobody));
+        return bytes.Length == 0 ? null : S3Schema.Check(LimitedXml.ParseBare(bytes, MostNodes, root));
     }
 
     public static XElement Parse(string text, string root) =>

@@ -86,6 +86,8 @@ internal static class BucketSettings
 
     public static async Task PutGrantsAsync(S3Call call)
     {
+        if (!call.Owns(call.Bucket.Owner) && !call.IsGranted(call.Bucket, S3Right.WRITE_ACP))
+            throw S3Error.Denied("no permission to change the grants");
         var owner = call.Bucket.Owner.Uid;
         var grants = await GrantList.ReadAsync(call, owner);
         await StoreAsync(call, call.ClientFor(S3Right.WRITE_ACP), GrantsKey, grants.TextFor(owner));

@@ -40,7 +40,13 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
         var isPlain = PartsFolder is null && Versioning == BucketVersioning.Off && Conditions.IsEmpty;
         var mayHearNo = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0; // before he sends a byte
         if (isPlain && !mayHearNo && bytes.Announced <= Capability.SmallBytes && ObjectNames.IsPlain(name))
-            return await StoreSmallAsync(name, bytes, attributes);
+        {
+            // without room in memory, it goes the way of large objects
+            using var lease = BufferedBody.OpenLease(Call.Http, Call.UidOrNobody);
+            if (lease.TryGrowTo(bytes.Announced.Value))
+                return await StoreSmallAsync(name, bytes, attributes);
+        }
+
         return await StoreAsync(async path =>
         {
             if (bytes.HasBegun)

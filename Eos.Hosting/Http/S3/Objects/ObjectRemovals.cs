@@ -25,7 +25,7 @@ internal static class ObjectRemovals
 
     public static async Task RemoveManyAsync(S3Call call)
     {
-        _ = call.Bucket;
+        await call.RequireEntryAsync();
         var body = await S3Xml.ReadAsync(call, "Delete", S3Xml.MostListBytes);
         var wanted = body.Elements("Object").ToList();
         if (wanted.Count is 0 or > MostKeys || wanted.Exists(one => string.IsNullOrEmpty(one.Text("Key"))))

@@ -22,6 +22,7 @@ internal static class Completion
     public static async Task RunAsync(S3Call call)
     {
         var target = NewObject.Of(call, call.Request.Key);
+        await call.RequireEntryAsync();
         var named = (await S3Xml.ReadAsync(call, "CompleteMultipartUpload", S3Xml.MostListBytes))
             .Elements("Part")
             .ToList();

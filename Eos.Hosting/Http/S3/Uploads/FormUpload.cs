@@ -14,7 +14,7 @@ internal static class FormUpload
     /// <summary>Of the names and values before the file.</summary>
     private const int MostFieldBytes = 64 << 10;
 
-    private const int BufferSize = 64 << 10;
+    private const int BufferSize = 16 << 10;
 
     public static async Task RunAsync(S3Call unsigned, AccessKeys keys)
     {
@@ -31,6 +31,7 @@ internal static class FormUpload
             : FormPolicy.Check(fields["policy"], fields, call.Now);
 
         S3Routes.CheckHeaders(fields);
+        await call.RequireEntryAsync();
         if (fields.TryGetValue("acl", out var canned))
             fields["x-amz-acl"] = canned;
         if (fields.TryGetValue("tagging", out var tags))
@@ -52,6 +53,9 @@ internal static class FormUpload
         await AnswerAsync(call, fields, stored);
     }
 
+    private static S3Error FieldsTooLarge() =>
+        new(400, "MaxPostPreDataLengthExceeded", $"the fields have more than {MostFieldBytes} bytes");
+
     private static S3Error Malformed(string why) => new(400, "MalformedPOSTRequest", why);
 
     private static async Task<(Dictionary<string, string> Fields, Stream File, string Name)> ReadFieldsAsync(
@@ -69,7 +73,6 @@ internal static class FormUpload
             BufferSize
         );
         var fields = new Dictionary<string, string>();
-        var buffer = new byte[MostFieldBytes];
         try
         {
             for (var room = MostFieldBytes; await reader.ReadNextSectionAsync(call.Cancel) is { } section; )
@@ -82,21 +85,20 @@ internal static class FormUpload
                         section.Body,
                         HeaderUtilities.RemoveQuotes(head!.FileName).ToString().Split('/', '\\')[^1]
                     );
-                var length = await section.Body.ReadAtLeastAsync(
-                    buffer,
-                    buffer.Length,
-                    throwOnEndOfStream: false,
-                    call.Cancel
+                room -= name.Length + 1;
+                if (room < 0)
+                    throw FieldsTooLarge();
+                var value = await BufferedBody.ReadAsync(call.Http, section.Body, room, () =>
+                    Task.FromResult(call.UidOrNobody)
                 );
-                if ((room -= length + name.Length + 1) < 0)
-                    throw new S3Error(
-                        400,
-                        "MaxPostPreDataLengthExceeded",
-                        $"the fields have more than {MostFieldBytes} bytes"
-                    );
-                if (!fields.TryAdd(name, Encoding.UTF8.GetString(buffer, 0, length)))
+                room -= value.Length;
+                if (!fields.TryAdd(name, Encoding.UTF8.GetString(value)))
                     throw S3Error.Argument($"the form has '{name}' twice");
             }
+        }
+        catch (EosException tooLarge) when (tooLarge.Why == Errno.FileTooLarge)
+        {
+            throw FieldsTooLarge();
         }
         catch (Exception bad) when (bad is IOException or InvalidDataException)
         {

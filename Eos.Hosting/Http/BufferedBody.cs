@@ -1,0 +1,101 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using Eos.Client;
+using Eos.Host.Callers;
+using Eos.Identity;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>Reads a body of XML or JSON into memory, within the <see cref="BodyBudget"/> of the node.</summary>
+internal static class BufferedBody
+{
+    /// <summary>So much is part of what a connection takes anyway: small requests never wait for large ones.</summary>
+    private const int FreeBytes = 16 << 10;
+
+    /// <summary>What is counted for each node that a parser may make, and for how many at most.</summary>
+    private const int NodeBytes = 32,
+        MaxNodes = 128 << 10;
+
+    private const int PieceSize = 16 << 10;
+
+    private static readonly SearchValues<byte> NodeMarks = SearchValues.Create("<={[,"u8);
+
+    /// <summary>Who holds a part of the budget does not keep it for hours.</summary>
+    private static readonly TimeSpan LargeBodyTimeout = TimeSpan.FromMinutes(2);
+
+    /// <inheritdoc cref="ReadAsync(HttpContext, Stream, int, Func{Task{uint}})"/>
+    public static Task<byte[]> ReadAsync(HttpContext http, EosClient caller, int maxBytes) =>
+        http.Request.ContentLength > maxBytes
+            ? throw TooLarge(maxBytes)
+            : ReadAsync(http, http.Request.Body, maxBytes, () => NamespaceCall.UidAsync(caller, http.RequestAborted));
+
+    /// <summary>Bytes count as they arrive, and until the request ends.</summary>
+    /// <param name="findUid">Is asked only about the caller of a large body.</param>
+    /// <exception cref="EosException">EFBIG; EAGAIN: the caller's share is used up; ETIMEDOUT.</exception>
+    public static async Task<byte[]> ReadAsync(HttpContext http, Stream body, int maxBytes, Func<Task<uint>> findUid)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        using var piece = MemoryPool<byte>.Shared.Rent(PieceSize);
+        using var bytes = new MemoryStream();
+        BodyBudget.Lease? lease = null;
+        for (var nodes = 0; await ReadPieceAsync() is var read and > 0; bytes.Write(piece.Memory.Span[..read]))
+        {
+            if (bytes.Length + read > maxBytes)
+                throw TooLarge(maxBytes);
+            nodes = Math.Min(MaxNodes, nodes + piece.Memory.Span[..read].CountAny(NodeMarks));
+            var cost = bytes.Length + read + (nodes * NodeBytes);
+            if (cost <= FreeBytes)
+                continue;
+
+            if (lease is null)
+            {
+                lease = OpenLease(http, await findUid());
+                http.Response.RegisterForDispose(lease);
+                deadline.CancelAfter(LargeBodyTimeout);
+            }
+
+            if (!lease.TryGrowTo(cost))
+                throw new EosException(Errno.TryAgain, "too many large requests at once: try again");
+        }
+
+        return bytes.ToArray();
+
+        async ValueTask<int> ReadPieceAsync()
+        {
+            try
+            {
+                return await body.ReadAsync(piece.Memory, deadline.Token);
+            }
+            catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
+            {
+                throw new EosException(Errno.TimedOut, $"the body took more than {LargeBodyTimeout.TotalSeconds} s");
+            }
+        }
+    }
+
+    public static BodyBudget.Lease OpenLease(HttpContext http, uint uid) =>
+        uid == VirtualIdentity.NobodyId
+            ? BodyBudget.OfProcess.OpenForAnonymous(CallerProof.HostOf(http.Connection.RemoteIpAddress!))
+            : BodyBudget.OfProcess.OpenForUser(uid);
+
+    /// <exception cref="JsonException">It is not valid, or has more tokens.</exception>
+    public static T? ParseJson<T>(ReadOnlySpan<byte> body, int maxTokens, JsonSerializerOptions options)
+    {
+        if (body.StartsWith(Encoding.UTF8.Preamble))
+            body = body[Encoding.UTF8.Preamble.Length..];
+        var reader = new Utf8JsonReader(body);
+        for (var tokens = 1; reader.Read(); tokens++)
+        {
+            if (tokens > maxTokens)
+                throw new JsonException($"it has more than {maxTokens} tokens");
+        }
+
+        return JsonSerializer.Deserialize<T>(body, options);
+    }
+
+    private static EosException TooLarge(int maxBytes) =>
+        new(Errno.FileTooLarge, $"the body has more than {maxBytes} bytes");
+}
