@@ -20,8 +20,14 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
     private static readonly TimeSpan LongestLockPause = TimeSpan.FromMilliseconds(250);
 
-    public Task OpenAsync(FuseRequest request) =>
-        OpenAsync(request, parts.Nodes[request.Node], (OpenFlags)request.U32(), new FuseAnswer(), isNew: false);
+    public async Task OpenAsync(FuseRequest request)
+    {
+        var node = parts.Nodes[request.Node];
+        var flags = (OpenFlags)request.U32();
+        if ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) != 0)
+            await ProcessLogin.RequireNoSecretAsync(request.Pid);
+        await OpenAsync(request, node, flags, new FuseAnswer(), isNew: false);
+    }
 
     /// <param name="answer">Its beginning.</param>
     /// <param name="isNew">The caller has just made the file.</param>

@@ -82,6 +82,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var flags = (OpenFlags)request.U32();
         var mode = request.U32();
         var name = request.Skip(8).Name();
+        await ProcessLogin.RequireNoSecretAsync(request.Pid);
         Node? made = null;
         try
         {

@@ -113,6 +113,7 @@ public static class AttributeRules
     /// <summary>Null: a value that may be stored.</summary>
     public static Refusal? Check(string key, string value) =>
         AgainstLength(key, value)
+        ?? Encryption.AgainstAttribute(key, value)
         ?? key switch
         {
             EntryAcl.SysKey or EntryAcl.UserKey => AclText.Parse(value, key == EntryAcl.UserKey).Bad,

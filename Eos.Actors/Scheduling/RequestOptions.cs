@@ -104,6 +104,7 @@ public sealed record RequestOptions
         {
             if (!IsKey(key) || value.Length == 0)
                 continue;
+            refusal ??= Encryption.AgainstOption(key, value);
             if (LayoutNames.TryGetValue(key, out var name))
                 options = options with { Layout = options.Layout.SetItem(name, value) };
             else if (With(options, key, value) is { } next)

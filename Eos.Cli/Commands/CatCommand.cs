@@ -12,6 +12,7 @@ internal static class CatCommand
         command.SetAction(
             async (parsed, cancel) =>
             {
+                Kernel.Encryption.RequireNoSecret();
                 var output = session.Terminal.RawOutput;
                 foreach (var path in parsed.GetValue(paths)!)
                     await session.Client.GetAsync(session.Path(path), output, cancel: cancel);

@@ -83,6 +83,9 @@ internal static class CpCommand
             {
                 session.Terminal.RequireLocalFiles();
                 var all = parsed.GetValue(places)!.Select(Place.Parse).ToList();
+                Encryption.RequireNoSecret();
+                foreach (var (key, value) in all.SelectMany(place => place.Query))
+                    Encryption.RequireNoOption(key, value);
                 await RootUrl.RequireOwnAsync(session, parsed.GetValue(places)!, cancel);
                 var sources = all[..^1];
                 var target = all[^1];

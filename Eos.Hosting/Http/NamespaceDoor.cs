@@ -224,12 +224,14 @@ internal sealed class NamespaceDoor(
 
     /// <summary>
     /// EINVAL: bytes that are no UTF-8 in one of these keys. They would be read as the text of their escapes.
+    /// ENOTSUP: a key asks for encryption.
     /// </summary>
     private static void CheckQuery(HttpRequest request)
     {
         foreach (var pair in new QueryStringEnumerable(request.QueryString.Value))
         {
             var key = pair.DecodeName().ToString();
+            Encryption.RequireNoOption(key, pair.EncodedValue.ToString());
             if (RequestOptions.IsKey(key) && HttpUrl.Unescape(pair.EncodedValue.ToString()) is null)
                 throw new EosException(Errno.Invalid, $"{key}: its value is not UTF-8");
         }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Eos.Kernel;
 
 namespace Eos.Mount;
 
@@ -8,6 +9,9 @@ namespace Eos.Mount;
 internal sealed record ProcessLogin(uint Uid, string Token, string Key, string CacheSum)
 {
     private const int LargestCache = 1 << 20;
+
+    /// <summary>The environment cannot be read while the process waits for this mount in a page fault.</summary>
+    private static readonly TimeSpan EnvironmentTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Reads its environment of the start, and its ticket cache of now. That may block.</summary>
     /// <returns>Null: it has nothing.</returns>
@@ -32,6 +36,19 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
                 is { Length: > 0 } value
                 ? value
                 : null;
+    }
+
+    /// <summary>ENOTSUP for a process that expects its files to be encrypted.</summary>
+    public static async Task RequireNoSecretAsync(uint pid)
+    {
+        const string prefix = Encryption.SecretVariable + "=";
+        var reading = Task.Run(() => EnvironmentOf(pid));
+        await ((Task)reading.WaitAsync(EnvironmentTimeout)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+        );
+        var variables = reading.IsCompleted ? await reading : [];
+        if (Array.Exists(variables, one => one.StartsWith(prefix, StringComparison.Ordinal) && one != prefix))
+            throw Encryption.Error(Encryption.SecretVariable);
     }
 
     private static string[] EnvironmentOf(uint pid)

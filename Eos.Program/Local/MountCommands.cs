@@ -57,6 +57,9 @@ internal static class MountCommands
         if (!options.Path.StartsWith('/'))
             throw given.Invalid($"--path begins with a slash, '{options.Path}' does not");
 
+        if (ofWorker is null)
+            Encryption.RequireNoSecret();
+
         var messages = new Messages(options.Folder);
         if (given["--foreground"] is null && !messages.IsInBackground)
             return await StartAsync(words);

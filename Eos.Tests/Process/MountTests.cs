@@ -62,7 +62,29 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3")]
-    public Task A_truncate_keeps_what_another_writer_syncs_after_it() => eos.RunAsync($"{Calls} truncates");
+    public Task A_truncate_keeps_what_another_writer_syncs_after_it() =>
+        eos.RunAsync(
+            $"""
+            {Calls} truncates
+            chmod 777 $A; echo old > $A/patched; url=$(eos status | grep -om1 ' http=[^ ]*' | sed 's, http=,http://,')
+            patch="curl -fsSL --noproxy '*' -X PATCH -H 'Content-Range: bytes 1-1/*' -d B $url$E/patched"
+            {Calls} rewrite_around patched "$patch"
+            is AB "$(cat $B/patched)"
+            """
+        );
+
+    [FuseFact]
+    public Task A_process_with_a_secret_for_encryption_stores_nothing() =>
+        eos.RunAsync(
+            """
+            echo old > $A/f; echo new > new
+            fails 'not supported' env EOS_FUSE_SECRET=s cp new $A/f
+            fails 'not supported' env EOS_FUSE_SECRET=s cp new $A/g
+            (export EOS_FUSE_SECRET=s; fails 'neither encrypts' eos cp new $E/f; fails 'neither encrypts' eos cat $E/f)
+            fails 'neither encrypts' eos cp new "$E/f?eos.key=s"
+            is "f old" "$(ls $A) $(cat $B/f)"
+            """
+        );
 
     [FuseFact("python3")]
     public Task Open_files_outlive_their_names_and_follow_renames() => eos.RunAsync($"{Calls} open_files");

@@ -1,0 +1,44 @@
+namespace Eos.Kernel;
+
+/// <summary>
+/// The ways to ask CERN's EOS to encrypt or obfuscate a file. Eos stores bytes as they come, so each is refused with
+/// ENOTSUP. Null: nothing of the kind is asked for.
+/// </summary>
+public static class Encryption
+{
+    internal const string SecretVariable = "EOS_FUSE_SECRET";
+
+    internal static Refusal? AgainstAttribute(string key, string value) =>
+        key.Split('.') switch
+        {
+            [_, "file", "obfuscate"] or ["sys", "obfuscate" or "encrypted"] when value != "0" => Refuse(key),
+            [_, "obfuscate", "key"] or [_, "encrypted", "fp"] => Refuse(key),
+            _ => null,
+        };
+
+    /// <summary>Of a key behind the `?` of a URL.</summary>
+    internal static Refusal? AgainstOption(string key, string value) =>
+        (key, value) is ("eos.key", not "") or ("eos.obfuscate", not ("" or "0")) ? Refuse(key) : null;
+
+    /// <exception cref="EosException">This key behind the `?` of a URL asks for it.</exception>
+    public static void RequireNoOption(string key, string value)
+    {
+        if (AgainstOption(key, value) is not null)
+            throw Error(key);
+    }
+
+    /// <exception cref="EosException">This process has the variable.</exception>
+    public static void RequireNoSecret()
+    {
+        if (!string.IsNullOrEmpty(Environment.GetEnvironmentVariable(SecretVariable)))
+            throw Error(SecretVariable);
+    }
+
+    internal static EosException Error(string setting) => new(Errno.NotSupported, Refuse(setting).Text);
+
+    private static Refusal Refuse(string setting) =>
+        new(
+            Errno.NotSupported,
+            $"{setting}: Eos neither encrypts nor obfuscates files; encrypt the disks, or the files before the upload"
+        );
+}

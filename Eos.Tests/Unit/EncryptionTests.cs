@@ -1,0 +1,47 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>Who asks for encryption is refused, and nothing is stored in clear for him.</summary>
+public sealed class EncryptionTests
+{
+    private readonly NamespaceInMemory _eos = new();
+
+    [Theory]
+    [InlineData("sys.file.obfuscate", "1")]
+    [InlineData("user.obfuscate.key", "k")]
+    [InlineData("user.encrypted.fp", "1")]
+    public void Its_attributes_are_set_neither_on_a_directory_nor_for_a_space(string key, string value)
+    {
+        var set = NoOptions.Add(key, value);
+        Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new ChangeAttributes(h, "/eos/dev", set, "", false)));
+        Assert.Equal(
+            Errno.NotSupported,
+            _eos.Refusal(h => new Administer(h, "space", "config", ["default", $"space.attr.{key}={value}"], NoOptions))
+        );
+    }
+
+    [Theory]
+    [InlineData("eos.key", "secret")]
+    [InlineData("eos.obfuscate", "1")]
+    public void Its_keys_in_a_url_open_no_file(string key, string value)
+    {
+        _eos.Put("/eos/dev/f");
+        var options = NoOptions.Add(key, value);
+        Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new OpenRead(h, "/eos/dev/f") { Options = options }));
+        Assert.Equal(
+            Errno.NotSupported,
+            _eos.Refusal(h => new OpenWrite(h, "/eos/dev/f", 1, true, null) { Options = options })
+        );
+    }
+
+    [Fact]
+    public void It_can_be_switched_off()
+    {
+        _eos.Must(h => new ChangeAttributes(h, "/eos/dev", NoOptions.Add("sys.file.obfuscate", "0"), "", false));
+        var options = NoOptions.Add("eos.obfuscate", "0");
+        Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, "/eos/dev/f", 1, true, null) { Options = options }));
+    }
+}
