@@ -1,6 +1,10 @@
 using Eos.Cli;
 using Eos.Program;
 
+var variables = Environment.GetEnvironmentVariables().Keys.Cast<string>();
+foreach (var warning in IneffectiveVariables.WarningsFor(args.FirstOrDefault(), variables))
+    Console.Error.WriteLine(warning);
+
 // Most runs are commands of the client, which load nothing of the node.
 if (args is [var first, .. var rest] && OwnCommands.Has(first))
     return await OwnCommands.RunAsync(first, rest);

@@ -16,6 +16,9 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
     /// <summary>Characters of a part of a report, so that none is too large for a message.</summary>
     private const int PartSize = 60_000;
 
+    /// <summary>The caller names the keys. Other commands also store defaults, of which nobody is warned.</summary>
+    private bool SetsKeys => request.Verb is "config" or "txgw" or "proxygroupadd";
+
     /// <summary>The operation for a request: one of its own, or this.</summary>
     public static Operation Create(Administer request, VirtualIdentity who, OperationFacts facts)
     {
@@ -93,7 +96,9 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                     end = decided;
                     break;
                 case AdminVerdict.Alter alter:
-                    return await ChangeInstanceAsync(alter.Revise) ?? new Report(Op, [], alter.Lines);
+                    var warning = SetsKeys ? Views.IneffectiveSettings.WarnOf(alter.Revise(Facts.Instance())) : "";
+                    return await ChangeInstanceAsync(alter.Revise)
+                        ?? new Report(Op, [], alter.Lines) { Warning = warning };
                 case AdminVerdict.Tell tell:
                     return Part(request, tell.Records, tell.Lines);
                 case AdminVerdict.No no:

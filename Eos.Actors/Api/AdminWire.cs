@@ -52,8 +52,12 @@ public static class AdminWire
                     w.Parts(2, Record, m.Records);
                     w.Parts(3, GatewayWire.LineShape, m.Lines);
                     w.UInt(4, m.Next);
+                    w.Text(5, m.Warning);
                 },
                 r => new Report(GatewayWire.OpOf(r), r.Parts(2, Record), r.Parts(3, GatewayWire.LineShape), r.UInt(4))
+                {
+                    Warning = r.Text(5),
+                }
             ),
             GatewayWire.Reply<Stalled>(
                 "gw.r.stalled",

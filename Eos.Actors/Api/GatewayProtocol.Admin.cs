@@ -43,7 +43,13 @@ public static partial class GatewayProtocol
         ImmutableArray<AdminRecord> Records,
         ImmutableArray<string> Lines,
         ulong Next = 0
-    ) : IFinal;
+    ) : IMade
+    {
+        /// <inheritdoc cref="IMade"/>
+        internal string Warning { get; init; } = "";
+
+        string IMade.Warning => Warning;
+    }
 
     /// <summary>The path is routed (`route link`): another instance has it. Nothing happened here.</summary>
     /// <param name="Port">Where clients of that instance go.</param>

@@ -68,8 +68,16 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
             ? change.Set.Keys.Append(change.Removed).FirstOrDefault(ObjectAttributes.IsBucketSetting)
             : null;
 
-    /// <summary>Why a directory takes no new files as it is now, if that was changed. Empty: it does.</summary>
+    /// <summary>What keeps the change from having its effect. Empty: nothing.</summary>
     private async Task<string> WarnAsync(DirectoryRecord? directory)
+    {
+        var ofKeys = Views.IneffectiveSettings.WarnOfAttributes((request as ChangeAttributes)?.Set ?? NoOptions);
+        string[] all = [ofKeys, await WarnOfLayoutAsync(directory)];
+        return string.Join("; ", all.Where(text => text.Length > 0));
+    }
+
+    /// <summary>Why a directory takes no new files as it is now, if that was changed. Empty: it does.</summary>
+    private async Task<string> WarnOfLayoutAsync(DirectoryRecord? directory)
     {
         if (directory is null || request is not ChangeAttributes change)
             return "";

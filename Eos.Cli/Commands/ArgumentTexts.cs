@@ -7,6 +7,9 @@ namespace Eos.Cli.Commands;
 /// </summary>
 internal static class ArgumentTexts
 {
+    /// <summary>Who gives an option with this description is warned.</summary>
+    public const string NoEffect = "Accepted for EOS, without effect.";
+
     /// <summary>
     /// By the name of the argument, or by that of its command and its own where it means something else.
     /// </summary>

@@ -62,7 +62,7 @@ internal sealed class FindOutput
     };
     private readonly Option<bool> _du = new("--du") { Description = "Print the size of each, like du." };
     private readonly Option<bool> _url = new("--xurl") { Description = "Print paths as URLs." };
-    private readonly Option<bool> _cache = new("--cache") { Description = "Accepted for EOS, without effect." };
+    private readonly Option<bool> _cache = new("--cache") { Description = ArgumentTexts.NoEffect };
 
     public FindOutput(Command command)
     {

@@ -91,7 +91,7 @@ internal static class FsCommand
     /// </summary>
     public static IEnumerable<Option> Accepted() =>
         [
-            new Option<int?>("-g") { Description = "Depth of geotags.", HelpName = "depth" },
+            new Option<int?>("-g") { Description = ArgumentTexts.NoEffect, HelpName = "depth" },
             new Option<bool>("-b") { Description = "Short names." },
         ];
 

@@ -24,8 +24,8 @@ internal static class LsCommand
         var classify = Flag("-F", "Append a slash to directories.");
         var silent = Flag("-s", "Print nothing: only the exit code counts.");
         var recursive = Flag("-R", "Also all directories below, each with its path.");
-        var reverse = Flag("-r", "Accepted for EOS, without effect.");
-        var byTime = Flag("-t", "Accepted for EOS, without effect.");
+        var reverse = Flag("-r", ArgumentTexts.NoEffect);
+        var byTime = Flag("-t", ArgumentTexts.NoEffect);
         var literal = new Option<bool>("-N", "--no-globbing") { Description = "Do not treat * ? [ ] as patterns." };
         var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("ls", "List a directory.")

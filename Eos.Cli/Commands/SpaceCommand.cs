@@ -136,7 +136,7 @@ internal static class SpaceCommand
             [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = words }],
             [
                 new Option<bool>("--detail") { Description = "A line for each group or filesystem." },
-                new Option<bool>("--all", "--failed") { Description = "Accepted for EOS." },
+                new Option<bool>("--all", "--failed") { Description = ArgumentTexts.NoEffect },
             ]
         );
 

@@ -100,6 +100,7 @@ internal sealed class CommandLine
                 await _globals.RequireSameInstanceAsync(parsed, _session, cancel);
             if (inShell && parsed.CommandResult.Command == _root && parsed.Action is not HelpAction)
                 throw new EosException(Errno.Invalid, "no command");
+            WarnOfIneffectiveOptions(parsed, inShell);
             return await parsed.InvokeAsync(
                 new InvocationConfiguration
                 {
@@ -146,5 +147,14 @@ internal sealed class CommandLine
             if (inShell)
                 _session.Options = _session.Standing;
         }
+    }
+
+    private void WarnOfIneffectiveOptions(ParseResult parsed, bool inShell)
+    {
+        var options = parsed
+            .CommandResult.Command.Options.Where(option => option.Description == ArgumentTexts.NoEffect)
+            .Concat(inShell ? _globals.OfConnection : []);
+        foreach (var option in options.Where(option => parsed.GetResult(option) is { Implicit: false }))
+            _session.Terminal.Error.WriteLine($"warning: {option.Name} has no effect here");
     }
 }

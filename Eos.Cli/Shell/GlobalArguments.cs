@@ -63,6 +63,9 @@ internal sealed class GlobalArguments
         HelpName = "file",
     };
 
+    /// <summary>Those that only the first line of a run can set.</summary>
+    public IEnumerable<Option> OfConnection => [_timeout, _key];
+
     public void AddTo(Command root)
     {
         foreach (

@@ -1,0 +1,171 @@
+using System.IO.Enumeration;
+using Eos.Api;
+using Eos.Instance;
+
+namespace Eos.Views;
+
+/// <summary>
+/// Settings of CERN's EOS that are stored, so that scripts run, and that nothing here acts on. Who sets one is warned.
+/// </summary>
+internal static class IneffectiveSettings
+{
+    private static readonly string[] Attributes =
+    [
+        "sys.allow.oc.sync",
+        "sys.altxs*",
+        "sys.clone*",
+        "sys.cta.*",
+        "sys.http.index",
+        "sys.proc",
+        "sys.recycle.keep*",
+        "sys.redirect.*",
+        "sys.s3.bucket.*",
+        "sys.s3.id.*",
+        "sys.s3.path.*",
+        "sys.stall.*",
+        "sys.tmp.etag",
+        "user.stall.unavailable",
+        "user.fusex.rename.version",
+    ];
+
+    /// <summary>What works behind `sys.forced.` and `user.forced.`. Uploads are always atomic.</summary>
+    private static readonly string[] Forced =
+    [
+        "atomic",
+        "blockchecksum",
+        "blocksize",
+        "bookingsize",
+        "checksum",
+        "group",
+        "layout",
+        "nouserlayout",
+        "nouserplacementpolicy",
+        "nstripes",
+        "placementpolicy",
+        "space",
+    ];
+
+    private static readonly string[] ForcedBySystem = ["minsize", "maxsize", "recycleid", "bandwidth*", "iotype*"];
+
+    /// <summary>What works behind `sys.lru.`.</summary>
+    private static readonly string[] Lru =
+    [
+        "expire.empty",
+        "expire.match",
+        "convert.match",
+        "conversion.space",
+        "lowwatermark",
+        "highwatermark",
+    ];
+
+    private static readonly string[] OfFilesystem =
+    [
+        "altxs*",
+        "filestickyproxydepth",
+        "max.?open",
+        "proxygroup",
+        "s3credentials",
+        "scan_altxs_interval",
+        "scan_disk_interval",
+        "sharedfs",
+    ];
+
+    /// <summary>Keys of a space that have a default, and no effect.</summary>
+    private static readonly string[] UnusedDefaults =
+    [
+        "balancer.node.rate",
+        "cache.*",
+        "drainer.tx.minrate",
+        "groupbalancer.file_attempts",
+        "scan_disk_interval",
+    ];
+
+    /// <summary>Keys of a space that work, and have no default.</summary>
+    private static readonly string[] OfSpace =
+    [
+        "atime",
+        "bandwidth:*",
+        "filearchivedgc",
+        DisabledBranch.Key,
+        "groupbalancer.blocklist",
+        "iotype:*",
+        "policy.altspaces",
+        "policy.bandwidth*",
+        "policy.blockchecksum",
+        "policy.blocksize",
+        "policy.checksum",
+        "policy.conversion*",
+        "policy.iotype*",
+        "policy.layout",
+        "policy.nstripes",
+        "policy.space",
+        "status*",
+        "taperestapi.status",
+        "token.generation",
+        "wfe.interval",
+        "wfe.keeptime",
+    ];
+
+    private static readonly string[] OfServices = ["converter.max-queue-size", "fsck.max-queued-jobs", "fsck.show-*"];
+
+    /// <summary>The warning for attributes that are set; empty: all work, or are the user's own.</summary>
+    public static string WarnOfAttributes(IEnumerable<KeyValuePair<string, string>> set) =>
+        Warn(set.Where(one => IsAttribute(one.Key, one.Value)).Select(one => one.Key));
+
+    /// <summary>The same for a change of the configuration.</summary>
+    public static string WarnOf(Revision revision) =>
+        Warn(
+            revision
+                .Values.Where(one => one.Value is not null && IsConfigured(one.Key, one.Value))
+                .Select(one => KeyIn(one.Key))
+        );
+
+    private static string Warn(IEnumerable<string> keys) =>
+        string.Join("; ", keys.Distinct().Select(key => $"'{key}' is stored, but has no effect"));
+
+    private static bool IsAttribute(string key, string value) =>
+        key.Split('.', 3) switch
+        {
+            ["sys", "forced", var name] => !(Has(Forced, name) || Has(ForcedBySystem, name)) || IsValue(name, value),
+            ["user", "forced", var name] => !Has(Forced, name) || IsValue(name, value),
+            ["sys", "lru", var name] => !Has(Lru, name),
+            _ => Has(Attributes, key),
+        };
+
+    /// <param name="row">`SECTION:THING#KEY`, or `service:KEY`.</param>
+    private static bool IsConfigured(string row, string value)
+    {
+        var key = KeyIn(row);
+        return row.Split('#')[0].Split(':', 2) switch
+        {
+            [ServiceKeys.Section, _] => Has(OfServices, key),
+            [FsConfiguration.Section, _] => Has(OfFilesystem, key),
+            [ViewConfiguration.Section, var thing] => thing.Split('/') switch
+            {
+                [_, _, _, ViewConfiguration.Space, ..] => IsOfSpace(key, value),
+                [_, _, _, ViewConfiguration.Node, ..] => key != ViewConfiguration.StatusKey,
+                _ => false,
+            },
+            _ => false,
+        };
+    }
+
+    private static bool IsOfSpace(string key, string value)
+    {
+        if (key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal))
+            return IsAttribute(key[ViewConfiguration.AttributePrefix.Length..], value.TrimStart('|'));
+        var works = SpaceDefaults.All.ContainsKey(key) ? !Has(UnusedDefaults, key) : Has(OfSpace, key);
+        return !works || IsValue(key, value);
+    }
+
+    /// <summary>There is no direct I/O, and blocks always have CRC32C.</summary>
+    private static bool IsValue(string key, string value) =>
+        key.Contains("iotype", StringComparison.Ordinal)
+            ? value == "direct"
+            : key.EndsWith("blockchecksum", StringComparison.Ordinal) && value != "crc32c";
+
+    private static string KeyIn(string row) => row.Split(row.Contains('#') ? '#' : ':', 2)[^1];
+
+    private static bool Has(string[] patterns, string key) =>
+        Array.Exists(patterns, pattern => FileSystemName.MatchesSimpleExpression(pattern, key, ignoreCase: false));
+}

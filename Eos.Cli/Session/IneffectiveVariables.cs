@@ -1,0 +1,38 @@
+using System.IO.Enumeration;
+
+namespace Eos.Cli;
+
+/// <summary>Environment variables of CERN's EOS that nothing here reads.</summary>
+internal static class IneffectiveVariables
+{
+    private static readonly string[] OfClient = ["EOS_CONSOLE_DEBUG"];
+
+    private static readonly string[] OfMount = ["EOS_FUSE_*"];
+
+    private static readonly string[] OfNode =
+    [
+        "EOS_AUDIT_*",
+        "EOS_FST_*",
+        "EOS_GEOTAG",
+        "EOS_INSTANCE_NAME",
+        "EOS_MGM_*",
+        "EOS_QDB_*",
+        "EOS_START_SYNC_SEPARATELY",
+    ];
+
+    /// <summary>A warning for each of the names that would count for that command in CERN's EOS.</summary>
+    public static IEnumerable<string> WarningsFor(string? command, IEnumerable<string> names)
+    {
+        var patterns = command switch
+        {
+            "server" or "up" => OfNode,
+            "mount" => OfMount,
+            _ => OfClient,
+        };
+        return names
+            .Where(name => name is not ("EOS_MGM_URL" or "EOS_FUSE_SECRET"))
+            .Where(name => patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, false)))
+            .Order(StringComparer.Ordinal)
+            .Select(name => $"warning: {name} has no effect here");
+    }
+}
