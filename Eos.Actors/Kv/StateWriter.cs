@@ -198,7 +198,7 @@ internal sealed class StateWriter : IDisposable
             job = null;
             if (!_flushes.TryPeek(out flush))
                 _jobs.TryPeek(out job);
-            return !_closing || (flush is not null && !_failing);
+            return !_closing || (flush is not null && !_failing && _ended is null);
         }
     }
 

@@ -68,6 +68,20 @@ public sealed class StateDamageTests : IDisposable
         Assert.False(answer.IsCompleted);
     }
 
+    [Fact]
+    public async Task Damage_that_only_the_writer_meets_is_reported_and_the_file_can_be_closed()
+    {
+        const int PointerMapPage = 1024;
+        await CreateAsync(Levels.VerifiedMetadata);
+        FileDamage.FlipBit(Path, PointerMapPage);
+        var engine = StateFiles.Engine(Path, _ear);
+
+        new EngineFeed(engine, _last).Foreign($"set another {new string('v', 30_000)}");
+
+        await FailsWithDamageAsync();
+        await Task.Run(engine.Dispose).WaitAsync(EngineFeed.Patience);
+    }
+
     [Theory]
     [InlineData("", 4)]
     [InlineData("", Levels.VerifiedMetadata)]
