@@ -10,28 +10,47 @@ internal static class NsSalvageCommand
     public static Command Build(Session session)
     {
         var dry = new Option<bool>("--dry-run") { Description = "Only list; change nothing." };
+        var gone = new Option<uint[]>("--gone")
+        {
+            Description = "An offline filesystem that will not return; may be repeated.",
+            HelpName = "fsid",
+        };
         var command = new Command(
             "salvage",
             "After a restore: list names without bytes, and bring bytes without names into lost+found."
         )
         {
             dry,
+            gone,
         };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
-            (parsed, cancel) => RunAsync(session, parsed.GetValue(dry), printing.Form(parsed, session), cancel)
+            (parsed, cancel) =>
+                RunAsync(
+                    session,
+                    parsed.GetValue(dry),
+                    parsed.GetValue(gone) ?? [],
+                    printing.Form(parsed, session),
+                    cancel
+                )
         );
         return command;
     }
 
-    private static async Task<int> RunAsync(Session session, bool isDry, Form form, CancellationToken cancel)
+    private static async Task<int> RunAsync(
+        Session session,
+        bool isDry,
+        uint[] gone,
+        Form form,
+        CancellationToken cancel
+    )
     {
         var kept = new List<Pairs>();
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
         var isWhole = true;
         for (var after = "0"; after.Length > 0; )
         {
-            List<KeyValuePair<string, string>> options = [new("after", after)];
+            List<KeyValuePair<string, string>> options = [new("after", after), new("gone", string.Join(',', gone))];
             if (isDry)
                 options.Add(new("dry-run", ""));
             var page = await session.Client.AdministerAsync("ns", "salvage", [], options, cancel);

@@ -23,6 +23,9 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
     private const uint RootOnly = 0x1c0;
 
     private HashSet<FsId> _online = [];
+
+    /// <summary>They do not serve, and may return with their bytes.</summary>
+    private HashSet<FsId> _away = [];
     private DirectoryId? _lostAndFound;
 
     private EosPath Folder => EosPath.Root.Child("eos").Child(Facts.Settings.Instance).Child("lost+found");
@@ -34,6 +37,8 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         _ = ulong.TryParse(asked.Option("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after);
         var places = Facts.Places;
         _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
+        var absent = await HealthOperation.ReadAbsentAsync(Context, places);
+        _away = [.. places.View.Filesystems.Keys.Union(absent).Except(_online).Where(fs => !IsGone(fs))];
         var limit = (uint)Math.Max(2, PageFiles / Math.Max(1, _online.Count));
         var lists = await Context.OrderAsync(
             [
@@ -66,6 +71,13 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return await CompareAsync([.. files], named, found, last);
     }
 
+    /// <summary>An administrator has given it up. The time that it has been offline is no evidence.</summary>
+    private bool IsGone(FsId fs) =>
+        asked.Option("gone").Split(',').Contains(fs.ToString())
+        || Facts.View().Configuration.Filesystems.GetValueOrDefault(fs)
+            is { IsUnregistered: true }
+                or { Status: FstProtocol.ConfigStatus.DrainDead or FstProtocol.ConfigStatus.Empty };
+
     private static FileId FileOf(ReadOnlyMemory<byte> key) =>
         new(System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(key.Span[^sizeof(ulong)..]));
 
@@ -89,8 +101,8 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
             var record = default(AdminRecord);
             if (!named.TryGetValue(file, out var spot))
                 record = await NameAsync(file, found[file]);
-            else if (entries[file].FirstOrDefault() is { } entry && !SalvageRules.HasBytes(entry.File, found[file]))
-                record = await FindBytesAsync(spot.Directory, entry, found[file]);
+            else if (entries[file].FirstOrDefault() is { } entry)
+                record = await CompareAsync(spot.Directory, entry, found[file]);
             if (record is null)
                 continue;
             records.Add(record);
@@ -104,9 +116,10 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
     {
         if (last != ulong.MaxValue)
             return new Report(Op, [.. records], [last.ToString(CultureInfo.InvariantCulture)]);
-        var away = Facts.View().Filesystems.Keys.Except(_online).Take(100).ToList();
-        var warning = $"these filesystems do not serve, and were not compared: {string.Join(' ', away)}";
-        return new Report(Op, [.. records], away.Count == 0 ? [""] : ["", warning]);
+        var warning =
+            $"these filesystems do not serve, and were not compared: {string.Join(' ', _away.Order().Take(100))}. "
+            + "Name those that were retired or lost with --gone";
+        return new Report(Op, [.. records], _away.Count == 0 ? [""] : ["", warning]);
     }
 
     /// <summary>Bytes without a name. The index was read after the disks, so they are of no new file.</summary>
@@ -130,47 +143,84 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return WithOutcome(record, reply);
     }
 
-    /// <summary>A name whose places seem to lack its bytes. Null: they have them, or one of them is away.</summary>
-    private async Task<AdminRecord?> FindBytesAsync(
+    /// <summary>Null: the name has its bytes, or they may be on a filesystem that is away.</summary>
+    private async Task<AdminRecord?> CompareAsync(
         DirectoryId directory,
         FileEntry entry,
         IEnumerable<(FsId Fs, ReplicaRecord Record)> found
     )
     {
         var file = entry.File;
-        var places = file.Content.Locations;
-        if (places.Any(fs => !_online.Contains(fs) && Facts.View().Filesystems.ContainsKey(fs)))
-            return null;
+        if (SalvageRules.HasBytes(file, found))
+            return SalvageRules.FindBetter(file, found, _online, Facts.Now) is { } better
+                ? await TakeAsync(directory, entry, better)
+                : null;
 
-        // what was committed a moment ago is not listed yet
-        var path = await AscendAsync(directory, new([entry.Name])) ?? EosPath.Root.Child(entry.Name);
-        var asked = places.RemoveAll(fs => !_online.Contains(fs));
-        var text = Capability(path, directory, file, asked);
-        var looks = asked.IsEmpty
-            ? []
-            : await Context.OrderAsync(
-                [.. asked.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.Look, file.Id, text))],
-                Patience
-            );
-        if (looks.Count(look => !look.IsDone || look.Fault != CopyFault.Missing) >= file.Content.Layout.Needed)
+        var other = SalvageRules.FindVersion(found, Facts.Now);
+        var isUsable = other?.Content.Generation >= file.Content.Generation;
+        if ((!isUsable && file.Content.Locations.Any(_away.Contains)) || await HasNewBytesAsync(directory, entry))
             return null;
-
-        if (
-            SalvageRules.FindVersion(found, Facts.Now) is not { } other
-            || other.Content.Generation < file.Content.Generation
-        )
-            return RecordOf("lost", file.Id, file.Content.Size, places, path.ToString());
-        if (other.Open == file.Open)
-            other = other with { Times = file.Times, Content = file.WithLocations(other.Content.Locations).Content };
-        var state = other.Open == file.Open ? "moved" : "changed";
-        var record = RecordOf(state, file.Id, other.Content.Size, other.Content.Locations, path.ToString());
-        return IsDry
-            ? record
-            : WithOutcome(
-                record,
-                await ChangeWithOwnIdAsync(call => new TakeVersion(directory, call, entry.Name, file.Open, other))
-            );
+        return isUsable ? await TakeAsync(directory, entry, other!) : await ExplainMissingAsync(directory, entry);
     }
+
+    /// <summary>What was committed a moment ago is not listed yet.</summary>
+    private async Task<bool> HasNewBytesAsync(DirectoryId directory, FileEntry entry)
+    {
+        var file = entry.File;
+        var places = file.Content.Locations.RemoveAll(fs => !_online.Contains(fs));
+        if (places.IsEmpty)
+            return false;
+
+        var text = Capability(await PathOfAsync(directory, entry), directory, file, places);
+        var looks = await Context.OrderAsync(
+            [.. places.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.Look, file.Id, text))],
+            Patience
+        );
+        return looks.Count(look => !look.IsDone || look.Fault != CopyFault.Missing) >= file.Content.Layout.Needed;
+    }
+
+    /// <summary>No disk has the bytes, but a tape may. Null: they are on tape only as intended, or the file is gone.</summary>
+    private async Task<AdminRecord?> ExplainMissingAsync(DirectoryId directory, FileEntry entry)
+    {
+        // the entries of a page come without their attributes
+        if (
+            await AskAsync(Lookup(directory, entry.Name))
+                is not DirectoryProtocol.Found { Entry: FileEntry { File: var file }, Self: var parent }
+            || file.Open != entry.File.Open
+            || file.IsOffline()
+        )
+            return null;
+        if (file.IsOnTape() && file.Content.Size > 0)
+            return await ChangeAsync("evicted", directory, entry, file.WithLocations([]));
+
+        var state = SalvageRules.Archives(await EffectiveAsync(parent)) ? "ask-tape" : "lost";
+        var path = await PathOfAsync(directory, entry);
+        return RecordOf(state, file.Id, file.Content.Size, file.Content.Locations, path.ToString());
+    }
+
+    private Task<AdminRecord> TakeAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
+        found.Open == entry.File.Open
+            ? ChangeAsync("moved", directory, entry, entry.File.WithLocations(found.Content.Locations))
+            : ChangeAsync("changed", directory, entry, found);
+
+    private async Task<AdminRecord> ChangeAsync(string state, DirectoryId directory, FileEntry entry, FileRecord next)
+    {
+        var path = await PathOfAsync(directory, entry);
+        var record = RecordOf(state, next.Id, next.Content.Size, next.Content.Locations, path.ToString());
+        if (IsDry)
+            return record;
+        var reply = await ChangeWithOwnIdAsync(call => new TakeVersion(
+            directory,
+            call,
+            entry.Name,
+            entry.File.Open,
+            next
+        ));
+        return WithOutcome(record, reply);
+    }
+
+    private async Task<EosPath> PathOfAsync(DirectoryId directory, FileEntry entry) =>
+        await AscendAsync(directory, new([entry.Name])) ?? EosPath.Root.Child(entry.Name);
 
     /// <summary>Null: it is there.</summary>
     private async Task<string?> MakeFolderAsync()

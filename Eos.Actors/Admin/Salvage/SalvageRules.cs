@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Workflows;
 
 namespace Eos.Admin;
 
@@ -22,8 +23,35 @@ internal static class SalvageRules
     /// <summary>Whether the file's own places have enough of its version to read it.</summary>
     public static bool HasBytes(FileRecord file, IEnumerable<(FsId Fs, ReplicaRecord Record)> found) =>
         (file.Content.Size == 0 && file.Content.Locations.IsEmpty)
-        || found.Count(copy => copy.Record.Open == file.Open && file.Content.Locations.Contains(copy.Fs))
-            >= file.Content.Layout.Needed;
+        || CountInPlace(file, found) >= file.Content.Layout.Needed;
+
+    /// <summary>What a file that can be read should have instead: newer bytes, or copies that left an offline disk.</summary>
+    /// <returns>Null: it stays as it is.</returns>
+    public static FileRecord? FindBetter(
+        FileRecord file,
+        IEnumerable<(FsId Fs, ReplicaRecord Record)> found,
+        IReadOnlySet<FsId> online,
+        Instant now
+    )
+    {
+        if (found.Any(copy => copy.Record.Generation > file.Content.Generation))
+            return FindVersion(found.Where(copy => copy.Record.Generation > file.Content.Generation), now);
+        if (file.Content.Locations.All(online.Contains))
+            return null;
+        var same = FindVersion(found.Where(copy => copy.Record.Open == file.Open), now);
+        return same?.Content.Locations.Length > CountInPlace(file, found) ? same : null;
+    }
+
+    /// <summary>Whether a directory sends its new files to tape.</summary>
+    public static bool Archives(ImmutableSortedDictionary<string, string> attributes) =>
+        attributes.Any(attribute =>
+            attribute.Key.StartsWith(WorkflowNames.Prefix, StringComparison.Ordinal)
+            && attribute.Key.Contains(WorkflowNames.CloseWrite, StringComparison.Ordinal)
+            && attribute.Value.StartsWith("proto", StringComparison.Ordinal)
+        );
+
+    private static int CountInPlace(FileRecord file, IEnumerable<(FsId Fs, ReplicaRecord Record)> found) =>
+        found.Count(copy => copy.Record.Open == file.Open && file.Content.Locations.Contains(copy.Fs));
 
     private static FileRecord Describe(List<(FsId Fs, ReplicaRecord Record)> copies, Instant now)
     {

@@ -63,14 +63,63 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
             File.Move(from, to);
         }
 
-        var lines = (await MustAsync("ns salvage")).Split('\n').Where(line => line.Contains(space.Directory + "/"));
-        Assert.Equal(
-            [$"lost {lost.Id}", $"changed {changed.Id}", $"moved {moved.Id}"],
-            lines.Select(line => $"{line.Split(' ')[0]} {line.Split("fxid=")[1].Split(' ')[0]}")
-        );
+        Assert.Equal([$"lost {lost.Id}", $"changed {changed.Id}", $"moved {moved.Id}"], await SalvageAsync(space));
         Assert.Equal(3u, (await space.RecordAsync("f70")).Content.Generation);
         foreach (var name in (string[])["f70", "f139"])
             await Instance.Client.GetAsync(space.PathOf(name), new MemoryStream());
+    }
+
+    [Fact]
+    public async Task Files_that_are_or_may_be_on_tape_are_not_called_lost()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        var files = await space.PutManyAsync(3);
+        foreach (var n in (int[])[0, 1])
+            await MustAsync($"file workflow {space.PathOf($"f{n}")} default archived {TapeCopy.VersionOf(files[n])}");
+        await MustAsync($"evict {space.PathOf("f0")}");
+        await MustAsync($"attr set sys.workflow.closew.default=proto {space.Directory}");
+        foreach (var evictedLater in files[1..])
+            PathsOf(space, evictedLater).ForEach(File.Delete);
+
+        Assert.Equal([$"evicted {files[1].Id}", $"ask-tape {files[2].Id}"], await SalvageAsync(space));
+        Assert.True((await space.RecordAsync("f1")).IsOffline());
+        Assert.Equal([$"ask-tape {files[2].Id}"], await SalvageAsync(space));
+    }
+
+    [Fact]
+    public async Task Files_of_a_retired_disk_are_found_elsewhere_and_are_lost_only_when_it_is_named_as_gone()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        var retired = space.Filesystems.Single();
+        var files = await space.PutManyAsync(2);
+        var other = (await space.AddAsync(0, [1])).Single();
+        foreach (var (from, to) in PathsOf(space, files[0]).Zip(PathsOf(space, files[0].WithLocations([other]))))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+            File.Copy(from, to);
+        }
+        await MustAsync($"fs config {retired} configstatus=off");
+        try
+        {
+            await Instance.SaysAsync("configstatus=off", $"fs ls -m {retired}");
+            Assert.Equal([$"moved {files[0].Id}"], await SalvageAsync(space, expected: 1));
+            Assert.Equal([other], (await space.RecordAsync("f0")).Content.Locations.ToArray());
+            Assert.Equal([$"lost {files[1].Id}"], await SalvageAsync(space, $" --gone {retired}"));
+        }
+        finally
+        {
+            PathsOf(space, files[0]).ForEach(File.Delete);
+            await MustAsync($"fs config {retired} configstatus=rw");
+        }
+    }
+
+    /// <summary>The state and the id of each file of the space that differs.</summary>
+    private async Task<string[]> SalvageAsync(TestSpace space, string options = "", int expected = 0)
+    {
+        var outcome = await Instance.RunAsync($"ns salvage{options}");
+        Assert.True(outcome.Code == expected, $"{outcome}");
+        var lines = outcome.Output.Split('\n').Where(line => line.Contains(space.Directory + "/"));
+        return [.. lines.Select(line => $"{line.Split(' ')[0]} {line.Split("fxid=")[1].Split(' ')[0]}")];
     }
 
     private static List<string> PathsOf(TestSpace space, FileRecord file) =>
