@@ -18,6 +18,7 @@ internal static class Copier
     )
     {
         var capability = job.Grant.Capability;
+        OverwriteGuard.Check(gate, capability);
         using var upload = gate.Disk.BeginAnew(capability.File, capability.Open, expected.Length, expected.Sum);
         var at = 0L;
         var since = Throttle.Now;

@@ -142,6 +142,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         // kept later, by a sweep, the earlier bytes would take the place of these
         if (capability.Converts is { } earlier && _gate.Disk.IsUnsettled(capability.File, earlier))
             _gate.Disk.Keep(capability.File, earlier);
+        OverwriteGuard.Check(_gate, capability);
         if (IsHead && _here.Stripe is not null)
             _stripes = await StripeSender.OpenAsync(_parts.Peers, _gate, _here, _checks.Size, _began, _settings);
         _next = await FurtherReplicas.OpenAsync(
