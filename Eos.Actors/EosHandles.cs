@@ -26,6 +26,9 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
     /// <summary>Counts the transfers of this node's filesystems; null: nobody does.</summary>
     internal TrafficMeter? Traffic { get; init; }
 
+    /// <summary>The store that the disks of this node must belong to; null: they are not checked.</summary>
+    internal MetadataStore? Store { get; init; }
+
     /// <summary>The format in which this node stores now.</summary>
     internal Func<int> Format { get; init; } = () => Kernel.Levels.OfThisBuild.Formats.Highest;
 }

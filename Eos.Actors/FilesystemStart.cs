@@ -47,6 +47,7 @@ internal static class FilesystemStart
         )
         {
             Instance = handles.Instance,
+            Admission = packed is null ? null : AdmissionOf(system, handles, packed),
             System = () => ProcessGauge.Measure(NodeVersion.Server, NodeVersion.Engine),
             Find = NodeShards.KeepsRows(system)
                 ? file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, settings.Sweep.RetryInterval)
@@ -115,6 +116,16 @@ internal static class FilesystemStart
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
             MarksCleanStop = () => handles.Format() >= Levels.OfPacks,
         };
+    }
+
+    private static DiskAdmission? AdmissionOf(ActorSystem system, EosHandles handles, PackedDisk disk)
+    {
+        if (handles.Store is not { } store)
+            return null;
+        Func<FileId, Task<DirectoryId?>>? find = NodeShards.KeepsRows(system)
+            ? file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, StoreRows.Timeout)
+            : null;
+        return new DiskAdmission(disk.Folder, store, new FileIdGuard(disk, store, handles.Directories, find));
     }
 
     private static async Task CloseAfterAsync(IActorRef filesystem, ActorSystem system, PackedDisk disk)

@@ -84,9 +84,13 @@ internal sealed class Incarnation(
         {
             if (_roles.Contains(EosNode.Fst))
                 OwnJournal.WarmUp(system);
+            var store = new NodeStore(system, folder);
+            if (_roles.Contains(EosNode.Qdb))
+                store.CheckMember();
             await OpenDoorsAsync();
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
+            await store.CheckGroupAsync(_ended.Token);
             group = await NodeEntry.EnterAsync(system, options, group, _ended.Token);
             _uplink = group.Uplink;
             Reach("starting");
@@ -126,7 +130,7 @@ internal sealed class Incarnation(
             }
             var root = _forFiles = DataServerLink.Connect(system, eos, Http.GatewayTimeout, _uplink);
             if (_roles.Contains(EosNode.Fst))
-                await StartDisksAsync(eos, root);
+                await StartDisksAsync(eos with { Store = await store.OpenAsync(_roster, root, _ended.Token) }, root);
             if (eos.Gateway is not null)
             {
                 await NodeFilesystems.ServingAsync(system, eos, Filesystems, _ended.Token);
@@ -280,8 +284,9 @@ internal sealed class Incarnation(
 
     private Task StartDisksAsync(EosHandles eos, EosClient root)
     {
-        var inFolder = NodeFilesystems.Start(system, eos, settings, options.Name, folder, Ports.Fst, Ports.RootFst);
         var template = NodeFilesystems.TemplateOf(settings, Ports.Fst, Ports.RootFst);
+        var count = FilesystemSettings.From(new Settings(system.Settings.Config, "eos.fst")).Filesystems;
+        var inFolder = NodeFilesystems.Plan(folder, settings.FilesystemsOf(options.Name, count));
         _disks = new NodeDisks(system, eos, folder, template, root, inFolder);
         return _disks.StartAsync(_ended.Token);
     }

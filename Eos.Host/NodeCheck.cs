@@ -122,7 +122,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
     }
 
     private string CheckKnown(DiskRecord disk) =>
-        DiskPaths.LabelOf(disk.Path)?.Uuid == disk.Uuid
+        StoreCheck.LabelOf(disk.Path)?.Uuid == disk.Uuid
             ? Writable(disk.Path)
             : throw new EosException(
                 Errno.NoDevice,

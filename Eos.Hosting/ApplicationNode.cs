@@ -128,11 +128,15 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
     {
         await _joined.Task.WaitAsync(_ended.Token);
         RefuseOtherStores();
+        var store = await EmbeddedStore.CheckAsync(system, folder, _ended.Token);
 
         var eos = EosNode.Start(system, Roles, () => key, name: _name);
-        _forFiles = DataServerLink.Connect(system, eos, new Settings(_config, "eos.http").Duration("gateway-timeout"));
-        _filesystems = NodeFilesystems.Start(system, eos, settings, _name, folder, port, rootPort: 0);
-        await NodeFilesystems.ServingAsync(system, eos, _filesystems, _ended.Token);
+        var root = DataServerLink.Connect(system, eos, new Settings(_config, "eos.http").Duration("gateway-timeout"));
+        _forFiles = root;
+        eos = eos with { Store = await store.OpenAsync(root, _ended.Token) };
+        var template = NodeFilesystems.TemplateOf(settings, port, rootPort: 0);
+        var filesystems = new EmbeddedFilesystems(system, root, settings, folder, template);
+        await filesystems.StartAsync(eos, _name, started => _filesystems = started, _ended.Token);
         _state = "up";
         var client = ClientSettings.From(new Settings(_config, "eos.client"));
         setup.Gateway.SetResult(GatewayLink.To(system, eos.Gateway!, client));

@@ -1,4 +1,6 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using Eos.Api;
@@ -14,37 +16,66 @@ internal static class NodeFilesystems
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Starts as many as `eos.fst.filesystems` says.</summary>
-    /// <param name="node">Its name, which may number the first of them.</param>
-    /// <param name="dataPort">Where clients reach their bytes by HTTP.</param>
-    /// <param name="rootPort">The same for `root://`; 0: nowhere.</param>
+    public static string ParentIn(DataFolder folder) => Path.Combine(folder.Path, "fst");
+
+    /// <summary>The folders of filesystems. A copy under another name, such as `1.old`, is none.</summary>
+    public static List<string> FoldersIn(DataFolder folder) =>
+        Directory.Exists(ParentIn(folder))
+            ? [.. Directory.EnumerateDirectories(ParentIn(folder)).Where(path => NumberOf(path) > 0)]
+            : [];
+
+    /// <summary>
+    /// The paths of the filesystems that exist, by the ids in their labels. They are at most as many as are wanted.
+    /// </summary>
+    /// <param name="wanted">The ids that follow from the settings and the node's name. They are preferred.</param>
+    public static Dictionary<FsId, string> Find(DataFolder folder, ImmutableArray<uint> wanted)
+    {
+        var found =
+            from path in FoldersIn(folder)
+            let number = NumberOf(path)
+            let label = StoreCheck.LabelOf(path)?.Id.Value
+            // another node's disk in the place of one of ours is refused when it is attached
+            let id = label is { } own && (wanted.Contains(own) || !wanted.Contains(number)) ? own : number
+            orderby wanted.Contains(id) descending, label == id descending, number == id descending, id
+            select KeyValuePair.Create(new FsId(id), path);
+        return found.DistinctBy(filesystem => filesystem.Key).Take(wanted.Length).ToDictionary();
+    }
+
+    /// <summary>The same, with new folders for the wanted ids until there are enough.</summary>
+    public static Dictionary<FsId, string> Plan(DataFolder folder, ImmutableArray<uint> wanted)
+    {
+        var paths = Find(folder, wanted);
+        foreach (var id in wanted.Where(_ => paths.Count < wanted.Length))
+            paths.TryAdd(new FsId(id), folder.Filesystem(id));
+        return paths;
+    }
+
+    /// <param name="template">See <see cref="TemplateOf"/>.</param>
     public static FrozenDictionary<FsId, EosFilesystem> Start(
         ActorSystem system,
         EosHandles eos,
-        HostSettings settings,
-        string node,
-        DataFolder folder,
-        int dataPort,
-        int rootPort
+        FstProtocol.FsIdentity template,
+        Dictionary<FsId, string> paths
     )
     {
-        var count = FilesystemSettings.From(new Settings(system.Settings.Config, "eos.fst")).Filesystems;
-        return settings.FilesystemsOf(node, count).ToFrozenDictionary(id => new FsId(id), StartOne);
+        return paths.ToFrozenDictionary(path => path.Key, path => StartOne(path.Key, path.Value));
 
-        EosFilesystem StartOne(uint id)
+        EosFilesystem StartOne(FsId id, string path)
         {
-            var path = folder.Filesystem(id);
             var disk = new FolderDisk(path);
-            var uuid = FindUuid(disk) ?? Guid.NewGuid().ToString("d");
-            var identity = TemplateOf(settings, dataPort, rootPort) with
+            var identity = template with
             {
-                Id = new FsId(id),
-                Uuid = uuid,
+                Id = id,
+                Uuid = FindUuid(disk) ?? Guid.NewGuid().ToString("d"),
                 Path = path,
             };
             return EosNode.StartFilesystem(system, eos, identity, FstProtocol.ConfigStatus.ReadWrite, disk);
         }
     }
+
+    /// <summary>0: the name is no number.</summary>
+    private static uint NumberOf(string path) =>
+        uint.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : 0;
 
     /// <summary>What all filesystems of a node have in common.</summary>
     public static FstProtocol.FsIdentity TemplateOf(HostSettings settings, int dataPort, int rootPort) =>

@@ -93,6 +93,13 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 Log.Warning("sweep of filesystem {0}: {1}", parts.Identity.Id, refusal.Text);
             Handle(x);
         });
+        Command<DiskAdmission.Unchanged>(_ => { });
+        Command<ReportTick>(tick =>
+        {
+            if (_state.Booted && parts.Admission is { IsOutdated: true } admission)
+                admission.FollowAsync(Identity).PipeTo(Self);
+            Handle(tick);
+        });
         Command<TendTick>(_ => Tend());
         Command<Tended>(OnTended);
         Command<InstanceProtocol.Published>(p =>
@@ -332,7 +339,11 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             default:
                 StartDeletions(); // the lane keeps the order of the effects
                 var job = DiskJob.For(effect, disk, Facts, _parts.System);
-                _lane.Run(job.Run, job.Failed).PipeTo(effect is FilesystemEffect.List ? Sender : Self);
+                var done =
+                    effect is FilesystemEffect.Attach attach && _parts.Admission is { } admission
+                        ? admission.AttachAsync(Identity, attach, () => _lane.Run(job.Run, job.Failed))
+                        : _lane.Run(job.Run, job.Failed);
+                done.PipeTo(effect is FilesystemEffect.List ? Sender : Self);
                 break;
         }
     }

@@ -37,4 +37,7 @@ public sealed record FilesystemParts(
 
     /// <summary>The child that reads all replicas in time; null: there is no index to go by.</summary>
     internal Props? Scanner { get; init; }
+
+    /// <summary>Null: the disk serves whichever metadata store its node has.</summary>
+    internal DiskAdmission? Admission { get; init; }
 }

@@ -32,6 +32,11 @@ public sealed partial class FolderDisk
             var foundId = ReadLabel(IdLabel);
             var foundUuid = ReadLabel(UuidLabel);
             var wantedId = id.ToString();
+            if ((foundId, foundUuid) != (wantedId, uuid) && RepairLabel(id, uuid))
+            {
+                foundId = wantedId;
+                foundUuid = uuid;
+            }
             if (foundId == wantedId && foundUuid == uuid)
             {
                 if (!labelled)
@@ -91,8 +96,20 @@ public sealed partial class FolderDisk
         }
     }
 
+    /// <summary>False: the copy that has a checksum is missing too, or is that of another filesystem.</summary>
+    private bool RepairLabel(FsId id, string uuid)
+    {
+        if (StoreLabel.Read(this) is not { } copy || (copy.Id, copy.Uuid) != (id, uuid))
+            return false;
+        WriteLabel(uuid, id.ToString());
+        return true;
+    }
+
     /// <summary>What the label of a mount says; nulls where there is none.</summary>
     public (FsId? Id, string? Uuid) ReadLabel() =>
+        StoreLabel.Read(this) is { } verified ? (verified.Id, verified.Uuid) : ReadPlainLabel();
+
+    private (FsId? Id, string? Uuid) ReadPlainLabel() =>
         Guarded(() =>
             (
                 uint.TryParse(ReadLabel(IdLabel), NumberStyles.None, CultureInfo.InvariantCulture, out var id)

@@ -1,4 +1,3 @@
-using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Host;
@@ -7,19 +6,6 @@ namespace Eos.Host;
 internal static class DiskPaths
 {
     public static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-
-    /// <summary>What its label says; null: it has none, or can't be read.</summary>
-    public static (FsId Id, string Uuid)? LabelOf(string path)
-    {
-        try
-        {
-            return new FolderDisk(path).ReadLabel() is ({ } id, { } uuid) ? (id, uuid) : null;
-        }
-        catch (Exception failure) when (DiskFault.Covers(failure))
-        {
-            return null;
-        }
-    }
 
     /// <summary>Changes nothing.</summary>
     /// <param name="others">The other disks of the node.</param>
@@ -34,7 +20,7 @@ internal static class DiskPaths
         if (!Directory.Exists(there))
             throw new EosException(Errno.NoEntry, $"there is no folder {there} for the disk {path}: is it mounted?");
         CheckWritable(there);
-        if (there != path || LabelOf(path) is not null)
+        if (there != path || StoreCheck.LabelOf(path) is not null)
             return;
         if (Directory.EnumerateFileSystemEntries(path).Any(entry => Path.GetFileName(entry) != "lost+found"))
             throw new EosException(Errno.NotEmpty, $"the disk {path} is not empty: name an empty folder on it");

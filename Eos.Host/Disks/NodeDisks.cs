@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
+using Eos.Api;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Instance;
@@ -16,13 +17,14 @@ namespace Eos.Host;
 /// </summary>
 /// <param name="template">What all filesystems of the node have in common.</param>
 /// <param name="root">Reaches a gateway as root.</param>
+/// <param name="inFolder">The paths of the filesystems in the data folder.</param>
 internal sealed class NodeDisks(
     ActorSystem system,
     EosHandles eos,
     DataFolder folder,
     FstProtocol.FsIdentity template,
     EosClient root,
-    IReadOnlyDictionary<FsId, EosFilesystem> inFolder
+    Dictionary<FsId, string> inFolder
 )
 {
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
@@ -35,9 +37,27 @@ internal sealed class NodeDisks(
     /// <summary>Where the disks run. One that was found elsewhere at the start keeps its recorded path.</summary>
     private readonly Dictionary<FsId, string> _paths = [];
 
-    private volatile ImmutableDictionary<FsId, EosFilesystem> _running = inFolder.ToImmutableDictionary();
+    private volatile ImmutableDictionary<FsId, EosFilesystem> _running = NodeFilesystems
+        .Start(system, eos, template, inFolder)
+        .ToImmutableDictionary();
+
+    private volatile InstanceState _instance = InstanceState.Empty;
 
     public IReadOnlyDictionary<FsId, EosFilesystem> Running => _running;
+
+    /// <summary>The disks that serve, and are not mounted read-only.</summary>
+    public IEnumerable<IDisk> Booted => BootedGates.Select(gate => gate.Disk);
+
+    /// <summary>Those of them that are configured to take new files.</summary>
+    public IEnumerable<IDisk> Writable =>
+        from gate in BootedGates
+        where ConfiguredFilesystems.Find(_instance, gate.Id).Status is null or >= FstProtocol.ConfigStatus.WriteOnce
+        select gate.Disk;
+
+    private IEnumerable<IFilesystemGate> BootedGates =>
+        from filesystem in _running.Values
+        where filesystem.Gate.Meter.State == FsConfiguration.WordOf(FstProtocol.BootStatus.Booted)
+        select filesystem.Gate;
 
     /// <summary>Starts the disks that the node knows, wherever they are mounted now, and then the new ones.</summary>
     public async Task StartAsync(CancellationToken cancel)
@@ -46,7 +66,7 @@ internal sealed class NodeDisks(
         var mounted = record
             .Disks.Select(disk => disk.Path)
             .Union(record.NewDisks)
-            .ToLookup(path => DiskPaths.LabelOf(path)?.Uuid);
+            .ToLookup(path => StoreCheck.LabelOf(path)?.Uuid);
         foreach (var disk in record.Disks.Where(disk => !disk.IsRemoved))
             Start(mounted[disk.Uuid].FirstOrDefault() is { } path ? disk with { Path = path } : disk);
         system.ActorOf(Props.Create(() => new Follower(eos.Instance, this)));
@@ -64,7 +84,7 @@ internal sealed class NodeDisks(
         try
         {
             var known = NodeRecord.Read(folder.Path).Disks.Where(disk => !disk.IsRemoved).ToList();
-            var label = DiskPaths.LabelOf(path);
+            var label = StoreCheck.LabelOf(path);
             if (known.Find(disk => disk.Path == path) is { } there)
                 return label?.Uuid == there.Uuid ? await RunAsync(there) : throw Occupied(there);
             var moved = known.Find(disk => disk.Uuid == label?.Uuid);
@@ -92,7 +112,7 @@ internal sealed class NodeDisks(
         }
 
         static bool IsStillAt(DiskRecord? disk, string uuid) =>
-            disk is null || DiskPaths.LabelOf(disk.Path)?.Uuid == uuid;
+            disk is null || StoreCheck.LabelOf(disk.Path)?.Uuid == uuid;
     }
 
     /// <summary>A disk that is refused does not keep the node from serving its others.</summary>
@@ -120,7 +140,13 @@ internal sealed class NodeDisks(
     private async Task<DiskRecord> RegisterAsync(string path, (FsId Id, string Uuid)? label, CancellationToken cancel)
     {
         var uuid = label?.Uuid ?? Guid.NewGuid().ToString("d");
-        KeyValuePair<string, string>[] labelled = label is var (had, _) ? [new("m", $"{had}")] : [];
+        List<KeyValuePair<string, string>> labelled = label is var (had, _) ? [new("m", $"{had}")] : [];
+        if (
+            label is not null
+            && StoreLabel.Read(new FolderDisk(path)) is { } verified
+            && verified.Store == eos.Store?.Id()
+        )
+            labelled.Add(new("own", ""));
         var report = await root.AdministerAsync(
             "fs",
             "number",
@@ -180,6 +206,7 @@ internal sealed class NodeDisks(
     /// <summary>Lets go of the disks that were removed, so that they can be unmounted.</summary>
     private async Task FollowAsync(InstanceState state)
     {
+        _instance = state;
         await _changing.WaitAsync();
         try
         {

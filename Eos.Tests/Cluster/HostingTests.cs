@@ -94,16 +94,22 @@ public sealed class HostingTests : IDisposable
         Assert.Contains("EosOptions.Shared", refusal.Message);
         await second.System.WhenTerminated.WaitAsync(Eventually.Patience);
 
-        var shared = _folder.Of("shared.db");
-        await using var one = await StartAsync(akka => Share(akka, "node1"));
-        await using var two = await StartAsync(akka => Share(Join(akka, one), "node2"));
+        // all nodes of an application name the same folder
+        await using var one = await StartAsync(akka => Share(akka, "host-a/data"));
         await one.Files.MakeDirectoryAsync("/eos/dev/letters");
         await one.Files.PutAsync(File, new MemoryStream("hello"u8.ToArray()));
+        await using var two = await StartAsync(akka => Share(Join(akka, one), "host-b/data"));
         Assert.Equal("hello", await ReadAsync(two.Files));
         await Eventually.Is(() => two.Files.FilesystemsAsync(), fs => fs.Rows.Length == 2, "both filesystems are seen");
 
+        await using var third = await StartAsync(akka =>
+            Share(Join(akka, one), "host-c/data").AddHocon("eos.node.filesystem = 1", HoconAddMode.Prepend)
+        );
+        var taken = await Assert.ThrowsAsync<EosException>(() => third.Files.StatAsync("/eos/dev"));
+        Assert.Contains("that id is taken", taken.Message);
+
         AkkaConfigurationBuilder Share(AkkaConfigurationBuilder akka, string node) =>
-            akka.AddHocon(SqlitePlugins.Hocon(shared), HoconAddMode.Prepend)
+            akka.AddHocon(SqlitePlugins.Hocon(_folder.Of("shared.db")), HoconAddMode.Prepend)
                 .WithEos(_folder.Of(node), eos =>
                     eos.Shared = new SharedStores(
                         "akka.persistence.journal.sql",
@@ -111,6 +117,44 @@ public sealed class HostingTests : IDisposable
                         "a secret that both of them know, and nobody else"
                     )
                 );
+    }
+
+    [Fact]
+    public async Task A_lost_journal_is_refused_an_old_one_reuses_no_id_and_a_renamed_folder_keeps_its_filesystem()
+    {
+        await using (var first = await StartAsync(akka => akka.WithEos(Data)))
+        {
+            await first.Files.MakeDirectoryAsync("/eos/dev/letters");
+            await first.Files.PutAsync(File, new MemoryStream("hello"u8.ToArray()));
+        }
+        CopyJournal(Data, _folder.Of("old"));
+        FileId forgotten;
+        await using (var second = await StartAsync(akka => akka.WithEos(Data)))
+            forgotten = await PutAsync(second, "/eos/dev/forgotten");
+
+        Array.ForEach(Directory.GetFiles(Data, "journal.db*"), System.IO.File.Delete);
+        Assert.Contains("the metadata store is empty", await RefusalAsync(akka => akka.WithEos(Data)));
+
+        var renamed = Directory.CreateDirectory(_folder.Of("data7")).FullName;
+        Directory.Move(Path.Combine(Data, "fst"), Path.Combine(renamed, "fst"));
+        CopyJournal(_folder.Of("old"), renamed);
+        await using var again = await StartAsync(akka => akka.WithEos(renamed));
+        Assert.Equal("hello", await ReadAsync(again.Files));
+        Assert.Equal(new FsId(1), Assert.Single((await again.Files.FilesystemsAsync()).Rows).Id);
+        Assert.True((await PutAsync(again, "/eos/dev/later")).Value > forgotten.Value);
+
+        async Task<FileId> PutAsync(Application application, string path)
+        {
+            var stored = await application.Files.PutAsync(path, new MemoryStream([1, 2, 3]));
+            return stored.File;
+        }
+
+        static void CopyJournal(string from, string to)
+        {
+            Directory.CreateDirectory(to);
+            foreach (var file in Directory.GetFiles(from, "journal.db*"))
+                System.IO.File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+        }
     }
 
     private static AkkaConfigurationBuilder Join(AkkaConfigurationBuilder akka, Application other)

@@ -36,7 +36,8 @@ internal static class DiskVerbs
 
     /// <summary>
     /// `fs number UUID HOST:PORT PATH GROUP [-m ID]`, which nodes send for a disk that is new to them. With `-m` the
-    /// disk has a label, which must be one of this instance. The answer is a record with `id`.
+    /// disk has a label, which must be one of this instance. With `--own` its store id says so, also if the store is
+    /// restored from before the disk was added. The answer is a record with `id`.
     /// </summary>
     private sealed class NumberOperation(AdminFacts asked, OperationFacts facts)
         : Operation(asked.Request.Head, asked.Who, facts)
@@ -89,7 +90,15 @@ internal static class DiskVerbs
             var isNumber = uint.TryParse(asked.Option("m"), CultureInfo.InvariantCulture, out var number);
             var id = new FsId(number);
             var reported = asked.View.Reported.GetValueOrDefault(id)?.Report.Identity;
-            if (!isNumber || (known != id && reported?.Uuid != Uuid))
+            var isKnown = known == id || reported?.Uuid == Uuid;
+            if (isNumber && !isKnown && asked.Has("own"))
+                return reported is null && ConfiguredFilesystems.Find(now, id)[FsConfiguration.UuidKey].Length == 0
+                    ? Register(now, id)
+                    : Revision.Refuse(
+                        Errno.Exists,
+                        $"{asked.Word(2)} is filesystem {id}, but another disk has that id"
+                    );
+            if (!isNumber || !isKnown)
                 return Revision.Refuse(
                     Errno.Exists,
                     $"{asked.Word(2)} is labelled as filesystem {id} of another instance; a new disk must be empty"

@@ -1,0 +1,68 @@
+using Akka.Actor;
+using Eos.Kernel;
+using static Eos.Fst.FstProtocol;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// A metadata store that was rolled back does not know the newest files of a disk, and would use their ids again.
+/// </summary>
+/// <param name="find">Looks a file up in the index, which wakes no directory; null: there is no index.</param>
+internal sealed class FileIdGuard(
+    IDisk disk,
+    MetadataStore store,
+    ICanTell directories,
+    Func<FileId, Task<DirectoryId?>>? find
+)
+{
+    /// <summary>Disks that are offline now may have higher ids.</summary>
+    private const ulong Margin = 1_000_000;
+
+    private const ulong MaxFileId = 1UL << 59;
+
+    /// <summary>Reserves the ids of an attached disk, unless the store knows the highest of them.</summary>
+    public async Task ProtectAsync(FsId fs)
+    {
+        if (FindHighest() is { } highest && !await IsKnownAsync(fs, highest))
+            await store.ReserveFileIds(highest.File.Value + Margin);
+    }
+
+    private async Task<bool> IsKnownAsync(FsId fs, ReplicaRecord replica)
+    {
+        if (find is not null && await find(replica.File) is not null)
+            return true;
+
+        var question = new WhoOwns(replica.Directory, OpSource.Fresh().Next(), fs, [new(replica.File, replica.Open)]);
+        var answer = await directories.Ask<object>(question, StoreRows.Timeout);
+        return answer is Owned { Verdicts: [not (Ownership.Unknown or Ownership.Stranger)] };
+    }
+
+    /// <summary>A binary search, because a disk lists its replicas only in ascending order.</summary>
+    private ReplicaRecord? FindHighest()
+    {
+        ReplicaRecord? highest = null;
+        var low = 0UL;
+        var high = MaxFileId;
+        try
+        {
+            while (low < high)
+            {
+                var middle = low + ((high - low) / 2);
+                if (disk.ListRecords(new FileId(middle)).FirstOrDefault() is { } above)
+                {
+                    highest = above;
+                    low = above.File.Value;
+                }
+                else
+                {
+                    high = middle;
+                }
+            }
+        }
+        catch (DiskFault unreadable) when (unreadable.Why == Errno.InputOutput)
+        {
+            // One bad sector must not keep the disk from serving its other files.
+        }
+        return highest;
+    }
+}

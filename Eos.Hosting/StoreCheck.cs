@@ -1,0 +1,61 @@
+using Eos.Client;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Host;
+
+/// <summary>What nodes in a process of their own and embedded nodes both ask of their metadata store.</summary>
+internal static class StoreCheck
+{
+    /// <summary>Those of the folders that have a label. One that can't be read is its filesystem's concern.</summary>
+    public static List<string> Labelled(IEnumerable<string> disks) =>
+        [.. disks.Where(path => LabelOf(path) is not null)];
+
+    /// <summary>Null: the folder has no complete label, or can't be read.</summary>
+    public static (FsId Id, string Uuid)? LabelOf(string path)
+    {
+        try
+        {
+            return new FolderDisk(path).ReadLabel() is ({ } id, { } uuid) ? (id, uuid) : null;
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether there are labelled disks, and all of them belong to another store.</summary>
+    public static async Task<bool> AreForeignAsync(StoreRows rows, IEnumerable<string> disks)
+    {
+        var store = await rows.ReadAsync(StoreId.Row);
+        var areForeign = false;
+        foreach (var path in disks)
+        {
+            if (LabelOf(path) is not var (_, uuid))
+                continue;
+            if (await rows.OwnsAsync(store, StoreLabel.Read(new FolderDisk(path)), uuid))
+                return false;
+            areForeign = true;
+        }
+        return areForeign;
+    }
+
+    /// <summary>Repeats a question for as long as the store does not answer.</summary>
+    public static async Task<T> RetryAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
+    {
+        while (true)
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (EosException e) when (e.Why is Errno.TryAgain or Errno.NoNetwork or Errno.TimedOut)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(200), cancel);
+            }
+        }
+    }
+
+    public static Task ReserveFileIdsAsync(EosClient root, ulong upTo) =>
+        root.AdministerAsync("ns", "reserve-ids", [$"{upTo}", "0"]);
+}
