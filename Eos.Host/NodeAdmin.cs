@@ -43,6 +43,7 @@ internal sealed class NodeAdmin
     private readonly GroupMembers _members;
     private readonly MemberOrders _memberOrders;
     private readonly Backups? _backups;
+    private readonly BackupReceiver? _backupReceiver;
     private readonly CancellationToken _ended;
     private string[] _membersKnown = [];
 
@@ -58,10 +59,13 @@ internal sealed class NodeAdmin
         _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters);
         _memberOrders = new MemberOrders(_names, _members);
         Invitations = new Invitations(parts.HttpPlace, _rows, _members, config, parts.Folder.Keytab, clock);
-        if (parts.Member?.Machine is KvEngine engine)
+        var state = StateSettings.From(new Settings(config, "eos.qdb.state"));
+        if (parts.Disks is { } disks)
+            _backupReceiver = new BackupReceiver(Self.Place, disks, state);
+        if (parts.Member is { Machine: KvEngine engine } member)
         {
-            var state = StateSettings.From(new Settings(config, "eos.qdb.state"));
-            _backups = new Backups(Self, _settings.Backup, state, engine, _rows, clock, parts.System.Log);
+            var onDisks = new DiskBackupWriter(parts.System, parts.Roster, engine, member.Folder, state, parts.Disks);
+            _backups = new Backups(Self, _settings.Backup, state, engine, onDisks, _rows, clock, parts.System.Log);
         }
     }
 
@@ -78,8 +82,10 @@ internal sealed class NodeAdmin
         _ = RepeatAsync(_members.AdvanceAsync);
         if (_parts.Member is null || NodeRecord.Read(_parts.Folder.Path).HasJoined)
             _ = RepeatAsync(FollowMembersAsync);
-        if (_backups is not null)
-            _ = RepeatAsync(_backups.KeepScheduleAsync);
+        if (_backups is null)
+            return;
+        _ = RepeatAsync(_backups.KeepScheduleAsync);
+        _ = RepeatAsync(_backups.KeepDiskScheduleAsync);
     }
 
     public Task<JoinToken> InviteAsync() => Invitations.InviteAsync(_settings.TokenLife);
@@ -141,6 +147,7 @@ internal sealed class NodeAdmin
             ),
             ("node", "token") when order.IsFirst => await TokenAsync([]),
             ("node", "replace") when order.IsFirst => await TokenAsync(await GiveUpAsync(order.Word(0))),
+            ("backup", BackupReceiver.Verb) => await Task.Run(() => _backupReceiver?.Receive(order)),
             ("backup", _) when _backups is not null && await IsForBackupAsync(order) => await _backups.RunAsync(order),
             _ => null,
         };

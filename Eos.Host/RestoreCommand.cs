@@ -46,6 +46,7 @@ public static class RestoreCommand
 
     private static async Task<string> RunAsync(string from, HostOptions options, string member, bool replaces)
     {
+        from = DiskBackups.FindNewest([from]) ?? from;
         var config = NodeConfig
             .Given(options)
             .SafeWithFallback(ConfigurationFactory.ParseString($"eos.qdb.members = [\"{member}\"]"))
@@ -90,11 +91,13 @@ public static class RestoreCommand
             : $"every node of it needs eos.qdb.cluster = {settings.Qdb.Cluster}";
         return $"""
             restored the group {order.Cluster} of {order.Member} in {place}
+            from {from}
             with {restored.Rows} rows, digest {restored.Digest}, as after entry {restored.At.Index} of term {restored.At.Term} of the group {restored.Cluster} ({string.Join(
                 ", ",
                 restored.Members.All
             )})
             {next}; no node of the former group may serve any more
+            run 'eos ns salvage' when all nodes serve; automatic deletion is paused until 'eos service release'
             """;
     }
 

@@ -49,7 +49,7 @@ internal static class OwnCommands
         ),
         (
             "restore FROM --cluster ID [--data DIR]",
-            "Restore the metadata of a stopped instance or node from a backup or a member's folder, under a new id."
+            "Restore the metadata of a stopped instance or node from a backup, a data disk or a member's folder, under a new id."
         ),
     ];
 

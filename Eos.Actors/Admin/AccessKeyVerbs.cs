@@ -16,7 +16,7 @@ internal static class AccessKeyVerbs
 {
     public const int MostOfUser = 100;
 
-    private const string Rows = "s3-key/";
+    public const string Rows = "s3-key/";
 
     /// <summary>Whose key it is, and when it was made, in seconds since 1970.</summary>
     private sealed record AccessKey(string Id, uint Uid, uint Gid, long Made, string Secret)

@@ -52,6 +52,15 @@ public sealed partial class KvEngine
             e => done(null, e.Message)
         );
 
+    /// <summary>The same with only what a filter leaves of the configuration.</summary>
+    internal void Extract(string folder, ConfigurationFilter filter, Action<SnapshotInfo?, string?> done)
+    {
+        AfterWriting(() => done(LongReading(Write).Info(), null), e => done(null, e.Message));
+
+        StateMark Write() =>
+            StateExtract.Write(_file, folder, _origin.Cluster, filter, _settings, () => _errands.IsClosing);
+    }
+
     /// <summary>
     /// Writes the file anew without gaps. Takes twice its space on its disk meanwhile; what is applied waits in memory.
     /// </summary>

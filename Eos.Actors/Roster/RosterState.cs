@@ -18,9 +18,10 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
     /// <summary>The places of the group's members, with blanks between, as its leader has written them down.</summary>
     public const string MembersRow = "qdb/members";
 
+    public const string RotationRow = "roster.rotation";
+
     private const string CardPrefix = "roster.node.";
     private const string FormatRow = Kv.SystemConfiguration.FormatKey;
-    private const string RotationRow = "roster.rotation";
 
     private static readonly Rows NoRows = ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal);
 
@@ -29,10 +30,13 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
 
     /// <summary>The rows that every node follows.</summary>
     public static ImmutableArray<string> CommonRows { get; } =
-    [FormatRow, RotationRow, CapabilityKeyBook.Key, MembersRow];
+    [FormatRow, RotationRow, CapabilityKeyBook.Key, MembersRow, StoreId.Row];
 
     /// <summary>The format that all nodes store in; 0 until the first node has said it.</summary>
     public int Format { get; init; }
+
+    /// <summary>The <see cref="StoreId"/>; null: the store has none yet.</summary>
+    public string? Store { get; init; }
 
     /// <summary>Null: the keys were never changed.</summary>
     public KeyRotation? Rotation { get; init; }
@@ -75,6 +79,7 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
         return new RosterState(picture.Version, [.. cards], living)
         {
             Format = int.Parse(rows.GetValueOrDefault(FormatRow, "0"), CultureInfo.InvariantCulture),
+            Store = rows.GetValueOrDefault(StoreId.Row),
             Rotation = KeyRotation.Parse(rows.GetValueOrDefault(RotationRow, "")),
             SigningKeys = CapabilityKeyText.Read(rows.GetValueOrDefault(CapabilityKeyBook.Key, "")),
             Drains = NodeDrain.ParseAll(drains),

@@ -15,12 +15,20 @@ internal sealed class Backups(
     BackupSettings settings,
     StateSettings state,
     KvEngine engine,
+    DiskBackupWriter onDisks,
     GroupRows rows,
     IClock clock,
     ILoggingAdapter log
 )
 {
     private const int JobsRemembered = 16;
+
+    /// <summary>The notes of a node, below its key.</summary>
+    private const string OfFolder = "",
+        OfDisks = "disks";
+
+    /// <summary>The gaps between the first backups on the disks double from this one: a new instance changes fast.</summary>
+    private static readonly TimeSpan FirstGap = TimeSpan.FromMinutes(1);
 
     /// <summary>An order is answered after this time, also if its job goes on.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -33,12 +41,15 @@ internal sealed class Backups(
     private readonly Queue<(string Id, Task<Answer> Result)> _jobs = [];
     private Task _last = Task.CompletedTask;
     private Instant? _due;
+    private Instant _dueOnDisks = clock.Now + Shorter(FirstGap, settings.Interval);
 
     private string Key => $"{BackupNote.Prefix}{self.Place}/";
 
     /// <summary>Forgets the backups of a node that is gone.</summary>
     public static Task ForgetAsync(GroupRows rows, NodeCard node) =>
-        rows.SetAsync($"{BackupNote.Prefix}{node.Place}/", null);
+        rows.ChangeAsync($"{BackupNote.Prefix}{node.Place}/", notes =>
+            notes.SetItem(OfFolder, null).SetItem(OfDisks, null)
+        );
 
     /// <summary>
     /// `backup [FOLDER]` and `backup verify [FOLDER]`. While the job runs, the answer is a record with `running`, and
@@ -47,14 +58,9 @@ internal sealed class Backups(
     public async Task<Answer> RunAsync(Order order)
     {
         var path = order.Word(0).Length > 0 ? order.Word(0) : settings.Folder;
-        if (!Path.IsPathFullyQualified(path))
-            throw new EosException(Errno.Invalid, $"name an absolute folder, or set eos.backup.folder on {self.Name}");
-        var keep = settings.Keep;
-        if (order.Options.ContainsKey("keep") && !(int.TryParse(order.Option("keep"), out keep) && keep > 0))
-            throw new EosException(Errno.Invalid, "--keep is a number from 1");
-        var folder = new BackupFolder(path, self.Name, state);
-        var job = Begin(order.Option("job"), () =>
-            order.Verb == "verify" ? Task.FromResult(Verify(folder, path)) : MakeAsync(folder, keep)
+        var job = Begin(
+            order.Option("job"),
+            path.Length == 0 && onDisks.IsEnabled ? JobOnDisks(order) : JobIn(path, order)
         );
         return await Task.WhenAny(job, Task.Delay(Patience)) == job
             ? await job
@@ -67,7 +73,8 @@ internal sealed class Backups(
         if (_due is null)
         {
             var interval = settings.IsScheduled ? (long)settings.Interval.TotalSeconds : 0;
-            await NoteAsync(note => note with { Interval = interval });
+            await NoteAsync(OfFolder, note => note with { Interval = interval });
+            await NoteAsync(OfDisks, note => note with { Interval = (long)settings.Interval.TotalSeconds });
             _due = NewestScheduled() + settings.Interval;
         }
         if (!settings.IsScheduled || clock.Now < _due)
@@ -80,10 +87,61 @@ internal sealed class Backups(
         catch (EosException failure)
         {
             log.Error("the backup has failed: {0}", failure.Message);
-            _due =
-                clock.Now
-                + (settings.Interval < LongestPauseAfterFailure ? settings.Interval : LongestPauseAfterFailure);
+            _due = clock.Now + Shorter(settings.Interval, LongestPauseAfterFailure);
         }
+    }
+
+    /// <summary>Begins a backup on the data disks if one is due. They need no setting.</summary>
+    public async Task KeepDiskScheduleAsync()
+    {
+        var now = clock.Now;
+        var isClockSetBack = _dueOnDisks > now + settings.Interval;
+        if (settings.Interval == TimeSpan.Zero || (now < _dueOnDisks && !isClockSetBack) || !onDisks.IsEnabled)
+            return;
+
+        var row = (await rows.ReadAsync(Key)).GetValueOrDefault(OfDisks);
+        if (row is not null && BackupNote.Parse(row) is { Folder.Length: > 0 } last && last.Made <= now.Seconds)
+        {
+            var gap = Shorter(TimeSpan.FromSeconds(last.Gap), settings.Interval);
+            _dueOnDisks = Instant.Epoch + TimeSpan.FromSeconds(last.Made) + gap;
+            if (now < _dueOnDisks)
+                return;
+        }
+
+        try
+        {
+            await Begin("", MakeOnDisksAsync);
+        }
+        catch (EosException failure)
+        {
+            log.Warning("the backup on the data disks has failed: {0}", failure.Message);
+            _dueOnDisks = clock.Now + Shorter(settings.Interval, LongestPauseAfterFailure);
+        }
+    }
+
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private Func<Task<Answer>> JobIn(string path, Order order)
+    {
+        if (!Path.IsPathFullyQualified(path))
+            throw new EosException(Errno.Invalid, $"name an absolute folder, or set eos.backup.folder on {self.Name}");
+        var keep = settings.Keep;
+        if (order.Options.ContainsKey("keep") && !(int.TryParse(order.Option("keep"), out keep) && keep > 0))
+            throw new EosException(Errno.Invalid, "--keep is a number from 1");
+
+        var folder = new BackupFolder(path, self.Name, state);
+        if (order.Verb == "verify")
+            return () => Task.FromResult(Verify(folder.List().Select(backup => backup.Folder), path));
+        return () => MakeAsync(folder, keep);
+    }
+
+    private Func<Task<Answer>> JobOnDisks(Order order)
+    {
+        if (order.Options.ContainsKey("keep"))
+            throw new EosException(Errno.Invalid, "--keep needs a folder: the data disks keep the last two backups");
+        if (order.Verb == "verify")
+            return () => Task.FromResult(Verify(onDisks.ListLocal(), DiskBackups.FolderName));
+        return MakeOnDisksAsync;
     }
 
     private Instant NewestScheduled()
@@ -115,26 +173,44 @@ internal sealed class Backups(
         }
     }
 
-    private async Task<Answer> MakeAsync(BackupFolder folder, int keep)
+    private Task<Answer> MakeAsync(BackupFolder folder, int keep) => MakeAsync(OfFolder, async now =>
+        {
+            var (made, verdict) = await folder.MakeAsync(engine, now, keep);
+            await NoteAsync(OfFolder, note => note with { Folder = made, Made = now.Seconds, Trouble = "" });
+            return new MadeBackup(self.Name, made, verdict);
+        });
+
+    private Task<Answer> MakeOnDisksAsync() => MakeAsync(OfDisks, async now =>
+        {
+            var made = await onDisks.MakeAsync(now);
+            var interval = (long)settings.Interval.TotalSeconds;
+            await NoteAsync(OfDisks, note => new BackupNote(made.Node, made.Folder, now.Seconds, "", interval)
+            {
+                Gap = Math.Clamp(2 * note.Gap, 1, Math.Max(1, interval)),
+            });
+            return made;
+        });
+
+    private async Task<Answer> MakeAsync(string kind, Func<Instant, Task<MadeBackup>> make)
     {
         var now = clock.Now;
         try
         {
             await CatchUpAsync();
-            var (made, verdict) = await folder.MakeAsync(engine, now, keep);
-            await NoteAsync(note => note with { Folder = made, Made = now.Seconds, Trouble = "" });
-            log.Info("the metadata are backed up in {0}", made);
+            var made = await make(now);
+            var verdict = made.Verdict;
+            log.Info("the metadata are backed up in {0} on {1}", made.Folder, made.Node);
             return new Answer(
                 self.Place,
-                [RecordOf(made, verdict)],
+                [RecordOf(made)],
                 [
-                    $"success: {made} on {self.Name} is verified: {verdict.Rows} rows, as after entry {verdict.At.Position.Index}",
+                    $"success: {made.Folder} on {made.Node} is verified: {verdict.Rows} rows, as after entry {verdict.At.Position.Index}",
                 ]
             );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            await NoteAsync(note => note with { Trouble = PlainText.OneLine(e.Message) });
+            await NoteAsync(kind, note => note with { Trouble = PlainText.OneLine(e.Message) });
             throw new EosException(e is IOException ? Errno.InputOutput : Errno.AccessDenied, e.Message);
         }
     }
@@ -162,15 +238,15 @@ internal sealed class Backups(
         return version.Task;
     }
 
-    private Answer Verify(BackupFolder folder, string path)
+    private Answer Verify(IEnumerable<string> backups, string path)
     {
         var lines = new List<string>();
         var records = new List<AdminRecord>();
-        foreach (var (backup, _) in folder.List())
+        foreach (var backup in backups)
         {
             try
             {
-                records.Add(RecordOf(backup, folder.Verify(backup)));
+                records.Add(RecordOf(new MadeBackup(self.Name, backup, BackupFolder.Verify(backup, state))));
                 lines.Add($"{backup} is good");
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -183,21 +259,26 @@ internal sealed class Backups(
             : throw new EosException(Errno.NoEntry, $"{path} on {self.Name} has no backup of that node");
     }
 
-    private AdminRecord RecordOf(string folder, StateVerdict verdict) =>
+    private static AdminRecord RecordOf(MadeBackup backup) =>
         AdminRecord
-            .Empty.Add("node", self.Name)
-            .Add("folder", folder)
-            .Add("rows", (ulong)verdict.Rows)
-            .Add("entry", verdict.At.Position.Index.Value)
-            .Add("digest", verdict.Digest);
+            .Empty.Add("node", backup.Node)
+            .Add("folder", backup.Folder)
+            .Add("rows", (ulong)backup.Verdict.Rows)
+            .Add("entry", backup.Verdict.At.Position.Index.Value)
+            .Add("digest", backup.Verdict.Digest);
 
     /// <summary>A node that has neither a backup nor a failure has no row.</summary>
-    private Task NoteAsync(Func<BackupNote, BackupNote> change) => rows.ChangeAsync(Key, row =>
+    private Task NoteAsync(string kind, Func<BackupNote, BackupNote> change) => rows.ChangeAsync(Key, notes =>
         {
-            var before = row.GetValueOrDefault("") is { } text
-                ? BackupNote.Parse(text)
-                : new BackupNote(self.Name, "", 0, "", settings.IsScheduled ? (long)settings.Interval.TotalSeconds : 0);
-            var after = change(before);
-            return row.SetItem("", after is { Folder: "", Trouble: "" } ? null : after.ToRow());
+            var after = change(notes.GetValueOrDefault(kind) is { } text ? BackupNote.Parse(text) : FirstNote(kind));
+            return notes.SetItem(kind, after is { Folder: "", Trouble: "" } ? null : after.ToRow());
         });
+
+    private BackupNote FirstNote(string kind)
+    {
+        var interval = (long)settings.Interval.TotalSeconds;
+        return kind == OfDisks
+            ? new BackupNote(self.Name, "", clock.Now.Seconds, "", interval) { Gap = (long)FirstGap.TotalSeconds / 2 }
+            : new BackupNote(self.Name, "", 0, "", settings.IsScheduled ? interval : 0);
+    }
 }

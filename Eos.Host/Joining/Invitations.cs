@@ -28,7 +28,7 @@ internal sealed class Invitations(
         "eos.raft.timeouts",
     ];
 
-    private const string Prefix = "join/";
+    public const string Prefix = "join/";
 
     /// <summary>Also forgets the tokens that have expired.</summary>
     public async Task<JoinToken> InviteAsync(TimeSpan life)

@@ -26,6 +26,7 @@ public sealed class RunbookTests : IAsyncLifetime
     public async Task Each_section_does_what_it_says_and_no_file_with_two_replicas_is_lost()
     {
         await InstallAsync();
+        await LoseAllDataFoldersAsync();
         await LoseADiskAsync();
         await LoseANodeAsync();
         await LoseAFileAsync();
@@ -65,6 +66,18 @@ public sealed class RunbookTests : IAsyncLifetime
         for (var n = 0; n < Files; n++)
             await File.WriteAllTextAsync(_user.Of($"files/{n}"), $"file {n}");
         await _site.EosAsync($"cp -r {_user.Of("files")}/ /eos/dev/files/");
+        await IsWholeAsync();
+    }
+
+    private async Task LoseAllDataFoldersAsync()
+    {
+        await _site.EosAsync("backup");
+        foreach (var host in (string[])["host1", "host2", "host3"])
+        {
+            await _site[host].StopAsync();
+            Directory.Delete(_site[host].Of("/var/lib/eos"), recursive: true);
+        }
+        Assert.Contains("no differences", await FollowAsync("Only the data disks are left"), StringComparison.Ordinal);
         await IsWholeAsync();
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Eos.Instance;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -16,13 +17,50 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
 {
     public const string Prefix = "backup/";
 
+    private const long MaxSecondsWithoutFirstBackup = 3600;
+
+    /// <summary>
+    /// Above 0, the note is of the automatic backups on data disks: seconds from the last good one to the next. Until
+    /// there is one, <see cref="Made"/> is the time of the first attempt.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Gap { get; init; }
+
+    private bool IsOfDisks => Gap > 0;
+
     public static IEnumerable<BackupNote> Read(ImmutableSortedDictionary<string, string> rows) =>
         rows.Values.Select(Parse);
 
     public static BackupNote Parse(string row) => JsonSerializer.Deserialize<BackupNote>(row)!;
 
+    public static IEnumerable<HealthProblem> Problems(IReadOnlyCollection<BackupNote> notes, Instant now) =>
+        ProblemsOfFolders([.. notes.Where(note => !note.IsOfDisks)], now).Concat(ProblemsOfDisks(notes, now));
+
+    /// <summary>The automatic backups are mentioned only when the instance has no recent backup of any kind.</summary>
+    private static IEnumerable<HealthProblem> ProblemsOfDisks(IReadOnlyCollection<BackupNote> notes, Instant now)
+    {
+        var automatic = notes.Where(note => note is { IsOfDisks: true, Interval: > 0 }).ToList();
+        if (automatic.Count == 0)
+            yield break;
+
+        var interval = automatic.Min(note => note.Interval);
+        var newest = notes.Where(note => note.Folder.Length > 0).MaxBy(note => note.Made);
+        var age = now.Seconds - (newest?.Made ?? automatic.Min(note => note.Made));
+        if (age <= (newest is null ? Math.Min(2 * interval, MaxSecondsWithoutFirstBackup) : 2 * interval))
+            yield break;
+
+        var text = newest is null ? "the metadata have no backup" : $"the newest backup is {Span(age)} old";
+        var reason = automatic.Find(note => note.Trouble.Length > 0) is { } failed ? $": {failed.Trouble}" : "";
+        yield return new(
+            HealthLevel.Warning,
+            "backup",
+            $"{text}, and one on the data disks is due every {Span(interval)}{reason}",
+            "Run 'eos backup'."
+        );
+    }
+
     /// <summary>The age of the newest good backup, and each failure. Nothing where no backup was ever tried.</summary>
-    public static IEnumerable<HealthProblem> Problems(IReadOnlyCollection<BackupNote> notes, Instant now)
+    private static IEnumerable<HealthProblem> ProblemsOfFolders(IReadOnlyCollection<BackupNote> notes, Instant now)
     {
         var newest = notes.Where(note => note.Folder.Length > 0).MaxBy(note => note.Made);
         if (newest is not null)

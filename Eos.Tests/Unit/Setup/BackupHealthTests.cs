@@ -26,6 +26,18 @@ public sealed class BackupHealthTests
     public void A_backup_by_hand_is_never_late() =>
         Assert.StartsWith("Ok: ", Assert.Single(Said(10_000, Daily with { Interval = 0 })));
 
+    [Fact]
+    public void Backups_on_data_disks_are_mentioned_only_when_there_is_no_recent_one()
+    {
+        var automatic = Daily with { Gap = Day, Trouble = "no space" };
+        const string Due = "and one on the data disks is due every 24 h: no space";
+
+        Assert.Empty(Said(47, automatic));
+        Assert.Empty(Said(73, automatic, automatic with { Made = 4 * Day }));
+        Assert.Equal([$"Warning: the newest backup is 3 days old, {Due}"], Said(73, automatic));
+        Assert.Equal([$"Warning: the metadata have no backup, {Due}"], Said(2, automatic with { Folder = "" }));
+    }
+
     private static IEnumerable<string> Said(int hours, params BackupNote[] notes) =>
         BackupNote.Problems(notes, Instant.Epoch + TimeSpan.FromHours(24 + hours)).Select(p => $"{p.Level}: {p.Text}");
 }

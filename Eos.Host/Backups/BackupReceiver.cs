@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Kernel;
+using Eos.Kv;
+using static Eos.Admin.NodeAdminProtocol;
+
+namespace Eos.Host;
+
+/// <summary>Stores the backups that members without data disks send to this node, in chunks.</summary>
+internal sealed class BackupReceiver(string place, NodeDisks disks, StateSettings state)
+{
+    /// <summary>Only nodes send it: no command of the gateway has this verb.</summary>
+    public const string Verb = "receive";
+
+    private readonly ConcurrentDictionary<string, BackupFolder> _receiving = new();
+
+    /// <param name="made">Names the backup.</param>
+    public static Order ChunkOf(string member, Instant made, long size, long offset, ReadOnlySpan<byte> bytes) =>
+        new(
+            "backup",
+            Verb,
+            [member, $"{(made - Instant.Epoch).Ticks}", $"{size}", $"{offset}", Convert.ToBase64String(bytes)],
+            ImmutableSortedDictionary<string, string>.Empty,
+            IsFirst: false
+        );
+
+    /// <summary>The answer to the last chunk has one line: the folder of the verified backup.</summary>
+    /// <exception cref="IOException">Nothing of the backup is left.</exception>
+    public Answer Receive(Order order)
+    {
+        var member = order.Word(0);
+        var made = Instant.Epoch + TimeSpan.FromTicks(NumberAt(1));
+        var size = NumberAt(2);
+        var offset = NumberAt(3);
+        var bytes = Convert.FromBase64String(order.Word(4));
+        var backups = new DiskBackups(disks, member, state);
+        if (!_receiving.TryRemove(member, out var folder) || offset == 0)
+            folder = offset == 0 ? backups.Begin(size) : throw new IOException("the receiving node has restarted");
+
+        try
+        {
+            var isLast = offset + bytes.Length == size;
+            Write(folder.PartFile, bytes, offset, isLast);
+            if (isLast)
+                return new Answer(place, [], [backups.Finish(folder, made).Folder]);
+            _receiving[member] = folder;
+            return new Answer(place, [], []);
+        }
+        catch
+        {
+            folder.Discard();
+            throw;
+        }
+
+        long NumberAt(int index) => long.Parse(order.Word(index), CultureInfo.InvariantCulture);
+    }
+
+    private static void Write(string file, byte[] bytes, long offset, bool isLast)
+    {
+        using var handle = File.OpenHandle(file, FileMode.OpenOrCreate, FileAccess.Write);
+        RandomAccess.Write(handle, bytes, offset);
+        if (!isLast)
+            return;
+        StableStorage.FlushFile(handle, file);
+        StableStorage.FlushFolder(Path.GetDirectoryName(file)!);
+    }
+}
