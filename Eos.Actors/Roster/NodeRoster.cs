@@ -91,7 +91,10 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
         {
             // an instance with keys is of a release without formats: its administrator says when it moves on
             var format = roster.SigningKeys is null ? self.Levels.Formats.Highest : self.Levels.Formats.Lowest;
-            await WriteAsync(roster.Version, RosterState.WriteFormat(format)).ConfigureAwait(false);
+            var rows = RosterState.WriteFormat(format);
+            if (roster.SigningKeys is null && format >= Levels.VerifiedMetadata)
+                rows = rows.Add(StoreId.Row, StoreId.CreateNew());
+            await WriteAsync(roster.Version, rows).ConfigureAwait(false);
             return false;
         }
         if (roster.SigningKeys is not { } signing)

@@ -89,7 +89,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             await StartAsync(node);
         }
         foreach (var node in nodes)
-            await WaitAsync(node);
+            await WaitAsync(node, nodes);
     }
 
     /// <summary>Stops all nodes at the same time.</summary>
@@ -144,9 +144,18 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             File.WriteAllText(node.Of(LaterMark), "");
         if (TextFile.Read(node.Of("remoting.port")) is not null)
             return;
-        var port = StatusLine.Read(node.Folder, "node.ports")?.PortOf("remoting") ?? ChooseRemotingPort(node);
+        var port = StatusLine.Read(node.Folder, "node.ports")?.PortOf("remoting")
+            ?? FounderPortOf(node)
+            ?? ChooseRemotingPort(node);
         TextFile.Write(node.Of("remoting.port"), $"{port}");
     }
+
+    /// <summary>The founders are listed in the order of their numbers.</summary>
+    private int? FounderPortOf(LocalNode node) =>
+        Founders.Where((_, index) => Node(index + 1).Folder == node.Folder).FirstOrDefault() is { } place
+        && int.TryParse(place.Split(':')[^1], out var port)
+            ? port
+            : null;
 
     private int ChooseRemotingPort(LocalNode node)
     {
@@ -242,7 +251,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     }
 
     /// <summary>Waits while the node makes progress: a new state, or more of its log applied.</summary>
-    private async Task WaitAsync(LocalNode node)
+    private async Task WaitAsync(LocalNode node, List<LocalNode> started)
     {
         var seen = new HashSet<(string?, string?)>();
         Stopwatch stalled = Stopwatch.StartNew(),
@@ -254,6 +263,13 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
                 stalled.Restart();
             if (node.Pid is null || stalled.Elapsed > patience)
                 throw NotUp(node);
+            // the logs of those that have exited say why there is no majority
+            if (
+                state == "waiting-for-group"
+                && started.FindAll(other => other.Pid is null) is var exited
+                && 2 * exited.Count > started.Count
+            )
+                throw NotUp(exited[0]);
             if (silent.Elapsed > NoticeEvery)
             {
                 notices.WriteLine(

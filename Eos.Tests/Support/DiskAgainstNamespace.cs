@@ -29,7 +29,8 @@ internal static class DiskAgainstNamespace
         var found = Directory
             .EnumerateFiles(disk.Root, "*", SearchOption.AllDirectories)
             .Where(f => !Path.GetFileName(f).StartsWith(".eosfs", StringComparison.Ordinal))
-            .Where(f => Path.GetFileName(f) is not (".eosscan" or ".eosclean"))
+            .Where(f => Path.GetFileName(f) is not (".eosscan" or ".eosclean" or ".eosstore"))
+            .Where(f => !f.Contains(Host.DiskBackups.FolderName, StringComparison.Ordinal))
             .Where(f => !f.Contains(PackFiles.FolderName, StringComparison.Ordinal))
             .ToHashSet();
         var folders = disk.Survey().ToList();

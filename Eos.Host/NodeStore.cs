@@ -1,0 +1,125 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Raft;
+using Eos.Roster;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>
+/// The metadata store of a node that starts. A node that has been used is refused, with ENODEV, if the store is empty
+/// or that of another instance. That needs nothing that format 5 stores.
+/// </summary>
+internal sealed class NodeStore
+{
+    private const string Empty = "the metadata store is empty";
+
+    private readonly ActorSystem _system;
+    private readonly DataFolder _folder;
+    private readonly QdbSettings _qdb;
+    private readonly StoreRows _rows;
+    private readonly List<string> _ownDisks;
+
+    /// <summary>With those that are named for the first time, as after the loss of the data folder.</summary>
+    private readonly List<string> _allDisks;
+
+    public NodeStore(ActorSystem system, DataFolder folder)
+    {
+        _system = system;
+        _folder = folder;
+        _qdb = QdbSettings.From(new Settings(system.Settings.Config, "eos.qdb"));
+        _rows = new StoreRows(new GroupBook(KvGroup.Get(system).Client));
+        var record = NodeRecord.Read(folder.Path);
+        var named = record.Disks.Where(disk => !disk.IsRemoved).Select(disk => disk.Path);
+        _ownDisks = StoreCheck.Labelled(named.Concat(NodeFilesystems.FoldersIn(folder)));
+        _allDisks = [.. _ownDisks, .. StoreCheck.Labelled(record.NewDisks)];
+    }
+
+    private bool HasBeenUsed => _allDisks.Count > 0 || new FormatFile(_folder.Path).Read() > 0;
+
+    /// <summary>Comes before the member starts. A sole founder without files would found a second group.</summary>
+    public void CheckMember()
+    {
+        var self = Cluster.Get(_system).SelfAddress;
+        var foundsAlone = _qdb.Members.All(member => member.Value == $"{self.Host}:{self.Port}");
+        var files = Path.Combine(_folder.Qdb, _qdb.Group);
+        if (foundsAlone && HasBeenUsed && !(Directory.Exists(files) && Directory.EnumerateFiles(files).Any()))
+            throw Refusal(
+                $"{Empty}: {files} is missing",
+                "If other members have the metadata, run 'eos qdb rm' for this node and 'eos node token' there, and "
+                    + "'eos server --rejoin TOKEN' here. Otherwise stop all nodes"
+            );
+    }
+
+    /// <summary>Comes before the node writes anything to the group. It waits until the group answers.</summary>
+    public async Task CheckGroupAsync(CancellationToken cancel)
+    {
+        if (!HasBeenUsed)
+            return;
+        if (await StoreCheck.RetryAsync(FindProblemAsync, cancel) is { } problem)
+            throw Refusal(problem, "Stop all nodes, move the folder qdb of the first one away");
+        if (await StoreCheck.RetryAsync(PauseDeletionIfRolledBackAsync, cancel))
+            _system.Log.Warning(
+                "the metadata store is older than this node's disks: run 'eos ns salvage', then 'eos service release'"
+            );
+    }
+
+    /// <summary>The store for the node's filesystems, once the node has joined the roster.</summary>
+    public async Task<MetadataStore> OpenAsync(NodeRoster roster, EosClient root, CancellationToken cancel) =>
+        new(
+            _rows,
+            () => roster.Last.Store,
+            () => roster.Last.Format,
+            upTo => StoreCheck.ReserveFileIdsAsync(root, upTo)
+        )
+        {
+            Position = await StoreCheck.RetryAsync(ReadPositionAsync, cancel),
+        };
+
+    private async Task<StorePosition> ReadPositionAsync() =>
+        StorePosition.Create(_qdb.Cluster, await _rows.ReadVersionAsync());
+
+    private async Task<string?> FindProblemAsync()
+    {
+        if (
+            await _rows.ReadAsync(SystemConfiguration.FormatKey) is null
+            && await _rows.ReadAsync(CapabilityKeyBook.Key) is null
+        )
+            return Empty;
+        return await StoreCheck.AreForeignAsync(_rows, _ownDisks)
+            ? "the metadata store is that of another instance"
+            : null;
+    }
+
+    private async Task<bool> PauseDeletionIfRolledBackAsync()
+    {
+        var now = await ReadPositionAsync();
+        var labels = _ownDisks.Select(path => StoreLabel.Read(new FolderDisk(path))).OfType<StoreLabel>().ToList();
+        var store = await _rows.ReadAsync(StoreId.Row);
+        if (!labels.Exists(label => label.Store == (store ?? label.Store) && label.Position.IsAfter(now)))
+            return false;
+        await new GroupRows(KvGroup.Get(_system).Client).SetAsync(DeletionRows.RolledBack, $"{now.Version}");
+        return true;
+    }
+
+    private EosException Refusal(string problem, string firstStep)
+    {
+        var disks = _allDisks.Count > 0 ? $" with the disks {string.Join(", ", _allDisks)}" : "";
+        var backup = DiskBackups.FindNewest(_allDisks) is { } newest
+            ? $"The newest backup on these disks is {newest}"
+            : $"This node sees no backup: look in {DiskBackups.FolderName} on the other data disks";
+        return new EosException(
+            Errno.NoDevice,
+            $"{problem}, but this node has served an instance{disks}. No file was changed. {firstStep}, and run "
+                + $"'eos restore BACKUP --cluster NEW-ID' (docs/runbook.md). {backup}. A new instance needs an empty "
+                + "data folder and empty disks"
+        );
+    }
+}
