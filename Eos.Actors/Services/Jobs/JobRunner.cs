@@ -51,6 +51,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     private ViewState? _view;
     private InstanceState? _instance;
     private int _usable;
+    private long? _bootTime;
 
     public JobRunner(RunnerParts parts, ulong token)
     {
@@ -70,7 +71,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
             Refresh();
         });
         Receive<InstanceProtocol.IReply>(_ => { });
-        Receive<Tick>(_ => Refresh());
+        Receive<Tick>(_ => HandleTick());
         Receive<ServiceStatus>(ofOther => // of a service that has its queue elsewhere
         {
             if (_absences is not null && _parts.Node.Holds())
@@ -196,6 +197,17 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         ];
         _absences = new Absences(rows[ServiceRows.Absences], (key, value) => Store(ServiceRows.Absences, key, value));
         Refresh();
+    }
+
+    /// <summary>Pauses between passes and retries are times of the wall clock. After a jump they start again.</summary>
+    private void HandleTick()
+    {
+        var bootTime = ClockReading.At(Now).BootTime;
+        if (Math.Abs(bootTime - (_bootTime ?? bootTime)) > _parts.Settings.Clocks.MaxError.TotalSeconds)
+            Stop("the clock has jumped");
+        else
+            Refresh();
+        _bootTime = bootTime;
     }
 
     private void Refresh()

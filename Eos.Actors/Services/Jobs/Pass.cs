@@ -101,7 +101,7 @@ internal sealed class Pass
         if (Source.ShorterInterval?.Invoke(Report.Seen) is { } shorter && shorter < interval)
             interval = shorter;
         var pause = _mayRest && _rest > interval ? _rest : interval;
-        return !IsUnderWay && (_isWoken || _ended is not { } ended || now - ended >= pause);
+        return !IsUnderWay && (_isWoken || _ended is not { } ended || (now - ended).Duration() >= pause);
     }
 
     /// <summary>The source has so many new items: the next pass waits for no interval.</summary>

@@ -23,6 +23,14 @@ public sealed class PassTests
         Assert.Equal((false, true), (_pass.IsDue(At(109)), _pass.IsDue(At(110))));
     }
 
+    [Fact]
+    public void It_is_due_when_the_clock_is_set_back_far()
+    {
+        _pass.End(At(10));
+
+        Assert.True(_pass.IsDue(At(-86_400)));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
