@@ -14,7 +14,7 @@ public static class TransferRules
     public static FilesystemStep Begin(FilesystemState s, Capability c, FilesystemFacts facts)
     {
         if (Refusal(s, c, facts) is { } refusal)
-            return FilesystemStep.To(s, new FilesystemEffect.Reply(new NotBegun(refusal)));
+            return Refuse(s, c, refusal, facts);
         var id = new TransferId(s.Begun + 1);
         return FilesystemStep.To(
             s with
@@ -25,6 +25,20 @@ public static class TransferRules
             new FilesystemEffect.Reply(new Begun(id))
         );
     }
+
+    /// <summary>EROFS is final, so the head ends the open. Otherwise a drain would wait for that writer.</summary>
+    private static FilesystemStep Refuse(FilesystemState s, Capability c, Refusal refusal, FilesystemFacts facts)
+    {
+        var reply = new FilesystemEffect.Reply(new NotBegun(refusal));
+        if (refusal.Why != Errno.ReadOnly || !IsHeadOfWrite(c, facts) || Uses(s, new FstProtocol.Held(c.File, c.Open)))
+            return FilesystemStep.To(s, reply);
+
+        var (state, abandon) = Abandon(s, c, facts);
+        return FilesystemStep.To(state, reply, abandon);
+    }
+
+    private static bool IsHeadOfWrite(Capability c, FilesystemFacts facts) =>
+        c.Operation == CapabilityOperation.Write && c.Locations.FirstOrDefault() == facts.Identity.Id;
 
     /// <summary>
     /// Sends the commit. A transfer of an earlier life of the actor is not known: no commit was sent for it, so its
@@ -114,7 +128,7 @@ public static class TransferRules
             return FilesystemStep.To(s);
         var next = s with { Transfers = s.Transfers.Remove(id) };
         var c = transfer.Capability;
-        if (c.Operation != CapabilityOperation.Write || c.Locations.FirstOrDefault() != facts.Identity.Id)
+        if (!IsHeadOfWrite(c, facts))
             return FilesystemStep.To(next);
         var (state, abandon) = Abandon(next, c, facts);
         return FilesystemStep.To(state, abandon);
@@ -269,7 +283,10 @@ public static class TransferRules
             return new Refusal(Errno.Busy, $"filesystem {fs} is removing earlier bytes of file {c.File}");
         if (s.Health.Error == Errno.ReadOnly)
             return new Refusal(Errno.ReadOnly, $"filesystem {fs}: {s.Health.Text}");
-        return facts.StatusOf(s) < FstProtocol.ConfigStatus.WriteOnce
+
+        // A filesystem that takes no new files still updates the copies that it serves.
+        var isUpdate = c is { Operation: CapabilityOperation.Write, Updates: not null };
+        return facts.StatusOf(s) < (isUpdate ? FstProtocol.ConfigStatus.GroupDrain : FstProtocol.ConfigStatus.WriteOnce)
             ? new Refusal(Errno.ReadOnly, $"filesystem {fs} is {facts.StatusOf(s)}")
             : null;
     }

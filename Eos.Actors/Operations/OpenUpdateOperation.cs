@@ -50,7 +50,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (AgainstUpdating(file) is { } against)
             return Refuse(against, path);
         var isLook = Held is { IsLook: true };
-        var serving = await ArrangeAsync(file);
+        var readOnly = isLook ? [] : MountedReadOnly(file.Content);
+        if (!readOnly.IsEmpty && file.Content.Locations.Length - readOnly.Length < file.Content.Layout.Needed)
+            return Refuse(Errno.ReadOnly, $"{path}: filesystem {readOnly[0]} is mounted read-only; drain it");
+        var serving = (await ArrangeAsync(file)).RemoveAll(place => readOnly.Contains(place.Fs));
         if ((isLook ? serving : await SpareDrainedAsync(real, file.Content, serving)) is not { } places)
             return new Unknown(Op, $"{path}: a replica is being made in place of one on a drained node");
         if (await AgainstPlacesAsync(path, real, file.Content, places, isLook) is { } tooFew)
@@ -116,6 +119,15 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             : Refuse(reply, path);
     }
 
+    /// <summary>Copies on these filesystems can't change. An update replaces them like those that are lost.</summary>
+    private ImmutableArray<FsId> MountedReadOnly(Content content)
+    {
+        var filesystems = Facts.View().Filesystems;
+        return content.Locations.RemoveAll(fs =>
+            filesystems.GetValueOrDefault(fs)?.Report.Health.Error != Errno.ReadOnly
+        );
+    }
+
     private Refusal? AgainstUpdating(FileRecord file) =>
         file.IsOffline() ? new Refusal(Errno.NoMedium, "it is on tape only; stage it first")
         : file.Content.Locations.IsEmpty
@@ -167,11 +179,15 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return null;
 
         var isRestarting = Restarting.Any(missing.Contains);
-        var replacing = online < content.Layout.Needed ? null : await ReplaceLostAsync(real, []);
+        var readOnly = isLook ? [] : MountedReadOnly(content);
+        var replacing = online < content.Layout.Needed ? null : await ReplaceLostAsync(real, readOnly);
         if (replacing is not Arranged { Work.IsEmpty: false })
-            return isRestarting || HasReturned(missing) || IsWorthAnotherTry(replacing, content.Layout, least)
+        {
+            var mayPass = isRestarting || HasReturned(missing.Except(readOnly));
+            return mayPass || IsWorthAnotherTry(replacing, content.Layout, least)
                 ? new Unknown(Op, text)
                 : Refuse(Errno.TryAgain, text);
+        }
         if (request.Opening != Opening.Transfer)
             return null; // its first commit waits for them
         return content.Size <= SoonCopied || isRestarting

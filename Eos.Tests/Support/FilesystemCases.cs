@@ -75,6 +75,17 @@ public sealed class FilesystemCase
     public Refusal Refused(Capability capability) =>
         Assert.IsType<NotBegun>(Only<FilesystemEffect.Reply>(new Begin(capability)).Message).Refusal;
 
+    /// <summary>The head refuses a write with EROFS, and tells the directory that its open is over.</summary>
+    public void RefusesAndAbandons(Capability capability)
+    {
+        var effects = Take(new Begin(capability));
+        Assert.Equal(2, effects.Length);
+        var reply = Assert.IsType<FilesystemEffect.Reply>(effects[0]).Message;
+        Assert.Equal(Errno.ReadOnly, Assert.IsType<NotBegun>(reply).Refusal.Why);
+        var told = Assert.IsType<FilesystemEffect.ToDirectory>(effects[1]).Message;
+        Assert.Equal(capability.Open, Assert.IsType<FstProtocol.AbandonOpen>(told).Open);
+    }
+
     public static Capability Capability(ulong file, CapabilityOperation operation = CapabilityOperation.Write) =>
         new(
             operation,

@@ -131,6 +131,7 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
         {
             Errno.NoEntry or Errno.Exists => Errno.Stale, // the gateway is asked which it is
             Errno.AccessDenied or Errno.NotPermitted or Errno.KeyExpired or Errno.NoDevice => Errno.TryAgain,
+            Errno.ReadOnly => Errno.TryAgain, // the gateway chooses other filesystems
             var why => why,
         };
 

@@ -110,6 +110,29 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         Assert.Equal(free, Assert.Single((await space.RecordAsync("f")).Content.Locations));
     }
 
+    [Theory]
+    [InlineData("plain", new[] { 0 })]
+    [InlineData("replica", new[] { 0, 1 })]
+    [InlineData("raid6", new[] { 0, 0, 1, 1, 2, 2 })]
+    public async Task A_file_stays_writable_while_a_disk_with_a_copy_is_read_only_or_drained(string layout, int[] nodes)
+    {
+        var space = await NewSpaceAsync(layout, nodes);
+        var fs = (await space.PutAsync("f")).Content.Locations[0];
+        await MustAsync($"fs config {fs} configstatus=ro");
+        await space.AppendAsync("f");
+        await space.WholeAsync();
+
+        var target = (await space.AddAsync(0, [3]))[0];
+        Instance.VolumeOf(target).Writable.Reset();
+        await MustAsync($"fs config {fs} configstatus=drain");
+        await SaysAsync("service=drain state=running queued=0 running=1", "service ls -m");
+        await space.AppendAsync("f");
+        Instance.VolumeOf(target).Writable.Set();
+
+        await StateAsync(fs, "local.drain=drained ");
+        await space.WholeAsync(fs);
+    }
+
     [Fact]
     public async Task A_drained_group_has_given_its_files_to_another()
     {

@@ -41,6 +41,15 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
         return record;
     }
 
+    /// <summary>Changes the file in place.</summary>
+    public async Task AppendAsync(string file)
+    {
+        byte[] line = [1, 2, 3];
+        await using (var opened = await eos.Client.OpenAsync(PathOf(file), Eos.Client.OpenIntent.Update))
+            await opened.WriteAsync(line, _files[file].Length);
+        _files[file] = [.. _files[file], .. line];
+    }
+
     public async Task<FileRecord[]> PutManyAsync(int count, int size = 5000)
     {
         var files = new FileRecord[count];

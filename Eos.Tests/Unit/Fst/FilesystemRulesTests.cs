@@ -123,9 +123,29 @@ public class FilesystemRulesTests
             c.Status = status;
             if (expected == Errno.None)
                 c.Begin(FilesystemCase.Capability(1, operation));
+            else if (expected == Errno.ReadOnly)
+                c.RefusesAndAbandons(FilesystemCase.Capability(1, operation));
             else
                 Assert.Equal(expected, c.Refused(FilesystemCase.Capability(1, operation)).Why);
         }
+    }
+
+    [Theory]
+    [InlineData(FstProtocol.ConfigStatus.ReadOnly, true)]
+    [InlineData(FstProtocol.ConfigStatus.Drain, true)]
+    [InlineData(FstProtocol.ConfigStatus.GroupDrain, true)]
+    [InlineData(FstProtocol.ConfigStatus.DrainDead, false)]
+    [InlineData(FstProtocol.ConfigStatus.Off, false)]
+    public void A_filesystem_updates_its_copies_as_long_as_it_serves_them(FstProtocol.ConfigStatus status, bool serves)
+    {
+        var c = FilesystemCase.Booted();
+        c.Status = status;
+        var update = FilesystemCase.Capability(1) with { Updates = FilesystemCase.Capability(2).Open };
+
+        if (serves)
+            c.Begin(update);
+        else
+            c.RefusesAndAbandons(update);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class MountTests
         fs.Take(new Discarded(new Refusal(Errno.ReadOnly, "it can't delete either")));
 
         fs.Begin(FilesystemCase.Capability(1, CapabilityOperation.Read));
-        Assert.Equal(Errno.ReadOnly, fs.Refused(FilesystemCase.Capability(2)).Why);
+        fs.RefusesAndAbandons(FilesystemCase.Capability(2));
         var report = FilesystemRules.Report(fs.State, fs.Facts, FstProtocol.FsLoad.Idle, 1, 1);
         var seen = ViewState.Empty.Apply(report, fs.Now).Filesystems.Values.Single();
         Assert.Equal(FstProtocol.ConfigStatus.ReadOnly, seen.Report.Status);
