@@ -87,15 +87,23 @@ internal static class RepairPlan
             yield return CopyFor(q, leaving);
     }
 
-    /// <summary>Stripes that are damaged in different blocks may still give each other.</summary>
+    /// <summary>Copies that are damaged in different blocks still give the file together.</summary>
     private static RepairStep Unreadable(RepairQuestion q)
     {
         var health = q.Health;
-        var damaged = health.Bad.Where(place => place.Fault == CopyFault.Stripe).ToList();
-        if (health.Spare + damaged.Count >= 0 && damaged.Find(place => CanRepair(q, place)) is { } stripe)
-            return new RepairStep.Repair(stripe.Fs);
+        var stuck = new RepairStep.Stuck(WhyUnreadable(health));
+        var damaged = health.Bad.Where(place => place.IsPartlyReadable).ToList();
+        if (health.Layout.IsCoded ? health.Spare + damaged.Count < 0 : damaged.Count < 2)
+            return stuck;
 
-        return new RepairStep.Stuck(WhyUnreadable(health));
+        // Each try reads the same blocks. A second one helps only if the disk of the first has failed.
+        var writable = damaged.Where(place => place.IsWritable).Take(2).ToList();
+        if (writable.Find(place => CanRepair(q, place)) is { } copy)
+            return new RepairStep.Repair(copy.Fs);
+
+        // A new stripe would take the place of a damaged one, whose intact blocks the file may need.
+        var needsNewReplica = writable.Count == 0 && !health.Layout.IsCoded && q.Excluded.IsEmpty;
+        return needsNewReplica && CopyFor(q, null) is RepairStep.Copy elsewhere ? elsewhere : stuck;
     }
 
     private static bool CanRepair(RepairQuestion q, FilePlace bad) => bad.IsWritable && !q.Excluded.Contains(bad.Fs);
@@ -122,7 +130,7 @@ internal static class RepairPlan
     {
         var health = q.Health;
         var staying = health.All.Except(health.Dead).Where(place => place != replaced).ToList();
-        var home = health.Good[0];
+        var home = health.All.First();
         if (q.Candidates.FirstOrDefault(candidate => candidate.Fs == home.Fs) is not { Space: var space })
             return new RepairStep.Stuck(new Refusal(Errno.TryAgain, $"filesystem {home.Fs} is in no group"));
 

@@ -36,6 +36,10 @@ internal sealed record FilePlace(FsId Fs, Presence Presence)
 
     /// <summary>Which stripe lies there; null: a replica, or nobody has looked.</summary>
     public int? Stripe { get; init; }
+
+    /// <summary>The copy is damaged, but some of its blocks may be intact.</summary>
+    public bool IsPartlyReadable =>
+        Fault is CopyFault.Stripe or CopyFault.DiskChecksum or CopyFault.DiskSize or CopyFault.BlockChecksum;
 }
 
 /// <summary>How a file is, the worst first.</summary>

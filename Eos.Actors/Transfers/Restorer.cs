@@ -215,6 +215,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     private async Task<ReplicaRecord> FetchAsync(RestoreJob job)
     {
         var last = new EosException(Errno.NoDevice, "there is no other replica to copy from");
+        var hasDamagedSource = false;
         foreach (var source in job.Grant.Others.Where(other => other.Place.Fs != gate.Id))
         {
             try
@@ -225,10 +226,26 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             catch (PeerFault failure)
             {
                 last = new EosException(Errno.InputOutput, failure.Message);
+                hasDamagedSource |= failure.Why != Errno.NoEntry; // damage behind the first bytes ends the connection
             }
         }
 
-        return await RecordBareAsync(job) ?? throw last;
+        var salvaged = hasDamagedSource ? await SalvageAsync(job) : null;
+        return salvaged ?? await RecordBareAsync(job) ?? throw last;
+    }
+
+    /// <summary>Replicas that are damaged in different blocks give the file together. Null: they do not.</summary>
+    private async Task<ReplicaRecord?> SalvageAsync(RestoreJob job)
+    {
+        using var bytes = new SalvagedBytes(gate, peers, job.Grant);
+        try
+        {
+            return await FetchAsync(job, bytes, gate.Id);
+        }
+        catch (PeerFault)
+        {
+            return null;
+        }
     }
 
     /// <summary>Where only the record is lost, the namespace's checksum vouches for the bytes, or null.</summary>

@@ -42,6 +42,9 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
             gate.Disk.Discard(capability.File, capability.Open);
 
         var sources = others.Zip(found).Where(place => place.Second.Index is not null).Select(place => place.First);
+        // The damaged stripe here is asked last. Its intact cells count where others are damaged too.
+        if (job.Grant.Position >= 0 && ownIndex == index && own?.Blocks is not null)
+            sources = sources.Append(job.Grant);
         using var set = new StripeSet(peers, gate, sources, capability.Content.Layout, peers.Patience, (_, _) => { });
         var isCopy = found.Any(place => place.Index == index);
         return await StoreAsync(job, set, index, isCopy);

@@ -81,7 +81,8 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
 
     /// <summary>
     /// The places to read from. They take turns by file, and the one that is given up comes last. Bad stripes are
-    /// named too: their sound blocks help, and their records say which stripes are not missing.
+    /// named too: their sound blocks help, and their records say which stripes are not missing. So are bad replicas
+    /// if none is good.
     /// </summary>
     protected IEnumerable<FsId> SourcesOf(FileHealth health, FsId? leaves)
     {
@@ -89,7 +90,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
             .Good.Concat(health.Surplus)
             .Select(place => place.Fs)
             .OrderBy(fs => (fs == leaves, Lots.Mix(item.File.Value * 31 + fs.Value)));
-        return health.Layout.IsCoded
+        return health.Layout.IsCoded || health.Good.IsEmpty
             ? sound.Concat(health.Bad.Select(place => place.Fs).Where(fs => fs != leaves))
             : sound;
     }

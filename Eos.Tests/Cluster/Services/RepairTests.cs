@@ -72,6 +72,47 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await SaysAsync(Healthy, "health");
     }
 
+    [Theory]
+    [InlineData("replica", new[] { 0, 1 })]
+    [InlineData("raid6", new[] { 0, 0, 1, 1, 2, 2 })]
+    public async Task Copies_that_are_damaged_in_different_blocks_are_repaired_from_each_other(
+        string layout,
+        int[] nodes
+    )
+    {
+        var space = await NewSpaceAsync(layout, nodes);
+        var file = await space.PutAsync("f", size: 3_000_000);
+        var paths = file.Content.Locations.Select(fs => space.OnDisk(fs, file)).ToList();
+        var intact = paths.ConvertAll(File.ReadAllBytes);
+
+        // In each damaged block, only as many copies are intact as it takes to read it.
+        foreach (var (i, fs) in file.Content.Locations.Index())
+            space.Damage(fs, file, at: 100 + (i / (nodes.Length - file.Content.Layout.Needed) * 300_000));
+        await MustAsync($"file verify {space.PathOf("f")}");
+
+        await Eventually.True(
+            () => paths.Zip(intact).All(copy => File.ReadAllBytes(copy.First).SequenceEqual(copy.Second)),
+            "all copies are repaired"
+        );
+        await SaysAsync("^health: OK\n$", "health");
+    }
+
+    [Fact]
+    public async Task Damaged_replicas_on_disks_that_take_nothing_give_the_file_to_others()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var file = await space.PutAsync("f", size: 400_000);
+        await space.AddAsync(0, [2, 3]);
+        foreach (var (i, fs) in file.Content.Locations.Index())
+        {
+            await MustAsync($"fs config {fs} configstatus=ro");
+            space.Damage(fs, file, at: i * 300_000);
+        }
+        await MustAsync($"file verify {space.PathOf("f")}");
+
+        await space.WholeAsync([.. file.Content.Locations]);
+    }
+
     [Fact]
     public async Task A_bad_replica_on_a_disk_that_takes_nothing_is_made_on_another()
     {

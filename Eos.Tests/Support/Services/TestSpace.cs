@@ -80,10 +80,10 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
     public Task<FileRecord[]> RecordsAsync() => Task.WhenAll(_files.Keys.Select(RecordAsync));
 
     /// <summary>Changes one byte of a copy, unknown to its server.</summary>
-    public void Damage(FsId fs, FileRecord file)
+    public void Damage(FsId fs, FileRecord file, int at = 100)
     {
         var bytes = File.ReadAllBytes(OnDisk(fs, file));
-        bytes[100] ^= 1;
+        bytes[at] ^= 1;
         File.WriteAllBytes(OnDisk(fs, file), bytes);
     }
 

@@ -1,0 +1,85 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// A file that no replica has whole, as a source of a repair. Each block comes from the first replica that can read it,
+/// starting with the damaged one on this disk. The repair compares the result with the checksum of the file.
+/// </summary>
+internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGrant here) : IPeerBytes
+{
+    private readonly IStoredBytes? _local = OpenLocal(gate.Disk, here.Capability);
+    private long _offset;
+
+    public Instant Modified { get; private set; }
+
+    public int? Stripe => null;
+
+    public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+    {
+        var leftInFile = (long)(here.Capability.Content.Size ?? 0) - _offset;
+        var leftInBlock = BlockTable.UsualBlockSize - (_offset % BlockTable.UsualBlockSize);
+        var block = into[..(int)Math.Min(into.Length, Math.Min(leftInFile, leftInBlock))];
+        if (!block.IsEmpty && !TryReadLocal(block.Span))
+            await ReadRemoteAsync(block, cancel);
+        _offset += block.Length;
+        return block.Length;
+    }
+
+    public void Dispose() => _local?.Dispose();
+
+    private static IStoredBytes? OpenLocal(IDisk disk, Capability capability)
+    {
+        try
+        {
+            return disk.Open(capability.File, capability.Open);
+        }
+        catch (DiskFault)
+        {
+            return null; // the other replicas may have all blocks
+        }
+    }
+
+    private bool TryReadLocal(Span<byte> block)
+    {
+        try
+        {
+            // Without block checksums, damage can't be located.
+            if (_local?.Head.Blocks is null || _local.Read(block, _offset) < block.Length)
+                return false;
+            Modified = _local.Head.Modified;
+            return true;
+        }
+        catch (DiskFault)
+        {
+            return false;
+        }
+    }
+
+    private async Task ReadRemoteAsync(Memory<byte> block, CancellationToken cancel)
+    {
+        foreach (var source in here.Others.Where(other => other.Place.Fs != gate.Id))
+        {
+            if (await TryReadRemoteAsync(source, block, cancel))
+                return;
+        }
+        throw new PeerFault(gate.Id, Errno.InputOutput, $"no replica can read the block at byte {_offset}");
+    }
+
+    private async Task<bool> TryReadRemoteAsync(ChainGrant source, Memory<byte> block, CancellationToken cancel)
+    {
+        try
+        {
+            using var bytes = await peers.ReadPartAsync(source, new ByteSpan(_offset, block.Length), cancel);
+            Modified = bytes.Modified;
+            while (!block.IsEmpty && await bytes.ReadAsync(block, cancel) is > 0 and var read)
+                block = block[read..];
+            return block.IsEmpty;
+        }
+        catch (PeerFault)
+        {
+            return false;
+        }
+    }
+}
