@@ -50,6 +50,7 @@ internal sealed class FsCloneOperation(
 /// <summary>
 /// `fs dropfiles`: every replica of the filesystem is given up, as `file drop` does; one that its file needs stays, and
 /// is told. Forced: the namespace forgets them at once, also the last ones, and their bytes stay where they are.
+/// The repair service is asked to replace the copies that files lack afterwards.
 /// </summary>
 internal sealed class FsDropFilesOperation(
     Administer request,
@@ -76,6 +77,29 @@ internal sealed class FsDropFilesOperation(
                     : $"error: {RefusalOf(reply, file.Path).Text}"
             )
         );
+        await QueueRepairsAsync(
+            dropping.Where((_, i) => replies[i] is DirectoryProtocol.Done).Select(file => file.Record!)
+        );
+    }
+
+    /// <param name="dropped">The files as they were before the drop.</param>
+    private async Task QueueRepairsAsync(IEnumerable<FileRecord> dropped)
+    {
+        ImmutableArray<StoredJob> jobs =
+        [
+            .. from file in dropped
+            let left = file.Content.Locations.Length - 1
+            where left >= file.Content.Layout.Needed && left < file.Content.Layout.Stripes
+            select RepairOf(file) with
+            {
+                IsSmall = StoredJob.IsOfSmall(file),
+            },
+        ];
+        var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Repair, jobs, []);
+        if (!jobs.IsEmpty && !await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience))
+            Lines.Add(
+                $"error: the master has not answered: {jobs.Length} files lack a copy until the next repair pass"
+            );
     }
 
     /// <summary>The files that stay readable without this filesystem. Each of the others gets a line.</summary>

@@ -148,6 +148,21 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
+    public async Task Dropfiles_queues_the_repair_of_the_files_that_lack_a_copy_afterwards()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        await SetAsync("service config repair status=", "off", "on");
+        var file = await space.PutAsync("f");
+        var fs = file.Content.Locations[0];
+        await MustAsync($"fs config {fs} configstatus=ro");
+        await MustAsync($"fs dropfiles {fs}");
+        Assert.Contains($"{file.Id}", await MustAsync("service queue repair"));
+
+        await MustAsync("service config repair status=on");
+        await space.WholeAsync(fs);
+    }
+
+    [Fact]
     public async Task Verify_returns_when_the_replica_is_repaired()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
