@@ -31,6 +31,7 @@ internal static class NodeShards
         var memory = MemorySettings.From(new Settings(config, "eos.namespace").Section("memory"));
         var budget = memory.BudgetOf(ProcessLimits.Memory);
         var stores = StoresOf(system);
+        var view = Views.LatestView.Follow(system, views);
         var parts = new DirectoryParts(
             () => sharding.ShardRegion(DirectorySharding.TypeName),
             views,
@@ -40,6 +41,7 @@ internal static class NodeShards
         )
         {
             KeepsRows = KeepsRows(system),
+            View = () => view.State,
             Awake = awake,
             Changed = changed,
             Format = format,

@@ -138,7 +138,7 @@ public sealed partial class DirectoryActor
         {
             var before = state;
             state = before.Apply(e);
-            stored.Add(_parts.KeepsRows ? new Indexed(e, IndexRules.Changes(before, e, state, _parts.Format())) : e);
+            stored.Add(_parts.KeepsRows ? WithRows(before, e, state) : e);
         }
         return new Turn(decision, reports, stored, state)
         {
@@ -151,6 +151,14 @@ public sealed partial class DirectoryActor
                     && state.Life == _state.Life
                 ),
         };
+    }
+
+    private Indexed WithRows(DirectoryState before, DirectoryProtocol.IEvent e, DirectoryState after)
+    {
+        var format = _parts.Format();
+        var changes = IndexRules.Changes(before, e, after, format);
+        var hasCrowdedIndex = format >= Levels.VerifiedMetadata;
+        return new(e, hasCrowdedIndex ? CrowdedIndex.AddChanges(changes, before, e, after, _parts.View()) : changes);
     }
 
     private (PendingReports Reports, Decision Decision) Decide(DirectoryState state, object message) =>

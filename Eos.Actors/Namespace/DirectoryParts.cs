@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Eos.Journal;
 using Eos.Kernel;
+using Eos.Views;
 
 namespace Eos.Namespace;
 
@@ -18,6 +19,9 @@ public sealed record DirectoryParts(
 {
     /// <summary>The journal keeps rows of indexes.</summary>
     public bool KeepsRows { get; init; }
+
+    /// <summary>Tells <see cref="CrowdedIndex"/> on which nodes filesystems are.</summary>
+    internal Func<ViewState> View { get; init; } = () => ViewState.Empty;
 
     /// <summary>Where pages are kept; null: in the snapshot store.</summary>
     public IPageStore? Pages { get; init; }

@@ -16,6 +16,7 @@ namespace Eos.Namespace;
 ///   unlinked  filesystem, file   directory          a replica that waits to be deleted
 ///   stripes   file               directory          stripes, or replicas of its upload, are missing
 ///   degraded  spare, file        directory          more or fewer places than the layout has; nearest to loss first
+///   crowded   file               directory          too many copies on one node; see <see cref="CrowdedIndex"/>
 ///   homes     hidden name, /     directory, name    a file with hard links in other directories
 ///   due       directory          nothing            the parent may not know its totals, or its outbox is not empty
 ///   quota     directory          nothing            a quota node
@@ -29,6 +30,7 @@ public static class NamespaceIndex
     public const string Unlinked = "unlinked";
     public const string Incomplete = "stripes";
     internal const string Degraded = "degraded";
+    internal const string Crowded = "crowded";
     internal const string Homes = "homes";
     public const string Due = "due";
     public const string QuotaNodes = "quota";

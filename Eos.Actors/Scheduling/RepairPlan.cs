@@ -113,17 +113,14 @@ internal static class RepairPlan
     {
         var health = q.Health;
         if (
-            health.State != FileState.Healthy
+            health.State is not (FileState.Healthy or FileState.Crowded)
             || health.Misplaced is not { } misplaced
             || CopyFor(q, misplaced) is not RepairStep.Copy copy
         )
             return new RepairStep.None();
 
         var node = q.Candidates.First(candidate => candidate.Fs == copy.Target).Node;
-        var isBetter =
-            health.Good.Count(place => place.Node == node) + 1
-            < health.Good.Count(place => place.Node == misplaced.Node);
-        return isBetter ? copy : new RepairStep.None();
+        return health.SpreadsBetter(misplaced.Node, node) ? copy : new RepairStep.None();
     }
 
     private static RepairStep CopyFor(RepairQuestion q, FilePlace? replaced)

@@ -54,10 +54,13 @@ internal enum FileState
     /// <summary>It can be read, and has fewer good copies online than its layout.</summary>
     Degraded = 3,
 
-    /// <summary>It has all its copies, and further places.</summary>
-    Surplus = 4,
+    /// <summary>It has all its copies, but too many on one node, and its group has disks on other nodes.</summary>
+    Crowded = 4,
 
-    Healthy = 5,
+    /// <summary>It has all its copies, and further places.</summary>
+    Surplus = 5,
+
+    Healthy = 6,
 }
 
 /// <summary>The places of a file, each in one of five kinds.</summary>
@@ -75,6 +78,9 @@ internal sealed record FileHealth(
     /// <summary>The file has no bytes, or has them on tape, and needs no place.</summary>
     public bool IsEmpty { get; init; }
 
+    /// <summary>Filesystems, writable now or not, that would be a better place for <see cref="Misplaced"/>.</summary>
+    public ImmutableArray<FsId> BetterPlaces { get; init; } = [];
+
     public IEnumerable<FilePlace> All => [.. Good, .. Surplus, .. Bad, .. Away, .. Dead];
 
     /// <summary>How many more copies can be lost; below 0 the file can't be read.</summary>
@@ -90,7 +96,9 @@ internal sealed record FileHealth(
                 return Spare + Away.Length < 0 ? FileState.Lost : FileState.Offline;
             if (Good.Length < Layout.Stripes)
                 return FileState.Degraded;
-            return All.Count() > Good.Length ? FileState.Surplus : FileState.Healthy;
+            if (All.Count() > Good.Length)
+                return FileState.Surplus;
+            return BetterPlaces.IsEmpty ? FileState.Healthy : FileState.Crowded;
         }
     }
 
@@ -103,6 +111,10 @@ internal sealed record FileHealth(
             .Where(node => node.Count() > (Layout.IsCoded ? Layout.Parities : 1))
             .MaxBy(node => node.Count())
             ?.Last();
+
+    /// <summary>Whether the copies are spread more evenly after a move between these nodes.</summary>
+    public bool SpreadsBetter(string fromNode, string toNode) =>
+        Good.Count(place => place.Node == toNode) + 1 < Good.Count(place => place.Node == fromNode);
 }
 
 /// <summary>The one rule that says which copies of a file count. Pure.</summary>

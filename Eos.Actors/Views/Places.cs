@@ -54,10 +54,43 @@ internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter
 
     /// <param name="findings">What is known to be wrong with its copies.</param>
     public FileHealth Judge(Content content, params IReadOnlyCollection<Finding> findings) =>
-        ReplicaHealth.Judge(
-            content,
-            [.. content.Locations.Select(fs => Of(fs) with { Fault = FaultOf(fs, findings) })]
+        WithBetterPlaces(
+            ReplicaHealth.Judge(
+                content,
+                [.. content.Locations.Select(fs => Of(fs) with { Fault = FaultOf(fs, findings) })]
+            )
         );
+
+    /// <summary>Whether a crowded copy has a better place that takes files now.</summary>
+    public bool CanSpread(FileHealth health) => health.BetterPlaces.Any(IsWritable);
+
+    /// <summary>
+    /// Whether one node has more copies of a file than it may lose, although its group has disks on other nodes. It
+    /// does not matter which of them serve now.
+    /// </summary>
+    public bool IsCrowded(Content content) => !WithBetterPlaces(JudgeAsOnline(content)).BetterPlaces.IsEmpty;
+
+    /// <summary>The same, whatever disks its group has.</summary>
+    public bool IsMisplaced(Content content) => JudgeAsOnline(content).Misplaced is not null;
+
+    private FileHealth JudgeAsOnline(Content content) =>
+        ReplicaHealth.Judge(content, [.. content.Locations.Select(fs => Of(fs) with { Presence = Presence.Online })]);
+
+    /// <summary>Adds the filesystems that could take a misplaced copy. Those being retired do not count.</summary>
+    public FileHealth WithBetterPlaces(FileHealth health)
+    {
+        if (health.Good.Length < 2 || health.Misplaced is not { } misplaced)
+            return health;
+
+        var better =
+            from fs in View.Filesystems.Values
+            let identity = fs.Report.Identity
+            where identity.Group == misplaced.Group && health.SpreadsBetter(misplaced.Node, identity.Node)
+            where fs.Report.Status is FstProtocol.ConfigStatus.Off or >= FstProtocol.ConfigStatus.ReadOnly
+            where health.All.All(place => place.Fs != identity.Id)
+            select identity.Id;
+        return health with { BetterPlaces = [.. better] };
+    }
 
     private static CopyFault FaultOf(FsId fs, IEnumerable<Finding> findings) =>
         findings.FirstOrDefault(finding => finding.Fs == fs && finding.Fault != CopyFault.Offline).Fault;

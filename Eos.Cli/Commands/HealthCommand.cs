@@ -50,7 +50,7 @@ internal static class HealthCommand
             Arity = ArgumentArity.ZeroOrOne,
             Description = "Only files in this state.",
         };
-        state.AcceptOnlyFromAmong("lost", "offline", "degraded", "surplus");
+        state.AcceptOnlyFromAmong("lost", "offline", "degraded", "crowded", "surplus");
         var command = new Command("files", "List the files that are lost, offline or degraded, or have surplus copies.")
         {
             state,

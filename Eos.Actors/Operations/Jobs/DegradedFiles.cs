@@ -11,7 +11,7 @@ internal static class DegradedFiles
 
     /// <param name="absent">The filesystems that do not serve.</param>
     public static IEnumerable<FileSource> Sources(IEnumerable<FsId> absent) =>
-        [.. absent.Order().Select(FileSource.OnFilesystem), Damaged, FileSource.Degraded];
+        [.. absent.Order().Select(FileSource.OnFilesystem), Damaged, FileSource.Degraded, FileSource.Crowded];
 
     public static string NameOf(FileSource source) =>
         source switch
@@ -29,7 +29,7 @@ internal static class DegradedFiles
             return null;
 
         var health = places.Judge(content, item.Findings);
-        var first = FileSource.Degraded;
+        var first = health.State == FileState.Crowded ? FileSource.Crowded : FileSource.Degraded;
         if (!health.Away.IsEmpty || !health.Dead.IsEmpty)
             first = FileSource.OnFilesystem(health.Away.Concat(health.Dead).Min(place => place.Fs));
         else if (!item.Findings.IsEmpty)

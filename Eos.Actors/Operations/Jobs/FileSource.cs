@@ -15,6 +15,9 @@ internal abstract record FileSource
     /// <summary>Files with more or fewer places than their layouts, those nearest to loss first.</summary>
     public static readonly FileSource Degraded = new Rows(NamespaceIndex.Degraded, null);
 
+    /// <summary>Files that were stored with too many copies on one node.</summary>
+    public static readonly FileSource Crowded = new Rows(NamespaceIndex.Crowded, null);
+
     public static FileSource OnFilesystem(FsId fs) => new Rows(NamespaceIndex.Replicas, fs);
 
     /// <summary>An index whose keys end with a file, and whose values are its directory.</summary>

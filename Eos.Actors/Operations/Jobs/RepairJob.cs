@@ -39,6 +39,9 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// <summary>A filesystem that the file has to leave.</summary>
     public FsId? Leaves { get; init; }
 
+    /// <summary>The index may not list the file as crowded, so it gets a finding if it can't be spread now.</summary>
+    public bool RecordsCrowding { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         _examination = Examines;
@@ -66,7 +69,9 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     private FileHealth Judge(Content content)
     {
         var places = Places;
-        return ReplicaHealth.Judge(content, [.. content.Locations.Select(fs => WithVerdict(places.Of(fs)))]);
+        return places.WithBetterPlaces(
+            ReplicaHealth.Judge(content, [.. content.Locations.Select(fs => WithVerdict(places.Of(fs)))])
+        );
 
         FilePlace WithVerdict(FilePlace place) =>
             _verdicts.TryGetValue(place.Fs, out var verdict)
@@ -221,12 +226,15 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
 
     /// <summary>
     /// A stripe that was made while another was away may be the same as that one. The finding has the file looked at
-    /// when all are back.
+    /// when all are back. The same finding keeps a crowded file in view until it has a better place.
     /// </summary>
     private JobResult Concluded(FileHealth health, Refusal? failure)
     {
-        var isInDoubt =
-            health.Layout.IsCoded && (Written > 0 || Item.Findings.Any(found => found.Fault == CopyFault.Offline));
+        var wasInDoubt = Item.Findings.Any(found => found.Fault == CopyFault.Offline);
+        if ((RecordsCrowding || wasInDoubt) && health.State == FileState.Crowded)
+            return Ended(failure) with { Findings = [new Finding(health.Misplaced!.Fs, CopyFault.Offline)] };
+
+        var isInDoubt = health.Layout.IsCoded && (Written > 0 || wasInDoubt);
         var bad = health.Bad.Select(place => new Finding(place.Fs, place.Fault));
         var unseen = health.Away.Select(place =>
             Item.Findings.FirstOrDefault(found => found.Fs == place.Fs, new Finding(place.Fs, CopyFault.Offline))

@@ -38,12 +38,14 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
             .. dead.Select(fs => OnDead(fs, isUrgent: true)),
             new("incomplete", FileSource.Incomplete, incompleteInterval, (item, now, _) => Plan(item, now)),
             .. dead.Select(fs => OnDead(fs, isUrgent: false)),
+            new("crowded", FileSource.Crowded, interval, (item, now, _) => Spread(item, now)),
             // what a command has dropped or added stays for a while: its administrator may not be done
             new("degraded", FileSource.Degraded, facts.Settings.Grace + interval, (item, now, _) => Plan(item, now))
             {
                 StartsLate = true,
                 IsRemembered = true,
             },
+            .. AfterNewDisk(facts),
             new("review", new FileSource.Walk(), facts.Settings.ReviewInterval, (item, now, _) => Plan(item, now))
             {
                 StartsLate = true,
@@ -60,6 +62,35 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
                 QuietInterval = QuietInterval,
             };
     }
+
+    /// <summary>
+    /// One walk after each new disk, which may give files a better place that had none. The name of the source has the
+    /// highest filesystem id, so that the walk is not repeated.
+    /// </summary>
+    private static IEnumerable<Source> AfterNewDisk(ServiceFacts facts)
+    {
+        var filesystems = facts.View.Filesystems;
+        if (!filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any())
+            yield break;
+
+        var newest = filesystems.Keys.Concat(facts.Absent).Max();
+        yield return new($"spread:{newest}", new FileSource.Walk(), TimeSpan.MaxValue, (item, now, _) =>
+            item.Entry is { File.Content: var content } && now.Places.IsCrowded(content)
+                ? new Job("spread", start => new RepairJob(item, start) { RecordsCrowding = true })
+                : null
+        )
+        {
+            IsRemembered = true,
+        };
+    }
+
+    /// <summary>A crowded file waits without a job until a better place takes files.</summary>
+    private static Job? Spread(SourceItem item, ServiceFacts facts) =>
+        item.Entry is { File.Content: var content }
+        && facts.Places.Judge(content, item.Findings) is { State: FileState.Crowded } health
+        && facts.Places.CanSpread(health)
+            ? Plan(item, facts)
+            : null;
 
     /// <summary>Reads all copies of a file of which one was found bad, and repairs them.</summary>
     public static Job Examine(SourceItem item, bool repairs = true, bool isBestEffort = false)

@@ -208,6 +208,30 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
+    public async Task Stripes_that_are_crowded_on_a_node_are_listed_and_spread_when_another_takes_files()
+    {
+        var space = await NewSpaceAsync("raid6", 0, 0, 0, 1, 1, 1, 2, 2);
+        var third = space.Filesystems[6..];
+        foreach (var fs in third)
+            await MustAsync($"fs config {fs} configstatus=ro");
+        await space.PutAsync("f");
+        await MustAsync($"mkdir {space.PathOf("d")}");
+        await MustAsync($"mv {space.PathOf("f")} {space.PathOf("d/f")}");
+        await SaysAsync($"crowded +6/6 {space.PathOf("d/f")}", "health files");
+        await MustAsync($"mv {space.PathOf("d/f")} {space.PathOf("f")}");
+
+        foreach (var fs in third)
+            await MustAsync($"fs config {fs} configstatus=rw");
+        await Eventually.Is(
+            () => space.RecordAsync("f"),
+            now => third.All(now.Content.Locations.Contains),
+            "each node has two stripes"
+        );
+        await space.WholeAsync();
+        await SaysAsync("^$", "health files");
+    }
+
+    [Fact]
     public async Task A_clone_is_a_queue_of_jobs_whose_failures_have_reasons()
     {
         var space = await NewSpaceAsync("plain", 0);

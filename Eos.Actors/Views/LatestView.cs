@@ -1,0 +1,27 @@
+using Akka.Actor;
+
+namespace Eos.Views;
+
+/// <summary>The view of this node, for code that can't wait for a message. Safe for concurrent use.</summary>
+internal sealed class LatestView
+{
+    private volatile ViewState _state = ViewState.Empty;
+
+    public ViewState State => _state;
+
+    public static LatestView Follow(ActorSystem system, IActorRef views)
+    {
+        var latest = new LatestView();
+        system.ActorOf(Props.Create(() => new Subscriber(latest, views)), "latest-view");
+        return latest;
+    }
+
+    private sealed class Subscriber : ReceiveActor
+    {
+        public Subscriber(LatestView latest, IActorRef views)
+        {
+            Receive<ViewProtocol.Published>(published => latest._state = published.View);
+            views.Tell(new ViewProtocol.Subscribe(), Self);
+        }
+    }
+}
