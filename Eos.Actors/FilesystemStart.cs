@@ -114,6 +114,7 @@ internal static class FilesystemStart
         )
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
+            ChecksumsIndex = () => handles.Format() >= Levels.VerifiedMetadata,
             MarksCleanStop = () => handles.Format() >= Levels.OfPacks,
         };
     }

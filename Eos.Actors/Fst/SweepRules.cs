@@ -53,9 +53,10 @@ public static class SweepRules
         if (folder is null)
             return (s with { Read = true, Reading = false }, []);
         var unlisted = folder.Kept.Where(record => !listed.Contains(record.File));
+        var versions = folder.Kept.Concat(folder.Complete).ToLookup(record => record.File, record => record.Open);
         var suspects = folder
             .Complete.Select(record => ToSuspect(record, complete: true))
-            .Select(suspect => folder.Kept.Any(kept => IsRival(kept, suspect)) ? ByVersion(suspect) : suspect)
+            .Select(suspect => versions[suspect.File].Any(open => open != suspect.Open) ? ByVersion(suspect) : suspect)
             .Concat(unlisted.Select(record => ToSuspect(record, complete: false)));
         var questions = suspects
             .GroupBy(suspect => suspect.Directory)
@@ -277,9 +278,6 @@ public static class SweepRules
 
     private static FstProtocol.WhoOwns Message(OpId op, Question question, FsId fs) =>
         new(question.Directory, op, fs, [.. question.Suspects.Select(suspect => suspect.Held)]);
-
-    private static bool IsRival(ReplicaRecord kept, Suspect suspect) =>
-        kept.File == suspect.File && kept.Open != suspect.Open;
 
     /// <summary>
     /// A copy that was refused is judged as an update is: it stays only if it has the file's present bytes.

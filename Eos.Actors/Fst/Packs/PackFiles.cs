@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using Eos.Kernel;
 
@@ -17,6 +18,9 @@ internal sealed class PackFiles(FolderDisk disk)
 
     private readonly Lock _lock = new();
     private readonly SortedList<uint, ulong> _tags = [];
+
+    /// <summary>Packs with the number of another one. A number is used again if its pack and the index were lost.</summary>
+    private readonly List<PackName> _duplicates = [];
     private readonly OrderedDictionary<uint, IVolumeFile> _open = [];
 
     public string Folder { get; } = Path.Combine(disk.Root, FolderName);
@@ -40,6 +44,15 @@ internal sealed class PackFiles(FolderDisk disk)
         }
     }
 
+    public bool HasDuplicates
+    {
+        get
+        {
+            lock (_lock)
+                return _duplicates.Count > 0;
+        }
+    }
+
     private IVolume Volume => disk.Volume;
 
     public string PathOf(PackName pack) => Path.Combine(Folder, pack.ToString());
@@ -54,13 +67,30 @@ internal sealed class PackFiles(FolderDisk disk)
     public void Load()
     {
         var names = Volume.Exists(Folder) ? Volume.List(Folder).Select(entry => PackName.Parse(entry.Name)) : [];
-        var packs = names.OfType<PackName>().OrderBy(pack => pack.Number).ToList();
+        var packs = names.OfType<PackName>().OrderBy(pack => (pack.Number, pack.Tag)).ToList();
         lock (_lock)
         {
             Close();
             _tags.Clear();
+            _duplicates.Clear();
             foreach (var pack in packs)
-                _tags[pack.Number] = pack.Tag;
+                if (!_tags.TryAdd(pack.Number, pack.Tag))
+                    _duplicates.Add(pack);
+        }
+    }
+
+    /// <summary>Gives each duplicate a new number. No mark names its items then, so they are unsettled.</summary>
+    public void RenumberDuplicates()
+    {
+        lock (_lock)
+        {
+            if (_duplicates.Count == 0)
+                return;
+            var number = Last!.Value.Number;
+            foreach (var pack in _duplicates)
+                Volume.Move(PathOf(pack), PathOf(pack with { Number = ++number }));
+            Volume.SyncFolder(Folder);
+            Load();
         }
     }
 
@@ -114,6 +144,18 @@ internal sealed class PackFiles(FolderDisk disk)
                 // another reader has closed it to open his own
             }
         }
+    }
+
+    /// <summary>Reads so many bytes of an item's frame. Null: its head is damaged, or it is another file's.</summary>
+    public PackedItem? ReadItem(FileId file, ItemPlace place, int length)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(length);
+        var read = Read(place.Pack, buffer.AsSpan(0, length), place.Offset);
+        var frame = PackFrame.Read(buffer.AsMemory(0, read), place.Offset);
+        if (frame?.File == file && PackedItem.From(frame, buffer) is { } item)
+            return item;
+        ArrayPool<byte>.Shared.Return(buffer);
+        return null;
     }
 
     /// <summary>All frames with an intact head from the offset on. The bytes of each last until the next.</summary>

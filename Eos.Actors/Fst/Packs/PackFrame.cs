@@ -10,7 +10,7 @@ internal enum FrameKind : byte
     /// <summary>The record and the bytes of an upload. They wait to be kept or dropped.</summary>
     Item = 1,
 
-    /// <summary>The same from a pack that is compacted. It counts only once it is kept.</summary>
+    /// <summary>The same from a pack that is compacted. It waits to be kept or dropped too.</summary>
     Copy = 2,
 
     /// <summary>The item at a place is the file's replica. The place of one that it replaces follows.</summary>
@@ -115,6 +115,10 @@ internal readonly record struct ItemPlace(uint Pack, int Offset, int HeadLength,
 
     /// <summary>Of its frame.</summary>
     public int Length => PackFrame.LeadBytes + HeadLength + Size;
+
+    public bool HasLengthsOf(ItemPlace other) => HeadLength == other.HeadLength && Size == other.Size;
+
+    public bool IsBefore(ItemPlace other) => (Pack, Offset).CompareTo((other.Pack, other.Offset)) < 0;
 
     public static ItemPlace Read(ReadOnlySpan<byte> from) =>
         new(

@@ -6,21 +6,17 @@ namespace Eos.Fst;
 /// <summary>
 /// What the frames of a disk come to: where each file's item lies, and how much of each pack lives. Not thread-safe.
 /// </summary>
-/// <remarks>
-/// Its file has all that up to a position; later changes are in memory, and in the packs. Key 0 is the summary, a file
-/// has its number as key, and a pack its negative number.
-/// </remarks>
-internal sealed class PackIndex(IVolume volume, string path) : IDisposable
+/// <remarks>Its file has all that up to a position; later changes are in memory, and in the packs.</remarks>
+/// <param name="allowsChecksums">Whether the instance has the format for them.</param>
+internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsChecksums) : IDisposable
 {
-    private const int RowsAtOnce = 1000;
-
+    private readonly PackIndexFile _file = new(volume, path);
+    private readonly IndexDigest _digest = new();
     private readonly Dictionary<FileId, ItemPlace?> _changed = [];
     private readonly Dictionary<FileId, ImmutableArray<UnsettledItem>> _unsettled = [];
     private readonly Dictionary<uint, PackUse> _uses = [];
     private readonly HashSet<uint> _changedUses = [];
     private readonly SortedSet<uint> _sparse = [];
-    private IRowFile? _rows;
-    private bool _hasFile;
     private long _items;
 
     /// <summary>All frames before it are applied.</summary>
@@ -42,16 +38,20 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
     /// <summary>Packs of which less than half lives, oldest first.</summary>
     public IEnumerable<uint> Sparse => _sparse;
 
+    public IEnumerable<uint> Packs => _uses.Keys;
+
+    public bool IsFullyChecksummed => _digest.Value is not null;
+
     public void Load()
     {
-        _hasFile = volume.Exists(path);
-        if (UseRows(rows => rows.Find(0)) is not { } summary)
+        if (_file.Open() is not { } summary)
             return;
-        var (position, unsettled) = PackRows.Summary.Decode(summary);
+        var (position, unsettled, digest) = PackRows.Summary.Decode(summary);
         Position = Stored = position;
+        _digest.Value = digest;
         foreach (var items in unsettled.GroupBy(item => item.File))
             _unsettled[items.Key] = [.. items];
-        for (var after = long.MinValue; Read(after, 0) is [.., var last] page; after = last.Key)
+        for (var after = long.MinValue; _file.Read(after, 0) is [.., var last] page; after = last.Key)
             foreach (var (key, value) in page)
                 Set((uint)-key, PackRows.Use.Decode(value));
         _changedUses.Clear();
@@ -64,7 +64,7 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
 
     /// <summary>Of the file's kept item.</summary>
     public ItemPlace? Find(FileId file) =>
-        _changed.TryGetValue(file, out var place) ? place : PlaceIn(UseRows(rows => rows.Find((long)file.Value)));
+        _changed.TryGetValue(file, out var place) ? place : PlaceIn(_file.Find((long)file.Value));
 
     public ImmutableArray<UnsettledItem> UnsettledOf(FileId file) => _unsettled.GetValueOrDefault(file, []);
 
@@ -73,9 +73,11 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
     {
         while (true)
         {
-            var page = Read((long)after.Value, long.MaxValue);
-            var last = page.Count < RowsAtOnce ? ulong.MaxValue : (ulong)page[^1].Key;
-            var found = page.ToDictionary(row => new FileId((ulong)row.Key), row => PlaceIn(row.Value));
+            var page = _file.Read((long)after.Value, long.MaxValue);
+            var last = page.Count < PackIndexFile.RowsAtOnce ? ulong.MaxValue : (ulong)page[^1].Key;
+            var found = new Dictionary<FileId, ItemPlace?>();
+            foreach (var (key, value) in page)
+                found[new FileId((ulong)key)] = PlaceIn(value);
             foreach (var (file, place) in _changed.Where(row => row.Key.Value > after.Value && row.Key.Value <= last))
                 found[file] = place;
             var kept = found.Where(row => row.Value is not null).Select(row => (File: row.Key, row.Value!.Value));
@@ -85,11 +87,30 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
         }
     }
 
+    /// <summary>Verifies the next rows, and returns them. None: all are verified, and the next call starts again.</summary>
+    public List<(FileId File, ItemPlace Place)> ScrubNextPage()
+    {
+        if (_digest.Cursor == default)
+            _file.Dispose(); // SQLite would answer from its cache
+        var page = List(_digest.Cursor);
+        page.ForEach(row => _digest.AddScrubbed(row.File, row.Place));
+        if (page.Count > 0)
+            return page;
+
+        if (!IsFullyChecksummed)
+            _changedUses.UnionWith(_uses.Keys); // so that the digest is stored
+        _digest.EndScrub();
+        return page;
+    }
+
+    /// <summary>The next store writes the file's row again.</summary>
+    public void Rewrite(FileId file) => _changed[file] = Find(file);
+
     /// <summary>An item is on stable storage.</summary>
     public void Add(UnsettledItem item)
     {
-        foreach (var earlier in UnsettledOf(item.File).Where(other => other.Open == item.Open))
-            Drop(earlier.File, earlier.Place);
+        if (UnsettledOf(item.File).Any(other => other.Place == item.Place))
+            return;
         _unsettled[item.File] = UnsettledOf(item.File).Add(item);
         Count(item.Place, 1);
     }
@@ -103,6 +124,7 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
         if (earlier is { } replaced)
             Count(replaced, -1);
         _changed[file] = place;
+        _digest.Change(file, earlier, place);
     }
 
     /// <summary>Changes nothing if it fails, or if the item does not count.</summary>
@@ -113,18 +135,33 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
             if (Find(file) != place)
                 return;
             _changed[file] = null;
+            _digest.Change(file, place, null);
         }
         Count(place, -1);
     }
 
     /// <summary>All frames of a pack up to there are applied.</summary>
-    /// <param name="carried">Bytes of carried marks among the new ones. They count as living: copying them frees
-    ///     nothing.</param>
-    public void Advance(PackPosition position, long carried)
+    /// <param name="frames">The new ones.</param>
+    public void Advance(PackName pack, long end, FrameCounts frames)
     {
-        var use = UseOf(position.Pack);
-        Set(position.Pack, use with { Length = position.Offset, Living = use.Living + carried });
-        Position = position;
+        Extend(pack, end, frames);
+        Position = new PackPosition(pack.Number, end);
+    }
+
+    /// <summary>The pack may have these frames too. Alone, this notes a batch whose write has failed.</summary>
+    public void Extend(PackName pack, long end, FrameCounts frames)
+    {
+        var use = UseOf(pack.Number);
+        Set(
+            pack.Number,
+            use with
+            {
+                Tag = use.Length == 0 ? pack.Tag : use.Tag,
+                Length = Math.Max(use.Length, end),
+                Living = use.Living + frames.CarriedBytes,
+                Frames = use.Frames + frames.Items,
+            }
+        );
     }
 
     /// <summary>The pack is one of the disk's, also if none of its frames is known.</summary>
@@ -148,31 +185,22 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
     /// <summary>Writes all changes to the file. The packs must have all marks that were applied.</summary>
     public void Store()
     {
-        List<(long Key, byte[]? Value)> rows =
-        [
-            .. _changedUses.Select(pack =>
-                (-(long)pack, _uses.TryGetValue(pack, out var use) ? PackRows.Use.Encode(use) : null)
-            ),
-            (0, PackRows.Summary.Encode((Position, [.. Unsettled]))),
-            .. _changed.OrderBy(row => row.Key.Value).Select(row => ((long)row.Key.Value, row.Value?.ToBytes())),
-        ];
-        _rows ??= volume.OpenRows(path, creates: !_hasFile);
-        _hasFile = true;
-        UseRows(file =>
-        {
-            file.Write(rows);
-            return rows;
-        });
+        var withChecksums = _file.HasChecksums || allowsChecksums();
+        if (!withChecksums)
+            _digest.Value = null;
+        else if (!_file.HasChecksums)
+            _changedUses.UnionWith(_uses.Keys);
+
+        var packs = _changedUses.Select(pack => (-(long)pack, RowOf(pack, withChecksums)));
+        var files = _changed.OrderBy(row => row.Key.Value).Select(row => ((long)row.Key.Value, row.Value?.ToBytes()));
+        var summary = PackRows.Summary.Encode(new IndexSummary(Position, [.. Unsettled], _digest.Value));
+        _file.Write(summary, packs.Concat(files), withChecksums);
         _changed.Clear();
         _changedUses.Clear();
         Stored = Position;
     }
 
-    public void Dispose()
-    {
-        _rows?.Dispose();
-        _rows = null;
-    }
+    public void Dispose() => _file.Dispose();
 
     private static ItemPlace? PlaceIn(byte[]? row) =>
         row switch
@@ -184,23 +212,11 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
             _ => throw IRowFile.Damage("a row of the index of packs is damaged"),
         };
 
-    private List<(long Key, byte[] Value)> Read(long after, long before) =>
-        UseRows(rows => rows.Read(after, before, RowsAtOnce)) ?? [];
-
-    /// <summary>Null: there is no file yet. After a failure it is opened anew.</summary>
-    private T? UseRows<T>(Func<IRowFile, T?> use)
-        where T : class
-    {
-        try
-        {
-            return _hasFile ? use(_rows ??= volume.OpenRows(path, creates: false)) : null;
-        }
-        catch
-        {
-            Dispose();
-            throw;
-        }
-    }
+    /// <summary>Null: the pack is gone. Before format 5 the row has no tag and no count of frames.</summary>
+    private byte[]? RowOf(uint pack, bool isFormat5) =>
+        _uses.TryGetValue(pack, out var use)
+            ? PackRows.Use.Encode(isFormat5 ? use : use with { Tag = 0, Frames = 0 })
+            : null;
 
     /// <summary>False: the item does not wait.</summary>
     private bool Settle(FileId file, ItemPlace place)
@@ -242,5 +258,27 @@ internal sealed record UnsettledItem(FileId File, OpenId Open, ItemPlace Place);
 /// <param name="Living">Bytes that a compaction would copy.</param>
 internal readonly record struct PackUse(int Items, long Living, long Length)
 {
+    /// <summary>That of the pack's name; 0: neither it nor <see cref="Frames"/> is known.</summary>
+    public ulong Tag { get; init; }
+
+    /// <summary>Items and copies that were ever seen in the pack, dead or not.</summary>
+    public int Frames { get; init; }
+
     public long Dead => Length - Living;
+
+    /// <summary>False: the pack has something that the index has never seen, and so can't call dead.</summary>
+    public bool Covers(PackName pack, long length, int frames) =>
+        length <= Length && (Tag == 0 || (Tag == pack.Tag && frames <= Frames));
+}
+
+/// <summary>What the index counts of some frames.</summary>
+/// <param name="Items">Items and copies.</param>
+/// <param name="CarriedBytes">Of carried marks. They count as living: copying them frees nothing.</param>
+internal readonly record struct FrameCounts(int Items, long CarriedBytes)
+{
+    public static FrameCounts Of(IEnumerable<PackFrame> frames) =>
+        frames.Aggregate(default(FrameCounts), (counts, frame) => counts.With(frame));
+
+    public FrameCounts With(PackFrame frame) =>
+        new(Items + (frame.IsMark ? 0 : 1), CarriedBytes + (frame.IsCarried ? frame.Length : 0));
 }

@@ -32,13 +32,13 @@ internal sealed class PackLog
     private bool _isOver;
     private ulong _keptAtRest;
 
-    public PackLog(FolderDisk disk, PackLimits limits)
+    public PackLog(FolderDisk disk, PackLimits limits, Func<bool> allowsChecksums)
     {
         _disk = disk;
         _limits = limits;
         Files = new PackFiles(disk);
         _ballast = new PackBallast(disk, Path.Combine(Files.Folder, "ballast"), limits.BatchBytes);
-        _recovery = new PackRecovery(disk, Files);
+        _recovery = new PackRecovery(disk, Files, allowsChecksums);
         _writer = new PackWriter(disk, Files, limits, () => Use(index => index.Position.Pack));
     }
 
@@ -103,10 +103,11 @@ internal sealed class PackLog
             {
                 try
                 {
-                    Use(_ => { });
+                    Use(PackScrub.VerifyAtBoot);
                 }
                 catch (DiskFault) when (_indexDamage is not null && !_isOver)
                 {
+                    _writer.End(); // a pack that was put back may get a higher number than its own
                     Load(isAnew: true);
                     _indexDamage = null;
                 }
@@ -330,6 +331,7 @@ internal sealed class PackLog
     {
         List<PackFrame> frames = [.. marks, .. items.Select(item => item.Frame)];
         ItemPlace[] places = [];
+        (PackName Pack, long End) planned = default;
         try
         {
             if (items is [{ Frame.Kind: FrameKind.Item }, ..])
@@ -337,25 +339,30 @@ internal sealed class PackLog
             else
                 _ballast.Spend(() => _writer.MakeRoom(frames));
             places = _writer.Plan(frames)[marks.Count..];
-            var end = _writer.Append(frames);
-            Use(index => Apply(index, marks, items.Zip(places), end));
+            planned = _writer.PlanEnd(frames);
+            _writer.Append(frames);
+            Use(index =>
+            {
+                index.Advance(planned.Pack, planned.End, FrameCounts.Of(frames));
+                Apply(index, marks, items.Zip(places));
+            });
             return null;
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
+            // the batch may be on the disk all the same
             lock (_state)
+            {
                 foreach (var (item, place) in items.Zip(places))
-                    Note(PackFrame.ToDrop(item.Frame.File, place)); // it may be on the disk all the same
+                    Note(PackFrame.ToDrop(item.Frame.File, place));
+                if (Files.Find(planned.Pack.Number) is not null)
+                    _index?.Extend(planned.Pack, planned.End, new FrameCounts(items.Count, 0));
+            }
             return DiskFault.From(failure);
         }
     }
 
-    private void Apply(
-        PackIndex index,
-        List<PackFrame> marks,
-        IEnumerable<(Waiting, ItemPlace)> items,
-        PackPosition end
-    )
+    private void Apply(PackIndex index, List<PackFrame> marks, IEnumerable<(Waiting, ItemPlace)> items)
     {
         foreach (var (item, place) in items)
         {
@@ -363,7 +370,6 @@ internal sealed class PackLog
             if (item.Open is { } open)
                 index.Add(new UnsettledItem(item.Frame.File, open, place));
         }
-        index.Advance(end, marks.Sum(mark => mark.IsCarried ? mark.Length : 0));
         DeadBytes = index.DeadBytes;
         _marks.RemoveRange(0, marks.Count);
         if (_dropping.Count == 0)

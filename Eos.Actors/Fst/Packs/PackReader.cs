@@ -1,4 +1,3 @@
-using System.Buffers;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -74,14 +73,5 @@ internal sealed class PackReader(PackLog log)
         return null;
     }
 
-    private PackedItem? Read(FileId file, ItemPlace place, int length)
-    {
-        var buffer = ArrayPool<byte>.Shared.Rent(length);
-        var read = log.Files.Read(place.Pack, buffer.AsSpan(0, length), place.Offset);
-        var frame = PackFrame.Read(buffer.AsMemory(0, read), place.Offset);
-        if (frame?.File == file && PackedItem.From(frame, buffer) is { } item)
-            return item;
-        ArrayPool<byte>.Shared.Return(buffer);
-        return null;
-    }
+    private PackedItem? Read(FileId file, ItemPlace place, int length) => log.Files.ReadItem(file, place, length);
 }

@@ -3,7 +3,11 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>Brings a disk's index up to its packs. Without its file, or with a damaged one, all are read.</summary>
-internal sealed class PackRecovery(FolderDisk disk, PackFiles files)
+/// <remarks>
+/// An intact item is dead only if a mark drops it, or an intact copy of it is kept. In any doubt it is unsettled: it
+/// stays readable, and the sweep asks its directory.
+/// </remarks>
+internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> allowsChecksums)
 {
     /// <summary>Bounds the memory of reading a whole disk.</summary>
     private const int MostChanges = 100_000;
@@ -18,11 +22,15 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files)
         disk.CheckLabel(Errno.TryAgain);
         files.Load();
         if (isAnew)
+        {
             disk.Volume.RemoveRows(IndexPath);
-        var index = new PackIndex(disk.Volume, IndexPath);
+            files.RenumberDuplicates();
+        }
+        var index = new PackIndex(disk.Volume, IndexPath, allowsChecksums);
         try
         {
             index.Load();
+            CheckCoverage(index);
             index.Forget(pack => files.Find(pack) is null);
             foreach (var pack in files.All)
             {
@@ -44,19 +52,34 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files)
         }
     }
 
+    /// <summary>A pack or an index that was put back may have frames that a replay from the position would skip.</summary>
+    private void CheckCoverage(PackIndex index)
+    {
+        if (files.HasDuplicates)
+            throw IRowFile.Damage("two packs have the same number");
+
+        var position = index.Position;
+        foreach (var pack in files.All.Where(pack => pack.Number <= position.Pack))
+        {
+            var skipped = pack.Number == position.Pack ? position.Offset : files.LengthOf(pack);
+            if (!index.UseOf(pack.Number).Covers(pack, skipped, frames: 0))
+                throw IRowFile.Damage($"it does not know all of pack {pack}");
+        }
+    }
+
     private void Replay(PackIndex index, PackName pack)
     {
         var from = pack.Number == index.Position.Pack ? index.Position.Offset : 0;
         if (files.LengthOf(pack) <= from)
             return;
         disk.Volume.Forget(files.PathOf(pack)); // a sync may have failed: only what the disk has counts
-        var carried = 0L;
+        var frames = default(FrameCounts);
         foreach (var (frame, place) in files.Scan(pack, from))
         {
-            carried += frame.IsCarried ? frame.Length : 0;
+            frames = frames.With(frame);
             Apply(index, frame, place);
         }
-        index.Advance(new PackPosition(pack.Number, files.LengthOf(pack)), carried);
+        index.Advance(pack, files.LengthOf(pack), frames);
         if (index.Changes < MostChanges)
             return;
         try
@@ -74,14 +97,67 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files)
     {
         switch (frame.Kind)
         {
-            case FrameKind.Item when PackedItem.From(frame) is { IsIntact: true } item:
+            case FrameKind.Item or FrameKind.Copy when PackedItem.From(frame) is { IsIntact: true } item:
                 index.Add(new UnsettledItem(frame.File, item.Record.Open, place));
                 break;
-            case FrameKind.Keep when files.Find(frame.Target.Pack) is not null:
-                index.Keep(frame.File, frame.Target);
+            case FrameKind.Keep:
+                ApplyKeep(index, frame);
+                break;
+            case FrameKind.Drop:
+                index.Drop(frame.File, frame.Target);
                 break;
         }
-        if (frame is { IsMark: true, Dropped: { } dropped })
-            index.Drop(frame.File, dropped);
+    }
+
+    private void ApplyKeep(PackIndex index, PackFrame mark)
+    {
+        var (file, target) = (mark.File, mark.Target);
+        var open = index.UnsettledOf(file).FirstOrDefault(item => item.Place == target)?.Open ?? ReadOpen(file, target);
+        var displaced = default(ItemPlace?);
+        if (files.Find(target.Pack) is not null && !HasOtherOrdinaryFile(file, open))
+        {
+            displaced = index.Find(file);
+            index.Keep(file, target);
+            foreach (
+                var twin in index.UnsettledOf(file).Where(item => item.Open == open && item.Place.IsBefore(target))
+            )
+                index.Drop(file, twin.Place);
+        }
+
+        // The mark that has dropped the displaced item is lost, or this one is of a pack that was put back.
+        if (displaced is { } unnamed && unnamed != target && unnamed != mark.Dropped)
+            Unsettle(index, file, unnamed, open);
+        if (mark.Dropped is not { } replaced)
+            return;
+
+        // A compaction replaces an item by its copy. If the copy is gone or damaged, the original is the only one.
+        index.Drop(file, replaced);
+        if (open is null && replaced.HasLengthsOf(target))
+            Unsettle(index, file, replaced, open);
+    }
+
+    /// <summary>A file has an item or an ordinary file. With both, the mark that has dropped the item may be lost.</summary>
+    private bool HasOtherOrdinaryFile(FileId file, OpenId? open) =>
+        ((IDisk)disk).FindRecord(file) is { } record && record.Open != open;
+
+    /// <param name="kept">The open of the intact item that has taken its place.</param>
+    private void Unsettle(PackIndex index, FileId file, ItemPlace place, OpenId? kept)
+    {
+        if (ReadOpen(file, place) is { } open && open != kept)
+            index.Add(new UnsettledItem(file, open, place));
+    }
+
+    /// <summary>Null: no intact item of the file lies there.</summary>
+    private OpenId? ReadOpen(FileId file, ItemPlace place)
+    {
+        try
+        {
+            using var item = files.ReadItem(file, place, place.Length);
+            return item is { IsIntact: true } ? item.Record.Open : null;
+        }
+        catch (IOException failure) when (DiskFault.From(failure).Why == Errno.InputOutput)
+        {
+            return null; // an unreadable page is damage
+        }
     }
 }

@@ -1,7 +1,7 @@
 namespace Eos.Fst;
 
-/// <summary>What a disk does for its packs by itself: stores marks and the index, compacts, and rests.</summary>
-internal sealed class PackUpkeep(PackLog log, PackLimits limits)
+/// <summary>What a disk does for its packs by itself: stores marks and the index, compacts, scrubs, and rests.</summary>
+internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allowsChecksums)
 {
     /// <summary>Turns after which the index is stored, and rows with which it is at once.</summary>
     private const int IndexTurns = 30,
@@ -9,6 +9,9 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
 
     private const int IdleTurns = 5;
     private const int RetryTurns = 20;
+
+    /// <summary>Turns from the end of a scrub to the next: an hour. The first one follows the boot.</summary>
+    private const int ScrubTurns = 3600;
 
     /// <summary>
     /// Packs whose compaction has failed, and in which turn. Others go first meanwhile, and then each
@@ -19,7 +22,9 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
     /// <summary>Packs with so many damaged items. They stay until those are repaired or deleted.</summary>
     private readonly Dictionary<uint, int> _stuck = [];
     private readonly Lock _running = new();
+    private readonly PackScrub _scrub = new(log);
     private long _turn;
+    private long _nextScrub;
     private long _uses;
     private int _idle;
     private int _unstored;
@@ -30,7 +35,8 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
         using var alone = _running.EnterScope();
         _turn++;
         var due = _tried.Where(tried => _turn - tried.Value > RetryTurns).Select(tried => tried.Key).ToList();
-        if (log.IsAtRest && due.Count == 0)
+        var isScrubDue = _turn >= _nextScrub && log.Files.Last is not null && allowsChecksums();
+        if (log.IsAtRest && due.Count == 0 && !isScrubDue)
             return;
         _idle = log.Uses == _uses ? _idle + 1 : 0;
         try
@@ -46,8 +52,10 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
                 Compact(pack);
                 _tried.Remove(pack.Number);
             }
-            else if (_idle >= IdleTurns)
+            else if (_idle >= IdleTurns && !isScrubDue)
                 log.Rest();
+            if (isScrubDue && _scrub.Step())
+                _nextScrub = _turn + ScrubTurns;
         }
         finally
         {
@@ -96,13 +104,17 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
     {
         var living = new List<(PackFrame Copy, ItemPlace Place)>();
         var bytes = 0L;
+        var seen = default(FrameCounts);
+        var end = 0L;
         foreach (var (frame, place) in log.Files.Scan(pack, 0))
         {
+            seen = seen.With(frame);
+            end = place.Offset + place.Length;
             if (frame.IsMark)
                 log.Use(index => CarryIfNeeded(index, frame, pack.Number));
-            else if (log.Use(index => index.Find(frame.File)) == place && PackedItem.From(frame)?.IsIntact == true)
+            else if (log.Use(index => index.Find(frame.File)) is { } kept && IsNeeded(frame, place, kept))
             {
-                living.Add((frame with { Kind = FrameKind.Copy, Bytes = frame.Bytes.ToArray() }, place));
+                living.Add((frame with { Kind = FrameKind.Copy, Bytes = frame.Bytes.ToArray() }, kept));
                 bytes += frame.Length;
             }
             if (bytes < limits.BatchBytes)
@@ -112,7 +124,7 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
         }
         Move(living);
         StoreIndex();
-        if (log.Use(index => index.UseOf(pack.Number).Items) is > 0 and var left)
+        if (log.Use(index => CountLeft(index, pack, end, seen.Items)) is not 0 and var left)
         {
             _stuck[pack.Number] = left;
             return;
@@ -121,6 +133,24 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
         log.Use(index => index.Forget(number => number == pack.Number));
         _stuck.Remove(pack.Number);
     }
+
+    /// <summary>Whether an item is intact, and is the kept one or a duplicate of a kept one that is damaged.</summary>
+    private bool IsNeeded(PackFrame frame, ItemPlace place, ItemPlace kept)
+    {
+        if (!place.HasLengthsOf(kept) || PackedItem.From(frame) is not { IsIntact: true } item)
+            return false;
+        if (place == kept)
+            return true;
+
+        using var other = log.Files.ReadItem(frame.File, kept, kept.Length);
+        return other is null || (!other.IsIntact && other.Record.Open == item.Record.Open);
+    }
+
+    /// <summary>The items that keep the pack. The index is no evidence for frames that it has never seen.</summary>
+    private static int CountLeft(PackIndex index, PackName pack, long end, int frames) =>
+        index.UseOf(pack.Number) is var use && use.Covers(pack, end, frames)
+            ? use.Items
+            : throw IRowFile.Damage($"it does not know all of pack {pack}");
 
     /// <summary>An index that is made anew needs each mark for as long as its item is in a pack.</summary>
     private void CarryIfNeeded(PackIndex index, PackFrame mark, uint compacted)
@@ -141,6 +171,8 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits)
             {
                 if (index.Find(copy.File) == before)
                     log.Keep(index, copy.File, place);
+                else
+                    log.Drop(index, copy.File, place);
             });
         items.Clear();
     }

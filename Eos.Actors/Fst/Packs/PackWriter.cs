@@ -57,9 +57,12 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
         return places;
     }
 
+    /// <summary>The pack that will have the frames, and its length with them.</summary>
+    public (PackName Pack, long End) PlanEnd(IReadOnlyList<PackFrame> frames) =>
+        (_pack!.Value, _end + LengthOf(frames));
+
     /// <summary>They are on stable storage when it returns.</summary>
-    /// <returns>Where the next batch of this pack begins.</returns>
-    public PackPosition Append(IReadOnlyList<PackFrame> frames)
+    public void Append(IReadOnlyList<PackFrame> frames)
     {
         var pack = _pack!.Value;
         var length = LengthOf(frames);
@@ -87,10 +90,9 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
             ArrayPool<byte>.Shared.Return(buffer);
         }
 
-        var position = new PackPosition(pack.Number, _end += length);
+        _end += length;
         if (_end >= limits.PackBytes)
             End();
-        return position;
     }
 
     /// <summary>The pack takes nothing more, and gives back what lies behind its last batch.</summary>

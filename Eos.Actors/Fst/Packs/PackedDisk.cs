@@ -30,9 +30,9 @@ internal sealed class PackedDisk : IDisk, IDisposable
     {
         _folder = folder;
         _itemBytes = itemBytes;
-        _log = new PackLog(folder, limits);
+        _log = new PackLog(folder, limits, () => ChecksumsIndex());
         _items = new PackReader(_log);
-        _upkeep = new PackUpkeep(_log, limits);
+        _upkeep = new PackUpkeep(_log, limits, () => ChecksumsIndex());
     }
 
     public FolderDisk Folder => _folder;
@@ -49,6 +49,9 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     /// <summary>False while an earlier release may still use the disk: it would not remove the mark.</summary>
     public Func<bool> MarksCleanStop { get; init; } = () => true;
+
+    /// <summary>False while an earlier release may still use the disk: it would not read such rows.</summary>
+    public Func<bool> ChecksumsIndex { get; init; } = () => true;
 
     private bool HasUnsettledItems => _log.Use(index => index.HasUnsettled);
 
@@ -104,7 +107,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     public IUpdate BeginUpdate(ReplicaRecord next, OpenId basis)
     {
-        Guarded(() => Unpack(next.File));
+        Guarded(() => Unpack(next.File, basis));
         return _folder.BeginUpdate(next, basis);
     }
 
@@ -181,7 +184,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     public void Rewrite(ReplicaRecord record)
     {
-        Guarded(() => Unpack(record.File));
+        Guarded(() => Unpack(record.File, record.Open));
         _folder.Rewrite(record);
     }
 
@@ -298,12 +301,13 @@ internal sealed class PackedDisk : IDisk, IDisposable
     }
 
     /// <summary>Makes an ordinary file of the kept item, if there is one. A crash leaves both.</summary>
-    private void Unpack(FileId file)
+    /// <param name="open">The bytes that are meant. An outdated item never overwrites an ordinary file.</param>
+    private void Unpack(FileId file, OpenId open)
     {
         lock (LockOf(file))
         {
             using var item = _items.Open(file);
-            if (item is not null)
+            if (item is not null && (item.Record.Open == open || ((IDisk)_folder).FindRecord(file) is null))
             {
                 _folder.Complete(item.Record, item.Bytes);
                 _folder.KeepForGood(file, item.Record.Open);

@@ -13,6 +13,9 @@ internal interface IRowFile : IDisposable
     /// <summary>The first rows between two keys, in order.</summary>
     List<(long Key, byte[] Value)> Read(long after, long before, int most);
 
+    /// <summary>The rows before and after a key that has none.</summary>
+    List<(long Key, byte[] Value)> ReadNeighbours(long key);
+
     /// <summary>Changes all or none, on stable storage when it returns. A value of null removes its row.</summary>
     void Write(IReadOnlyList<(long Key, byte[]? Value)> rows);
 }
@@ -21,6 +24,9 @@ internal interface IRowFile : IDisposable
 internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
 {
     public const string JournalSuffix = "-journal";
+
+    /// <summary>The statements are constant, so they fail with this only if the schema is damaged.</summary>
+    private const int SqlError = 1;
 
     private const int CannotOpen = 14,
         ReadOnly = 8;
@@ -63,6 +69,24 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
             return found;
         });
 
+    public List<(long Key, byte[] Value)> ReadNeighbours(long key) => Guarded(file.Path, () =>
+        {
+            var found = new List<(long, byte[])>(2);
+            Add("SELECT key, value FROM rows WHERE key < ?1 ORDER BY key DESC LIMIT 1", side: -1);
+            Add("SELECT key, value FROM rows WHERE key > ?1 ORDER BY key LIMIT 1", side: 1);
+            return found;
+
+            void Add(string query, int side)
+            {
+                using var rows = file.Query(query).Bind(1, key).Rows();
+                if (!rows.Next())
+                    return;
+                if (Math.Sign(rows.Long(0).CompareTo(key)) != side)
+                    throw IRowFile.Damage($"the rows of {file.Path} are out of order");
+                found.Add((rows.Long(0), rows.Blob(1)));
+            }
+        });
+
     /// <remarks>After a failure the file is closed, which takes the changes back.</remarks>
     public void Write(IReadOnlyList<(long Key, byte[]? Value)> rows) => Guarded(file.Path, () =>
         {
@@ -94,7 +118,8 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
                 CannotOpen => File.Exists(path) ? Errno.TryAgain : Errno.NoEntry, // the process has no more handles
                 _ => Errno.InputOutput,
             };
-            throw new DiskFault(why, failure.Message, failure) { IsDamage = failure.IsDamage };
+            var isDamage = failure.IsDamage || (failure.Code & 0xff) == SqlError;
+            throw new DiskFault(why, failure.Message, failure) { IsDamage = isDamage };
         }
     }
 }

@@ -32,6 +32,9 @@ internal sealed class SimRowFile : IRowFile
     public List<(long Key, byte[] Value)> Read(long after, long before, int most) =>
         [.. _rows.Where(row => row.Key > after && row.Key < before).Take(most).Select(row => (row.Key, row.Value))];
 
+    public List<(long Key, byte[] Value)> ReadNeighbours(long key) =>
+        [.. Read(long.MinValue, key, int.MaxValue).TakeLast(1), .. Read(key, long.MaxValue, 1)];
+
     public void Write(IReadOnlyList<(long Key, byte[]? Value)> rows)
     {
         var next = new SortedDictionary<long, byte[]>(_rows);

@@ -1,0 +1,182 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Tests.Support;
+
+/// <summary>A disk with small packs in a real folder, and what a namespace would know of its files.</summary>
+internal sealed class PackBench : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly Dictionary<FileId, (OpenId Open, byte[] Bytes)> _files = [];
+    private PackedDisk? _disk;
+    private ulong _opens;
+
+    public PackLimits Limits { get; init; } = new(64 << 10);
+
+    public IVolume Volume { get; set; } = new Unsynced();
+
+    public bool ChecksumsIndex { get; set; } = true;
+
+    public IDisk Disk => _disk!;
+
+    public string Folder => _folder.Of(PackFiles.FolderName);
+
+    public string Index => Path.Combine(Folder, "index");
+
+    public List<FileId> Files => [.. _files.Keys.Order()];
+
+    public List<string> Packs =>
+        [.. Directory.GetFiles(Folder).Where(path => PackName.Parse(Path.GetFileName(path)) is not null).Order()];
+
+    public void Start()
+    {
+        Attach();
+        Sweep();
+    }
+
+    /// <summary>Starts as after a clean stop, which needs no sweep.</summary>
+    public void Attach()
+    {
+        Stop();
+        _disk = new PackedDisk(new FolderDisk(_folder.Path) { Volume = Volume }, () => 64 << 10, Limits)
+        {
+            ChecksumsIndex = () => ChecksumsIndex,
+        };
+        Disk.Attach(new FsId(1), "uuid", labelled: false);
+    }
+
+    public void Stop() => _disk?.Dispose();
+
+    /// <summary>Stores a new file, or other bytes of a file as a conversion does.</summary>
+    public void Store(int size, FileId? replaced = null)
+    {
+        var open = new OpenId(new OpId(default, ++_opens));
+        var file = replaced ?? new FileId(_opens);
+        var bytes = HttpFiles.Bytes((int)_opens, size);
+        using (var upload = Disk.Begin(file, open, 0, ChecksumType.Adler32))
+        {
+            upload.Write(bytes, 0);
+            upload.Complete(new(file, default, open, (ulong)size, upload.Sum(), default, default, 0));
+        }
+        Disk.Keep(file, open);
+        _files[file] = (open, bytes);
+    }
+
+    /// <summary>Changes a file in place, which makes an ordinary file of its item.</summary>
+    public void Append(FileId file)
+    {
+        var (basis, before) = _files[file];
+        ReplicaRecord record;
+        using (var stored = Disk.Open(file, basis))
+            record = stored.Record with
+            {
+                Open = new OpenId(new OpId(default, ++_opens)),
+                Generation = stored.Record.Generation + 1,
+                Size = (ulong)before.Length + 1,
+                Blocks = null,
+                Update = null,
+            };
+        using (var update = Disk.BeginUpdate(record, basis))
+        {
+            update.Write([7], before.Length);
+            update.Complete(record with { Checksum = update.Sum() });
+        }
+        Disk.Keep(file, record.Open);
+        _files[file] = (record.Open, [.. before, 7]);
+    }
+
+    public void Delete(IReadOnlyCollection<FileId> files)
+    {
+        Disk.Delete(files);
+        foreach (var file in files)
+            _files.Remove(file);
+    }
+
+    /// <summary>Runs the upkeep. A damaged index makes the filesystem boot again, as its actor would.</summary>
+    /// <returns>How often it has.</returns>
+    public int Tend(int turns)
+    {
+        var reboots = 0;
+        for (var turn = 0; turn < turns; turn++)
+        {
+            if (Record.Exception(Disk.Tend) is not { } failure)
+                continue;
+            Assert.Equal(Errno.TryAgain, Assert.IsType<DiskFault>(failure).Why);
+            Assert.Throws<DiskFault>(Disk.CheckLabel);
+            Reboot();
+            reboots++;
+        }
+        return reboots;
+    }
+
+    /// <summary>The files whose present bytes lie intact on the disk so many times, as items or ordinary files.</summary>
+    public List<FileId> FindFiles(Func<int, bool> intactCopies)
+    {
+        var folder = new FolderDisk(_folder.Path);
+        var items = Packs
+            .SelectMany(path => new PackFiles(folder).Scan(PackName.Parse(Path.GetFileName(path))!.Value, 0))
+            .Select(found => PackedItem.From(found.Frame))
+            .Where(item => item is { IsIntact: true })
+            .ToLookup(item => item!.Record.Open);
+        return Files.FindAll(file =>
+            intactCopies(items[_files[file].Open].Count() + (File.Exists(folder.PathOf(file)) ? 1 : 0))
+        );
+    }
+
+    /// <summary>The namespace no longer counts these files, and the disk is not told.</summary>
+    public void Forget(List<FileId> files) => files.ForEach(file => _files.Remove(file));
+
+    public void CheckFile(FileId file)
+    {
+        var (open, bytes) = _files[file];
+        using var stored = Disk.Open(file, open);
+        var read = new byte[stored.Length];
+        stored.Read(read, 0);
+        Assert.Equal(bytes, read);
+    }
+
+    public void CheckFiles() => Files.ForEach(CheckFile);
+
+    public void Dispose()
+    {
+        Stop();
+        _folder.Dispose();
+    }
+
+    public void Reboot()
+    {
+        Disk.Attach(new FsId(1), "uuid", labelled: false);
+        Sweep();
+    }
+
+    /// <summary>Settles what the sweep would ask directories about.</summary>
+    private void Sweep()
+    {
+        foreach (var record in Disk.Survey().SelectMany(folder => folder.Complete).ToList())
+            if (_files.GetValueOrDefault(record.File).Open == record.Open)
+                Disk.Keep(record.File, record.Open);
+            else
+                Disk.Discard(record.File, record.Open);
+    }
+
+    /// <summary>No power is cut here, and syncs would take most of the time.</summary>
+    public class Unsynced() : ForwardingVolume(LocalVolume.Instance)
+    {
+        public override IVolumeFile Open(
+            string path,
+            FileMode mode,
+            FileAccess access,
+            bool isExclusive,
+            FileOptions options
+        ) => new UnsyncedFile(base.Open(path, mode, access, isExclusive, options));
+
+        public override void SyncFolder(string path) { }
+
+        public override void Forget(string path) { }
+    }
+
+    private sealed class UnsyncedFile(IVolumeFile real) : ForwardingFile(real)
+    {
+        public override void Sync() { }
+    }
+}
