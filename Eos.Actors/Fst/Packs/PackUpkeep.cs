@@ -1,7 +1,7 @@
 namespace Eos.Fst;
 
 /// <summary>What a disk does for its packs by itself: stores marks and the index, compacts, scrubs, and rests.</summary>
-internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allowsChecksums)
+internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits, Func<bool> allowsChecksums)
 {
     /// <summary>Turns after which the index is stored, and rows with which it is at once.</summary>
     private const int IndexTurns = 30,
@@ -28,6 +28,7 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allo
     private long _uses;
     private int _idle;
     private int _unstored;
+    private bool _wasShortOfSpace;
 
     /// <summary>One turn, about each second.</summary>
     public void Run()
@@ -36,7 +37,10 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allo
         _turn++;
         var due = _tried.Where(tried => _turn - tried.Value > RetryTurns).Select(tried => tried.Key).ToList();
         var isScrubDue = _turn >= _nextScrub && log.Files.Last is not null && allowsChecksums();
-        if (log.IsAtRest && due.Count == 0 && !isScrubDue)
+        var free = FindFreeIfShort();
+        var hasFilledUp = free is not null && !_wasShortOfSpace;
+        _wasShortOfSpace = free is not null;
+        if (log.IsAtRest && due.Count == 0 && !isScrubDue && !hasFilledUp)
             return;
         _idle = log.Uses == _uses ? _idle + 1 : 0;
         try
@@ -46,7 +50,7 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allo
                 StoreIndex();
             log.HoldBallast();
             due.ForEach(number => _tried.Remove(number));
-            if (FindSparse() is { } pack)
+            if (FindSparse(free) is { } pack)
             {
                 _tried[pack.Number] = _turn;
                 Compact(pack);
@@ -63,6 +67,15 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allo
         }
     }
 
+    /// <summary>The free bytes of a disk that is short of space and has dead bytes; else null.</summary>
+    private ulong? FindFreeIfShort()
+    {
+        if (log.DeadBytes <= 0)
+            return null;
+        var free = disk.Volume.FindRoom(disk.Root).Free;
+        return PackSpaceRules.IsShortOfSpace(free, disk.Headroom, log.DeadBytes, limits) ? free : null;
+    }
+
     private static bool IsFarAhead(PackIndex index) =>
         index.Changes >= IndexRows || index.Position.Pack > index.Stored.Pack + 1;
 
@@ -73,21 +86,23 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allo
     }
 
     /// <summary>The one that frees most for the bytes that are copied, so that a nearly full disk gets on.</summary>
-    private PackName? FindSparse()
+    /// <param name="free">Null: the disk has space, so only packs count of which half is dead.</param>
+    private PackName? FindSparse(ulong? free)
     {
         var sparse = log.Use(index =>
             index
-                .Sparse.Except(index.Unsettled.Select(item => item.Place.Pack).Concat(_tried.Keys))
+                .Sparse.Union(free is null ? [] : index.Packs.Where(pack => FreesSpace(index.UseOf(pack))))
+                .Except(index.Unsettled.Select(item => item.Place.Pack).Concat(_tried.Keys))
                 .Select(pack => (Pack: pack, Use: index.UseOf(pack)))
                 .Where(found => _stuck.GetValueOrDefault(found.Pack, -1) != found.Use.Items)
-                .OrderBy(found => found.Use.Living)
+                .OrderBy(found => (double)found.Use.Living / (found.Use.Length + 1))
                 .Take(2)
                 .ToList()
         );
         foreach (var (pack, use) in sparse)
         {
             // a pack without any file is worth its few pages only once nothing more comes
-            var isWorthIt = use.Dead >= limits.LeastDead || (_idle >= IdleTurns && IsEmptied(use));
+            var isWorthIt = use.Dead >= limits.LeastDead || FreesSpace(use) || (_idle >= IdleTurns && IsEmptied(use));
             if (
                 log.IsClosed(pack, ends: isWorthIt)
                 && log.Use(index => index.Unsettled.All(item => item.Place.Pack != pack))
@@ -95,6 +110,8 @@ internal sealed class PackUpkeep(PackLog log, PackLimits limits, Func<bool> allo
                 return log.Files.Find(pack);
         }
         return null;
+
+        bool FreesSpace(PackUse use) => free is { } bytes && PackSpaceRules.FreesSpace(use, bytes, limits);
     }
 
     private static bool IsEmptied(PackUse use) => use is { Living: 0, Length: > 0 };

@@ -32,7 +32,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         _itemBytes = itemBytes;
         _log = new PackLog(folder, limits, () => ChecksumsIndex());
         _items = new PackReader(_log);
-        _upkeep = new PackUpkeep(_log, limits, () => ChecksumsIndex());
+        _upkeep = new PackUpkeep(folder, _log, limits, () => ChecksumsIndex());
     }
 
     public FolderDisk Folder => _folder;
