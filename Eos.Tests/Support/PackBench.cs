@@ -109,7 +109,7 @@ internal sealed class PackBench : IDisposable
         return reboots;
     }
 
-    /// <summary>The files whose present bytes lie intact on the disk so many times, as items or ordinary files.</summary>
+    /// <summary>The files whose present bytes lie intact on the disk so many times, in any form.</summary>
     public List<FileId> FindFiles(Func<int, bool> intactCopies)
     {
         var folder = new FolderDisk(_folder.Path);

@@ -19,7 +19,7 @@ internal sealed class PackFiles(FolderDisk disk)
     private readonly Lock _lock = new();
     private readonly SortedList<uint, ulong> _tags = [];
 
-    /// <summary>Packs with the number of another one. A number is used again if its pack and the index were lost.</summary>
+    /// <summary>Packs with another one's number, which is reused if a pack and the index were lost.</summary>
     private readonly List<PackName> _duplicates = [];
     private readonly OrderedDictionary<uint, IVolumeFile> _open = [];
 

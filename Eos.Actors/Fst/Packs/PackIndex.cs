@@ -87,7 +87,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         }
     }
 
-    /// <summary>Verifies the next rows, and returns them. None: all are verified, and the next call starts again.</summary>
+    /// <summary>Verifies and returns the next rows. None: all are verified, and the next call starts again.</summary>
     public List<(FileId File, ItemPlace Place)> ScrubNextPage()
     {
         if (_digest.Cursor == default)

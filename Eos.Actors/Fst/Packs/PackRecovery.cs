@@ -52,7 +52,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         }
     }
 
-    /// <summary>A pack or an index that was put back may have frames that a replay from the position would skip.</summary>
+    /// <summary>After a pack or an index was put back, a replay from the position may skip unknown frames.</summary>
     private void CheckCoverage(PackIndex index)
     {
         if (files.HasDuplicates)
@@ -136,7 +136,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
             Unsettle(index, file, replaced, open);
     }
 
-    /// <summary>A file has an item or an ordinary file. With both, the mark that has dropped the item may be lost.</summary>
+    /// <summary>An ordinary file with other bytes suggests that the mark to drop the item is lost.</summary>
     private bool HasOtherOrdinaryFile(FileId file, OpenId? open) =>
         ((IDisk)disk).FindRecord(file) is { } record && record.Open != open;
 

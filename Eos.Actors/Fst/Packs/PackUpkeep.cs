@@ -1,6 +1,6 @@
 namespace Eos.Fst;
 
-/// <summary>What a disk does for its packs by itself: stores marks and the index, compacts, scrubs, and rests.</summary>
+/// <summary>The background work for packs: stores marks and the index, compacts, scrubs, and rests.</summary>
 internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits, Func<bool> allowsChecksums)
 {
     /// <summary>Turns after which the index is stored, and rows with which it is at once.</summary>

@@ -47,6 +47,16 @@ public class SweepRulesTests
     }
 
     [Fact]
+    public void Two_unsettled_versions_of_a_file_are_each_judged_by_their_open()
+    {
+        var older = Record(1, 7) with { Open = new OpenId(new OpId(Session, 99)) };
+        var effects = Found(kept: [], complete: [Record(1, 7), older], partial: [], strange: []);
+
+        var asked = effects.OfType<SweepEffect.Ask>().SelectMany(ask => ask.Question.Replicas);
+        Assert.Equal([true, true], asked.Select(held => held.IsUpdate));
+    }
+
+    [Fact]
     public void While_deletion_is_paused_unwanted_copies_stay_and_are_asked_about_again()
     {
         var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7)])
