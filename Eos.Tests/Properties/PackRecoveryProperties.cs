@@ -7,20 +7,17 @@ namespace Eos.Tests.Properties;
 public class PackRecoveryProperties
 {
     [Fact]
-    public void A_file_with_an_intact_item_stays_readable_whatever_has_happened_to_packs_and_index()
-    {
-        for (var seed = 1; seed <= 40; seed++)
+    public void A_file_with_an_intact_item_stays_readable_whatever_has_happened_to_packs_and_index() =>
+        Seeds.ForAll(40, random =>
         {
-            using var run = new Run(seed);
+            using var run = new Run(random);
             var failure = Record.Exception(run.Go);
-            Assert.True(failure is null, $"seed {seed}: {failure}\n{string.Join('\n', run.Story)}");
-        }
-    }
+            Assert.True(failure is null, $"{failure}\n{string.Join('\n', run.Story)}");
+        });
 
-    private sealed class Run(int seed) : IDisposable
+    private sealed class Run(Random random) : IDisposable
     {
-        private readonly Random _random = new(seed);
-        private readonly PackBench _bench = new() { ChecksumsIndex = seed % 4 != 0 };
+        private readonly PackBench _bench = new() { ChecksumsIndex = random.Next(4) > 0 };
 
         /// <summary>Every state in which a pack or the index has been at a stop.</summary>
         private readonly List<(string Path, byte[] Bytes)> _backups = [];
@@ -36,7 +33,7 @@ public class PackRecoveryProperties
                 _bench.Stop();
                 _backups.AddRange(_bench.Packs.Append(_bench.Index).Select(path => (path, File.ReadAllBytes(path))));
                 var duplicated = _bench.FindFiles(intact => intact > 1);
-                for (var harms = 1 + _random.Next(3); harms > 0 && _bench.Packs.Count > 0; harms--)
+                for (var harms = 1 + random.Next(3); harms > 0 && _bench.Packs.Count > 0; harms--)
                     Pick<Action>([ZeroPage, ZeroLastPage, RemovePack, RemoveIndex, RemoveIndex, PutBack, PutBack])();
 
                 _bench.Forget(_bench.FindFiles(intact => intact == 0));
@@ -64,12 +61,12 @@ public class PackRecoveryProperties
                 _bench.Store(Pick([1, 300, 3000, 9000]));
             _bench.Store(Pick([1, 300, 3000, 9000]), Pick(_bench.Files));
             _bench.Append(Pick(_bench.Files));
-            _bench.Delete(_bench.Files.FindAll(_ => _random.Next(3) == 0));
-            _bench.Tend(_random.Next(4));
+            _bench.Delete(_bench.Files.FindAll(_ => random.Next(3) == 0));
+            _bench.Tend(random.Next(4));
             _bench.CheckFiles();
         }
 
-        private void ZeroPage() => Zero(pages => _random.Next(pages));
+        private void ZeroPage() => Zero(pages => random.Next(pages));
 
         /// <summary>It has the marks of a compaction.</summary>
         private void ZeroLastPage() => Zero(pages => pages - 1);
@@ -96,7 +93,7 @@ public class PackRecoveryProperties
 
         private void PutBack()
         {
-            var isIndex = _random.Next(3) == 0;
+            var isIndex = random.Next(3) == 0;
             var (path, bytes) = Pick(_backups.FindAll(backup => backup.Path == _bench.Index == isIndex));
             Tell($"put back {bytes.Length} bytes of", path);
             File.WriteAllBytes(path, bytes);
@@ -104,6 +101,6 @@ public class PackRecoveryProperties
 
         private void Tell(string deed, string path) => Story.Add($"{deed} {Path.GetFileName(path)}");
 
-        private T Pick<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
+        private T Pick<T>(IReadOnlyList<T> choices) => choices[random.Next(choices.Count)];
     }
 }

@@ -94,7 +94,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
             () => paths.Zip(intact).All(copy => File.ReadAllBytes(copy.First).SequenceEqual(copy.Second)),
             "all copies are repaired"
         );
-        await SaysAsync("^health: OK\n$", "health");
+        await SaysAsync(Healthy, "health");
     }
 
     [Fact]

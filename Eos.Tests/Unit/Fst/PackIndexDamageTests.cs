@@ -17,8 +17,7 @@ public sealed class PackIndexDamageTests : IDisposable
         Fill(300);
         var intact = File.ReadAllBytes(_bench.Index);
         var used = Enumerable.Range(100, intact.Length - 100).Where(at => intact[at] != 0).ToList();
-        var random = new Random(1);
-        for (var flips = 0; flips < 100; flips++)
+        Seeds.ForAll(100, random =>
         {
             var damaged = intact.ToArray();
             damaged[used[random.Next(used.Count)]] ^= (byte)(1 << random.Next(8));
@@ -27,7 +26,7 @@ public sealed class PackIndexDamageTests : IDisposable
             _bench.Attach();
             _bench.CheckFiles();
             _bench.Stop();
-        }
+        });
     }
 
     [Theory]

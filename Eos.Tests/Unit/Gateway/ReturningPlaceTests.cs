@@ -85,6 +85,39 @@ public sealed class ReturningPlaceTests
         Assert.Equal(Errno.NetworkUnreachable, Assert.IsType<Refused>(Read()).Why);
     }
 
+    [Theory]
+    [InlineData("replica", 3)]
+    [InlineData("raid6", 6)]
+    public void A_change_leaves_out_the_copy_on_a_disk_that_is_mounted_read_only(string layout, uint places)
+    {
+        Store(layout, places);
+        ReportReadOnly();
+
+        var changed = Assert.IsType<Redirect>(Update()).Locations.Select(fs => (int)fs.Value);
+        Assert.Equal(Enumerable.Range(2, (int)places - 1), changed.Order());
+    }
+
+    [Fact]
+    public void A_change_waits_for_a_new_replica_in_place_of_one_that_is_mounted_read_only()
+    {
+        Store("replica", 2);
+        _eos.AddFilesystem(3);
+        ReportReadOnly();
+
+        Assert.IsType<Unknown>(Update());
+        _eos.Tell(Attach(new FsId(3)));
+        Assert.Equal([new FsId(2), new FsId(3)], Assert.IsType<Redirect>(Update()).Locations.Order());
+    }
+
+    [Fact]
+    public void A_change_of_an_only_copy_that_is_mounted_read_only_is_refused_at_once()
+    {
+        Store("plain", 1);
+        ReportReadOnly();
+
+        Assert.Equal(Errno.ReadOnly, Assert.IsType<Refused>(Update()).Why);
+    }
+
     private void Store(string layout, uint places)
     {
         for (var fs = 2u; fs <= places; fs++)
@@ -96,11 +129,14 @@ public sealed class ReturningPlaceTests
 
     private void Lose(FsId fs, TimeSpan ago) => _eos.View = _eos.View.WithLost([fs], _eos.Now - ago);
 
-    private void ReportBooting()
+    private void ReportBooting() => ReportHealth(new(FstProtocol.BootStatus.Booting, Errno.None, "booting"));
+
+    private void ReportReadOnly() => ReportHealth(new(FstProtocol.BootStatus.Booted, Errno.ReadOnly, "read-only"));
+
+    private void ReportHealth(FstProtocol.FsHealth health)
     {
         var report = _eos.View.Filesystems[First].Report;
-        var booting = new FstProtocol.FsHealth(FstProtocol.BootStatus.Booting, Errno.None, "booting");
-        _eos.View = _eos.View.Apply(report with { Health = booting, Sequence = report.Sequence + 1 }, _eos.Now);
+        _eos.View = _eos.View.Apply(report with { Health = health, Sequence = report.Sequence + 1 }, _eos.Now);
     }
 
     private FstProtocol.AttachReplica Attach(FsId fs)
