@@ -1,0 +1,47 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>What the cache of a mount saves. These tests count all requests, so they have their own instance.</summary>
+public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<MountedInstance>
+{
+    [FuseFact]
+    public Task Small_files_take_few_requests_and_a_warm_listing_none() =>
+        eos.RunAsync(
+            """
+            count() { eos ns stat -m | grep -oPm1 "cmd=$1 total=\K\d+" || echo 0; }
+            mkdir tree m; (cd tree; seq 40 | split -l 1); tar -c tree | tar -x -C $A
+            eos mount m --path $E --cache 30; before=$(count Stat)
+            for file in tree/*; do test -s m/$file; done; test $(count Stat) -lt $((before + 20))
+            diff -r tree m/tree
+
+            warm() { ls m/tree; local before=$(count Ls); ls -l m/tree; [ "$before" -eq "$(count Ls)" ]; }
+            soon warm; touch m/tree/own; ls m/tree | grep -x own
+            soon warm; eos rm $E/tree/xaa; soon sh -c '! ls m/tree | grep -x xaa'
+            eos umount m
+            """
+        );
+
+    [FuseFact("pgrep")]
+    public Task Leases_answer_stat_and_end_with_a_change_a_pause_or_an_order() =>
+        eos.RunAsync(
+            """
+            mkdir m $A/d; echo one > $A/d/f
+            eos mount m --path $E --cache 2 --foreground 2> log & server=$!; soon test -e m/d/f
+            looks() { eos ns stat -m | grep -oP 'cmd=Stat total=\K\d+'; }
+            warm() { stat m/d/f; local before=$(looks); sleep 2; stat m/d/f; [ "$before" -eq "$(looks)" ]; }
+            soon warm; id=$(eos fusex ls -m | grep "$L/m" | grep -oP 'id=\K\w+')
+            soon sh -c 'eos ns stat -m | grep -q "ns.fusex.caps=[1-9]"'
+            eos fusex caps $id | grep -w "cid:$(($(stat -c %i m/d) / 2))"
+            echo longer > $B/d/f; sleep 2; is 7 "$(stat -c %s m/d/f)"
+            stat m/d/f; sleep 0.5; worker=$(pgrep -P $server)
+            kill -STOP $worker; eos rm $E/d/f; sleep 2; kill -CONT $worker
+            fails 'No such file' stat m/d/f
+
+            eos fusex dropcaps $id; is "" "$(eos fusex caps $id -m)"
+            fails 'no node knows' eos fusex evict 1; fails 'no id of a mount' eos fusex dropcaps all
+            exec 3> m/l; flock 3; eos fusex droplocks $E/l; flock -n $B/l true; exec 3>&-
+            eos fusex evict $id 'for repairs'; wait $server; grep 'evicted it: for repairs' log; is "" "$(ls m)"
+            """
+        );
+}
