@@ -130,9 +130,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
                 await parts.Finder.LocateAsync(node, writer, wanted.Handle is null ? Rights.Write : Rights.None);
             else if (wanted.Handle is null)
                 files.RequireAlikeOpen(file, client, reads: false, writes: true);
-            await file.TruncateAsync(writer, size);
-            if (wanted.Handle is null)
-                await file.CommitAsync();
+            await file.TruncateAsync(writer, size, mayWait: wanted.Handle is not null);
             return;
         }
 

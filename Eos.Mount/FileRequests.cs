@@ -40,7 +40,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             using var turn = await handle.File.Turns.TakeAsync();
             var keepsCache = !isNew && await CheckAsync(handle, flags);
             if (flags.HasFlag(OpenFlags.Truncate) && !isNew && !request.IsAnswered)
-                await handle.File.TruncateAsync(handle.Client, 0);
+                await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
             files.Note(handle);
             isOpen = request.Answer(answer.U64(handle.Id).U32(keepsCache ? KeepsCache : 0).U32(0));
         }

@@ -9,6 +9,13 @@ namespace Eos.Mount;
 /// <param name="Upload">The file that they were to become; 0: they were an update.</param>
 internal sealed record Doubt(long Offset, ulong Mark, FileId Upload);
 
+/// <summary>Tells the stored bytes of a file from later ones.</summary>
+internal sealed record StoredVersion(ulong File, ulong Size, Instant Modified)
+{
+    public static StoredVersion Of(Gateway.GatewayProtocol.Entry entry) =>
+        new(entry.Id, entry.Size, entry.Attributes.Times.Modified);
+}
+
 /// <summary>
 /// What programs have changed of a file since its last commit. The bytes lie in a spool file, all else in the journal.
 /// </summary>
@@ -46,6 +53,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     /// <summary>The shortest that a truncate has made the stored bytes; null: none has cut them.</summary>
     public long? Kept { get; private set; }
 
+    /// <summary>What a truncate to 0 was meant for, if it has returned before its commit. Else null.</summary>
+    public StoredVersion? Emptied { get; private set; }
+
     /// <summary>A truncate is among them.</summary>
     public bool HasLength => _length is not null;
 
@@ -73,6 +83,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
             {
                 _length = row.Length,
                 Kept = row.Kept,
+                Emptied = row.Emptied,
                 _hasOnlyAppends = row.AreAppends,
                 Doubt = row.Doubt,
                 Modified = row.Modified,
@@ -107,16 +118,27 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         SetModified(SystemClock.Instance.Now);
     }
 
-    /// <param name="stored">The length that the instance has now. Bytes that others add later are not cut.</param>
-    public void Truncate(long length, ulong stored)
+    /// <param name="stored">What the instance has now. Bytes that others add later are not cut.</param>
+    /// <param name="isDeferred">The call returns before the commit.</param>
+    public void Truncate(long length, StoredVersion stored, bool isDeferred)
     {
         Written.Cut(length);
-        if (length < (long)stored)
+        if (length < (long)stored.Size)
             Kept = Math.Min(length, Kept ?? length);
+        if (length == 0)
+            Emptied = isDeferred && Kept == 0 ? stored : null;
         _length = length;
-        _hasOnlyAppends = Kept is null && length == (long)stored && Written.Bytes == 0;
+        _hasOnlyAppends = Written.Bytes == 0 && (length == 0 || (Kept is null && length == (long)stored.Size));
         NoteRanges();
         SetModified(SystemClock.Instance.Now);
+    }
+
+    /// <summary>No stored byte is cut any more: it was done, or the bytes are another writer's by now.</summary>
+    public void KeepStored()
+    {
+        Kept = null;
+        Emptied = null;
+        Note();
     }
 
     public void SetModified(Instant time)
@@ -156,7 +178,10 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
 
     private void Note()
     {
-        var row = new Row(spool.Id, parts.Callers.LoginOf(Writer), _length, Kept, _hasOnlyAppends, Modified, Doubt);
+        var row = new Row(spool.Id, parts.Callers.LoginOf(Writer), _length, Kept, _hasOnlyAppends, Modified, Doubt)
+        {
+            Emptied = Emptied,
+        };
         parts.Journal.Put(Table.Changes, node, Row.Shape, row);
     }
 
@@ -170,6 +195,8 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         Doubt? Doubt
     )
     {
+        public StoredVersion? Emptied { get; init; }
+
         public static readonly Shape<Row> Shape = new(
             "mount-changes",
             (v, w) =>
@@ -183,6 +210,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
                 w.Optional(7, (ulong?)v.Doubt?.Offset);
                 w.UInt(8, v.Doubt?.Mark ?? 0);
                 w.UInt(9, v.Doubt?.Upload.Value ?? 0);
+                w.Optional(10, v.Emptied?.File);
+                w.UInt(11, v.Emptied?.Size ?? 0);
+                w.At(12, v.Emptied?.Modified ?? Instant.Epoch);
             },
             r => new Row(
                 (Word)r.UInt(1),
@@ -193,6 +223,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
                 r.At(6),
                 r.Optional(7) is { } offset ? new Doubt((long)offset, r.UInt(8), new FileId(r.UInt(9))) : null
             )
+            {
+                Emptied = r.Optional(10) is { } file ? new StoredVersion(file, r.UInt(11), r.At(12)) : null,
+            }
         );
     }
 }

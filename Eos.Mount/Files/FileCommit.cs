@@ -96,23 +96,25 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
                 await TryUploadAsync(path, 0, 0);
             else if (await TryUploadAsync(path, start, length))
                 return;
+            changes.KeepStored();
         }
 
         await UpdateAsync(path);
     }
 
-    /// <returns>False: the file was empty, and somebody has written to it in place.</returns>
+    /// <returns>False: another writer has stored bytes since the file was empty, or was emptied here.</returns>
     private async Task<bool> TryUploadAsync(string path, long start, long length)
     {
         // An update keeps the id of the file, so only a look after the open shows one. The open ends all earlier
         // updates and is ended by a later one, if it is stored: that of a small size is not.
-        var mayBeUpdated = changes.Kept != 0 && node.Stored.Replicas > 0;
+        var mayBeUpdated = changes.Kept == 0 ? changes.Emptied is not null : node.Stored.Replicas > 0;
         var options = OptionsFor(length);
         if (mayBeUpdated && length <= Fst.Capability.SmallBytes)
             options = options with { Size = null };
 
         var redirect = await _client.OpenWriteAsync(path, options, _retries.Avoided);
-        if (mayBeUpdated && (await Finder.LookAsync(_client, path)).Entry.Size > 0)
+        var now = mayBeUpdated ? (await Finder.LookAsync(_client, path)).Entry : null;
+        if (now is { Size: > 0 } && StoredVersion.Of(now) != changes.Emptied)
             return false;
 
         await UploadAsync(redirect, start, length);

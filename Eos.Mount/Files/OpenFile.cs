@@ -108,24 +108,22 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         ChangesOf(writer).Write(isAppend ? End : offset, bytes, isAppend);
 
     /// <summary>
-    /// Stored bytes are cut at once: a later commit would also cut what others have written meanwhile. The caller has
-    /// just asked the instance for the length of the file.
+    /// Stored bytes are cut at once: a later commit would also cut what others have written meanwhile. Only a truncate
+    /// to 0 may wait for the new bytes, so that a rewrite that fails leaves the old ones. The caller has just asked
+    /// the instance about the file.
     /// </summary>
-    public async Task TruncateAsync(EosClient writer, long length)
+    /// <param name="mayWait">A descriptor is open, whose `close` commits.</param>
+    public async Task TruncateAsync(EosClient writer, long length, bool mayWait)
     {
         var hadChanges = Changes is not null;
         var changes = ChangesOf(writer);
-        changes.Truncate(length, node.Stored.Size);
-        if (changes.Kept is null)
+        changes.Truncate(length, StoredVersion.Of(node.Stored), mayWait);
+        if (mayWait && changes.Kept is (null or 0))
             return;
 
         try
         {
             await CommitAsync();
-        }
-        catch (EosException tooSmall) when (tooSmall.Why == Errno.Invalid)
-        {
-            // the directory has a minimum size, which only the bytes to come can meet
         }
         catch when (!hadChanges)
         {

@@ -24,6 +24,9 @@ internal sealed class OpenFiles(MountParts parts)
     /// <summary>As long as Linux keeps written pages from a disk.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
 
+    /// <summary>Other writers are to find a file empty soon, if its own writer is not busy filling it.</summary>
+    private static readonly TimeSpan MaxIdleTruncate = TimeSpan.FromMilliseconds(500);
+
     private readonly HashSet<OpenFile> _files = [];
     private readonly Dictionary<ulong, Handle> _handles = [];
     private ulong _lastId;
@@ -158,8 +161,14 @@ internal sealed class OpenFiles(MountParts parts)
     public Task CloseAllAsync() => Task.WhenAll(_handles.Values.ToList().Select(CloseAsync));
 
     private static bool IsOverdue(OpenFile file) =>
-        file is { Turns.IsFree: true, Node.IsRemoved: false }
-        && SystemClock.Instance.Now - file.Changes?.WaitingSince > LongestWait;
+        file is { Turns.IsFree: true, Node.IsRemoved: false, Changes: { } changes }
+        && (SystemClock.Instance.Now - changes.WaitingSince > LongestWait || HasIdleTruncate(changes));
+
+    /// <summary>A commit that has failed since the last change is not tried again for this reason.</summary>
+    private static bool HasIdleTruncate(Changes changes) =>
+        changes.Emptied is not null
+        && changes.Modified >= changes.WaitingSince
+        && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate;
 
     private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes)
     {

@@ -66,7 +66,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         eos.RunAsync(
             $"""
             {Calls} truncates
-            chmod 777 $A; echo old > $A/patched; url=$(eos status | grep -om1 ' http=[^ ]*' | sed 's, http=,http://,')
+            chmod 777 $A; printf ol > $A/patched; url=$(eos status | grep -om1 ' http=[^ ]*' | sed 's, http=,http://,')
             patch="curl -fsSL --noproxy '*' -X PATCH -H 'Content-Range: bytes 1-1/*' -d B $url$E/patched"
             {Calls} rewrite_around patched "$patch"
             is AB "$(cat $B/patched)"

@@ -54,22 +54,29 @@ def random_changes(name):
 
 
 def truncates():
-    """A truncate cuts what the file has then, and nothing that another mount syncs afterwards."""
+    """A truncate cuts nothing that another mount syncs afterwards, whether it is stored by then or not."""
     mine, theirs = b"A" * 4096, b"B" * 4096
-    for number, old in enumerate((b"", b"old", b"old" * 100_000)):
+    for old, waits in ((b"", False), (b"old", False), (b"old" * 100_000, True)):
         for how in ("open", "append", "length"):
-            name, append = f"{how}{number}", os.O_APPEND * (how == "append")
+            name, append = f"{how}{len(old)}", os.O_APPEND * (how == "append")
             write(f"{A}/{name}", old)
             first = os.open(f"{A}/{name}", os.O_WRONLY | append | os.O_TRUNC * (how != "length"))
             if how == "length":
                 os.ftruncate(first, 4096)
+            deadline = time.monotonic() + 20
+            while waits and len(read(f"{B}/{name}")) > 4096:
+                assert time.monotonic() < deadline, name
+                time.sleep(0.1)
             second = os.open(f"{B}/{name}", os.O_WRONLY | append)
             os.pwrite(second, theirs, 4096)
             os.fsync(second)
             os.close(second)
             os.pwrite(first, mine, 0)
             os.close(first)
-            assert read(f"{B}/{name}") == (theirs + mine if append else mine + theirs), name
+            stored = read(f"{B}/{name}")
+            if append and not waits:
+                stored = stored.removeprefix(old)
+            assert stored == (theirs + mine if append else mine + theirs), name
 
 
 def rewrite_around(name, command):
