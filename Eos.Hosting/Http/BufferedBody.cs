@@ -57,8 +57,10 @@ internal static class BufferedBody
                 deadline.CancelAfter(LargeBodyTimeout);
             }
 
-            if (!lease.TryGrowTo(cost))
-                throw new EosException(Errno.TryAgain, "too many large requests at once: try again");
+            if (lease.TryGrowTo(cost))
+                continue;
+            lease.Dispose(); // at once, or the caller's other requests would fail too
+            throw new EosException(Errno.TryAgain, "too many large requests at once: try again");
         }
 
         return bytes.ToArray();
