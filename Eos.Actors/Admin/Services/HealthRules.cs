@@ -65,6 +65,13 @@ internal static class HealthRules
             yield return new(HealthLevel.Warning, "files", $"{Files(degraded)} degraded", advice);
         }
 
+        if (report.FilesThatAre(FileState.Crowded) is > 0 and var crowded)
+            yield return new(
+                HealthLevel.Warning,
+                "files",
+                $"{Files(crowded)} crowded on one node",
+                "The repair spreads their copies when another node takes files: 'eos health files crowded'."
+            );
         if (repair?.State == "off")
             yield return new(
                 HealthLevel.Warning,

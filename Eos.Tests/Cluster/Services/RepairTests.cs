@@ -218,6 +218,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await MustAsync($"mkdir {space.PathOf("d")}");
         await MustAsync($"mv {space.PathOf("f")} {space.PathOf("d/f")}");
         await SaysAsync($"crowded +6/6 {space.PathOf("d/f")}", "health files");
+        await SaysAsync("WARNING: 1 file is crowded on one node", "health");
         await MustAsync($"mv {space.PathOf("d/f")} {space.PathOf("f")}");
 
         foreach (var fs in third)

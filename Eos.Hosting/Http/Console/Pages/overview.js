@@ -20,16 +20,16 @@ export function overview(query) {
 function health([summary, ...findings], atRisk) {
     const away = session.nodes.filter((node) => node.state === "away");
     const problems = findings.filter((finding) => finding.status !== "OK");
-    const endangered = summary["files.lost"] + summary["files.offline"] + summary["files.degraded"];
+    const endangered = ["lost", "offline", "degraded", "crowded"].some((state) => summary[`files.${state}`] > 0);
     const level = summary.status.toLowerCase();
 
     const ofFiles = (title, state, alarm) =>
         figure(title, number(summary[`files.${state}`]), summary[`files.${state}`] > 0 && alarm);
 
     // the list goes through an index, so it is asked for only once files are at risk
-    if (endangered > 0 && !atRisk.firstChild)
+    if (endangered && !atRisk.firstChild)
         atRisk.append(panel({ title: "Files at risk", route: "health/files", draw: filesAtRisk, pause: 10_000 }));
-    atRisk.hidden = endangered === 0;
+    atRisk.hidden = !endangered;
 
     return [
         h(`p.verdict.${level}`, sentenceOf(summary, problems)),
