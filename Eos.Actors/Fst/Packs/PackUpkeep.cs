@@ -172,10 +172,21 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
     /// <summary>An index that is made anew needs each mark for as long as its item is in a pack.</summary>
     private void CarryIfNeeded(PackIndex index, PackFrame mark, uint compacted)
     {
-        if (mark.Dropped is { } dropped && Stays(dropped))
+        var kept = index.Find(mark.File);
+        if (mark.Dropped is { } dropped && Stays(dropped) && !IsRevived(dropped))
+        {
+            // An item that was replaced by its copy is dead only as long as that copy is intact.
+            if (mark.Kind == FrameKind.Keep && kept is { } copy && copy.HasLengthsOf(dropped))
+            {
+                log.Carry(PackFrame.ToKeep(mark.File, copy, dropped));
+                return;
+            }
             log.Carry(PackFrame.ToDrop(mark.File, dropped));
-        if (mark.Kind == FrameKind.Keep && Stays(mark.Target) && index.Find(mark.File) == mark.Target)
+        }
+        if (mark.Kind == FrameKind.Keep && Stays(mark.Target) && kept == mark.Target)
             log.Carry(PackFrame.ToKeep(mark.File, mark.Target, replaced: null));
+
+        bool IsRevived(ItemPlace item) => item == kept || index.UnsettledOf(mark.File).Any(one => one.Place == item);
 
         bool Stays(ItemPlace item) => item.Pack != compacted && log.Files.Find(item.Pack) is not null;
     }
