@@ -132,7 +132,7 @@ public static class OpenRules
         var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified);
         if (entry is not FileEntry replaced)
             return Decision.Accept(committed, answer);
-        if (KeyHistory.NameToKeep(s, replaced) is not null)
+        if (!RewriteRules.FillsEmptied(open.Plan, replaced.File) && KeyHistory.NameToKeep(s, replaced) is not null)
             return KeyHistory.Keep(s, open.Name, Decision.Accept(committed, answer));
         if (open.Plan.Versions is not { } plan)
             return Decision.Accept(committed, answer, [.. DeletionRules.OrdersFor(c.Directory, replaced.File)]);

@@ -30,6 +30,10 @@ internal static class RewriteRules
         && entry is FileEntry { File: { Content: { Size: 0, Locations.IsEmpty: true }, IsLink: false } file }
         && file.Owner.Uid == c.Call.Caller.Uid;
 
+    /// <summary>A mount empties a file before it writes it again. That empty file is no S3 version to keep.</summary>
+    public static bool FillsEmptied(OpenPlan plan, FileRecord old) =>
+        plan.Continues && old.Content.Size == 0 && !old.Attributes.ContainsKey(ObjectAttributes.ETag);
+
     /// <param name="isOldKept">It lives on as a version, and keeps its inode.</param>
     public static FileRecord Continue(FileRecord old, FileRecord uploaded, bool isOldKept) =>
         uploaded with

@@ -71,6 +71,23 @@ public sealed class KeyHistoryTests
     }
 
     [Fact]
+    public void A_mount_that_empties_and_rewrites_a_file_makes_one_version()
+    {
+        foreach (var size in (ulong[])[0, 3])
+        {
+            var old = _bucket.Find("d/f")!.Id;
+            var open = Eos.Do(
+                h => new OpenWrite(h, $"{B}/d/f", size, true, null) { Replaces = old, Continues = true },
+                Owner
+            );
+            Eos.Commit(Assert.IsType<Redirect>(open), size);
+        }
+
+        Assert.Equal("3 2 1", History);
+        Assert.False(_bucket.Find("d/f")!.IsNullVersion());
+    }
+
+    [Fact]
     public void A_version_is_not_removed_renamed_or_replaced_by_its_stored_name()
     {
         var version = $"{B}/d/{Eos.Ls($"{B}/d")[0]}";
