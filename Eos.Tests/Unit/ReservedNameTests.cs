@@ -97,7 +97,7 @@ public sealed class ReservedNameTests
 
         Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, D), Other));
 
-        Assert.Equal(false, _eos.Has(D));
+        Assert.False(_eos.Has(D));
     }
 
     [Fact]
