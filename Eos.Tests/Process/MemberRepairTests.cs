@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Three nodes, of which one after the other has a damaged file in its metadata store.</summary>
+/// <summary>Nodes with a damaged file in their metadata store.</summary>
 public sealed class MemberRepairTests
 {
     private const string Directory = "/eos/dev/closed";

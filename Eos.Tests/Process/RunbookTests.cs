@@ -29,6 +29,7 @@ public sealed class RunbookTests : IAsyncLifetime
         await LoseAllDataFoldersAsync();
         await LoseADiskAsync();
         await LoseANodeAsync();
+        await LoseTheMetadataOfOneNodeAsync();
         await LoseAFileAsync();
         await AddAndRetireDisksAsync();
 
@@ -103,6 +104,14 @@ public sealed class RunbookTests : IAsyncLifetime
         await UntilAsync("health", text => text.Contains("filesystem 3 is offline"));
         await FollowAsync("A node is lost");
         await UntilAsync("fs ls -m", text => !text.Contains(" id=3 ") && text.Contains(" id=4 "));
+        await IsWholeAsync();
+    }
+
+    private async Task LoseTheMetadataOfOneNodeAsync()
+    {
+        await _site["host3"].StopAsync();
+        Directory.Delete(_site["host3"].Of("/var/lib/eos/qdb"), recursive: true);
+        await FollowAsync("One node has lost its metadata");
         await IsWholeAsync();
     }
 
