@@ -112,7 +112,7 @@ public static class QdbMember
         return new Started(member, machine!, place, [.. qdb.Members.DefaultIfEmpty(self).Select(m => m.Value)]);
     }
 
-    /// <summary>For a member that can't start: its name, its folder, and the members that it may find the group at.</summary>
+    /// <summary>For a member that can't start: its name, its folder, and where it may find the group.</summary>
     internal static (MemberId Self, MemberFolder Folder, ImmutableArray<MemberId> Members) ReadPeers(
         ActorSystem system,
         string folder

@@ -32,7 +32,7 @@ public sealed class SqliteFile : IDisposable
     /// <param name="patience">How long to wait for another process that has it open.</param>
     public static SqliteFile Open(string path, bool create, TimeSpan patience) => Open(path, create, patience, null);
 
-    /// <summary>Opens the file so that each page is verified when it is read; see <see cref="PageChecksums"/>.</summary>
+    /// <summary>Opens the file so that each read of a page is verified; see <see cref="PageChecksums"/>.</summary>
     internal static SqliteFile OpenVerified(string path, bool create, TimeSpan timeout) =>
         Open(path, create, timeout, ChecksumVfs.Name);
 

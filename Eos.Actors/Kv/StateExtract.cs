@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Kv;
 
-/// <summary>Takes the key and the value of a configuration row, and gives the value to keep; null drops the row.</summary>
+/// <summary>Takes key and value of a configuration row, and gives the value to keep; null drops the row.</summary>
 internal delegate string? ConfigurationFilter(string key, string value);
 
 /// <summary>

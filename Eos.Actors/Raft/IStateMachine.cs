@@ -119,7 +119,8 @@ public interface IStateMachine : IDisposable
     string? DigestAt(LogIndex index);
 
     /// <summary>
-    /// The state lacks what this member once had. Until it has applied that entry, it gives no stale reads and no copies.
+    /// The state lacks what this member once had. Until it has applied that entry, it refuses stale reads and
+    /// copies.
     /// </summary>
     internal void BeginRebuild(LogIndex until) { }
 }

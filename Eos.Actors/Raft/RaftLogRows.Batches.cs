@@ -76,7 +76,7 @@ internal sealed partial class RaftLogRows
                     : throw Damage($"entry {next} is gone");
     }
 
-    /// <summary>The table of terms has no checksums, so it is compared with the batches where each term begins.</summary>
+    /// <summary>The table of terms has no checksums, so it is compared with the batches at each new term.</summary>
     private void VerifyTerms(LogView view)
     {
         var edges = view

@@ -59,7 +59,7 @@ public static class RaftProtocol
 
     public sealed record Alive(Term Term, Instant SentAt) : IPeerMessage
     {
-        /// <summary>The sender has lost its state, and needs a snapshot of this entry or a later one. 0: none.</summary>
+        /// <summary>The sender has no state, and needs a snapshot of this entry or a later one. 0: none.</summary>
         internal LogIndex NeedsSnapshotOf { get; init; }
     }
 

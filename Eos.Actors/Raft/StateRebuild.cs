@@ -1,7 +1,7 @@
 namespace Eos.Raft;
 
 /// <summary>
-/// A member has lost its state, but not its log. It keeps voting and acknowledging entries while it gets the state back.
+/// A member has lost its state, but not its log. It keeps voting and acknowledging entries meanwhile.
 /// </summary>
 /// <param name="Until">The state is complete again when it has applied this entry.</param>
 internal sealed record StateRebuild(string Reason, LogIndex Until)
@@ -24,5 +24,5 @@ internal sealed class StateDivergedException(LogIndex index)
         $"after entry {index} this member's state differs from that of a majority: it is rebuilt at the next start"
     );
 
-/// <summary>A member has stopped because a file is damaged. Its next start repairs that, or says why it can't.</summary>
+/// <summary>A member has stopped because a file is damaged. Its next start repairs that if it can.</summary>
 internal sealed class MemberDamagedException(Exception cause) : InvalidOperationException(cause.Message, cause);

@@ -13,7 +13,7 @@ internal sealed class RejoinRequests(GroupRows rows)
     public async Task<List<MemberId>> ReadAsync() =>
         [.. (await rows.ReadAsync(Prefix)).Keys.Select(place => new MemberId(place))];
 
-    /// <summary>Returns false for a member that an administrator has removed: it does not come back by itself.</summary>
+    /// <summary>Returns false for a member that an administrator has removed: it must not come back.</summary>
     public async Task<bool> AskAsync(MemberId member)
     {
         var members = (await rows.ReadAsync(Roster.RosterState.MembersRow)).GetValueOrDefault("");
