@@ -42,8 +42,7 @@ internal sealed class EmbeddedFilesystems(
     {
         var wanted = settings.FilesystemsOf(node, _fst.Filesystems);
         var paths = IsNumberedByInstance ? NodeFilesystems.Find(folder, wanted) : NodeFilesystems.Plan(folder, wanted);
-        if (StoreCheck.Labelled(paths.Values).Count < wanted.Length)
-            await HearOtherNodesAsync(cancel);
+        await HearOtherNodesAsync(cancel);
         RefuseTakenIds(paths, await ListAsync(cancel));
         while (paths.Count < wanted.Length)
         {
@@ -58,7 +57,7 @@ internal sealed class EmbeddedFilesystems(
             await RegisterAsync(cancel);
     }
 
-    /// <summary>The ids of nodes that have not registered theirs are known only from their reports.</summary>
+    /// <summary>Until they have reported, their files can't be read, and not all of their ids are known.</summary>
     private async Task HearOtherNodesAsync(CancellationToken cancel)
     {
         var cluster = Cluster.Get(system);
@@ -74,7 +73,10 @@ internal sealed class EmbeddedFilesystems(
             await timer.WaitForNextTickAsync(cancel);
 
         async Task<int> CountNodesAsync() =>
-            (await ListAsync(cancel)).DistinctBy(fs => fs.Report.Identity.Node).Count();
+            (await ListAsync(cancel))
+                .Where(fs => fs.Active == Activity.Online)
+                .DistinctBy(fs => fs.Report.Identity.Node)
+                .Count();
     }
 
     private void RefuseTakenIds(Dictionary<FsId, string> paths, IEnumerable<FsView> known)
