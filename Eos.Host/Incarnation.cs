@@ -82,11 +82,11 @@ internal sealed class Incarnation(
         _ = system.WhenTerminated.ContinueWith(_ => _ended.CancelAsync(), TaskScheduler.Default).Unwrap();
         try
         {
-            if (_roles.Contains(EosNode.Fst))
-                OwnJournal.WarmUp(system);
             var store = new NodeStore(system, folder);
             if (_roles.Contains(EosNode.Qdb))
                 store.CheckMember();
+            if (_roles.Contains(EosNode.Fst))
+                OwnJournal.WarmUp(system);
             await OpenDoorsAsync();
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
