@@ -150,12 +150,14 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         TextFile.Write(node.Of("remoting.port"), $"{port}");
     }
 
-    /// <summary>The founders are listed in the order of their numbers.</summary>
-    private int? FounderPortOf(LocalNode node) =>
-        Founders.Where((_, index) => Node(index + 1).Folder == node.Folder).FirstOrDefault() is { } place
-        && int.TryParse(place.Split(':')[^1], out var port)
-            ? port
-            : null;
+    /// <summary>A founder's port, unless it has lost its member and can join the others as a new node.</summary>
+    private int? FounderPortOf(LocalNode node)
+    {
+        if (!Directory.Exists(node.Of("qdb")) && Nodes.Any(other => Directory.Exists(other.Of("qdb"))))
+            return null;
+        var place = Founders.Where((_, index) => Node(index + 1).Folder == node.Folder).FirstOrDefault("");
+        return int.TryParse(place.Split(':')[^1], out var port) ? port : null;
+    }
 
     private int ChooseRemotingPort(LocalNode node)
     {
@@ -284,7 +286,9 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     private EosException NotUp(LocalNode node)
     {
-        foreach (var line in File.Exists(node.Log) ? File.ReadLines(node.Log).TakeLast(15) : [])
+        // The reason comes last, although the actor system goes on logging while it ends.
+        var last = File.Exists(node.Log) ? File.ReadLines(node.Log).TakeLast(40) : [];
+        foreach (var line in last.OrderBy(line => line.StartsWith("error: ", StringComparison.Ordinal)).TakeLast(15))
             notices.WriteLine(line);
         return new EosException(Errno.NotPermitted, $"{node.Name} did not come up (its log: {node.Log})");
     }
