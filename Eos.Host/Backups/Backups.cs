@@ -27,7 +27,7 @@ internal sealed class Backups(
     private const string OfFolder = "",
         OfDisks = "disks";
 
-    /// <summary>The gaps between the first backups on the disks double from this one: a new instance changes fast.</summary>
+    /// <summary>The gaps between backups on the disks double from this one: a new instance changes fast.</summary>
     private static readonly TimeSpan FirstGap = TimeSpan.FromMinutes(1);
 
     /// <summary>An order is answered after this time, also if its job goes on.</summary>

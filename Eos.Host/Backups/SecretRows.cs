@@ -7,7 +7,7 @@ using Eos.Roster;
 
 namespace Eos.Host;
 
-/// <summary>What a backup on a data disk leaves out: every row of the configuration that may hold a credential.</summary>
+/// <summary>What a backup on a data disk leaves out: every configuration row that may hold a credential.</summary>
 internal static class SecretRows
 {
     /// <summary>The change log repeats the values that were set.</summary>

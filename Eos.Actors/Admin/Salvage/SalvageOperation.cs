@@ -179,7 +179,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return looks.Count(look => !look.IsDone || look.Fault != CopyFault.Missing) >= file.Content.Layout.Needed;
     }
 
-    /// <summary>No disk has the bytes, but a tape may. Null: they are on tape only as intended, or the file is gone.</summary>
+    /// <summary>No disk has the bytes, but a tape may. Null: the file is tape-only, or has changed meanwhile.</summary>
     private async Task<AdminRecord?> ExplainMissingAsync(DirectoryId directory, FileEntry entry)
     {
         // the entries of a page come without their attributes

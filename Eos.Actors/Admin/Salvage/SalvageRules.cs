@@ -25,7 +25,7 @@ internal static class SalvageRules
         (file.Content.Size == 0 && file.Content.Locations.IsEmpty)
         || CountInPlace(file, found) >= file.Content.Layout.Needed;
 
-    /// <summary>What a file that can be read should have instead: newer bytes, or copies that left an offline disk.</summary>
+    /// <summary>What a readable file should have instead: newer bytes, or copies that left an offline disk.</summary>
     /// <returns>Null: it stays as it is.</returns>
     public static FileRecord? FindBetter(
         FileRecord file,

@@ -20,7 +20,7 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
     /// <summary>The store id in the label when it was last read or written.</summary>
     private volatile string? _labelled;
 
-    /// <summary>The instance was upgraded, or the node has come to another store, since the disk was attached.</summary>
+    /// <summary>The label lacks the id of the present store, for example because the instance was upgraded.</summary>
     public bool IsOutdated =>
         store.Format() >= Levels.VerifiedMetadata
         && (_labelled is null || _labelled != store.Id())
@@ -46,7 +46,7 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
         });
     }
 
-    /// <summary>For a disk that serves. Gives <see cref="Unchanged"/>, or <see cref="Attached"/> with a refusal.</summary>
+    /// <summary>For a disk that serves. Gives <see cref="Unchanged"/>, or a refused <see cref="Attached"/>.</summary>
     public Task<object> FollowAsync(FsIdentity identity) =>
         _following = RunAsync(async () =>
         {
