@@ -33,7 +33,7 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     public const int VerifiedMetadata = 5;
 
     /// <summary>Each range includes the highest level of the previous release.</summary>
-    public static Levels OfThisBuild { get; } = Parse("messages 1..4, formats 3..5")!;
+    public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
 
     /// <summary>The format from which on rows of indexes are short, and pages and snapshots are compressed.</summary>
     public const int CompactMetadata = 4;

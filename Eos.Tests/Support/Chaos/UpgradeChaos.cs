@@ -8,13 +8,19 @@ namespace Eos.Tests.Support.Chaos;
 /// <summary>`./eos chaos --upgrade`: three nodes are upgraded as docs/upgrade.md says, while users work.</summary>
 internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeChaos.Step step, Action<string> say)
 {
-    /// <summary>The node programs before and after the upgrade. The newer one has one format and level more.</summary>
-    public sealed record Step(string Older, Levels OlderLevels, string Newer)
+    /// <summary>The node programs before and after the upgrade. The newer one has one format more.</summary>
+    public sealed record Step(string Older, Levels OlderLevels, string Newer, int NewerLevel)
     {
         public static Step FromLastRelease(string program) =>
-            new(program, Levels.Parse("messages 1..3, formats 3..4")!, EosProcess.ThisBuild);
+            new(
+                program,
+                Levels.Parse("messages 1..3, formats 3..4")!,
+                EosProcess.ThisBuild,
+                Levels.OfThisBuild.Messages.Highest
+            );
 
-        public static Step FromThisBuild(string newer) => new(EosProcess.ThisBuild, Levels.OfThisBuild, newer);
+        public static Step FromThisBuild(string newer) =>
+            new(EosProcess.ThisBuild, Levels.OfThisBuild, newer, NextBuild.Levels.Messages.Highest);
     }
 
     private int Format => step.OlderLevels.Formats.Highest;
@@ -47,7 +53,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         await RestartAsync(0, step.Older);
         await RestartAsync(2, step.Newer);
         await RestartAsync(0, step.Newer);
-        await ExpectAsync("upgrade status -m", $"state=ready format={Format} messages={Level + 1}");
+        await ExpectAsync("upgrade status -m", $"state=ready format={Format} messages={step.NewerLevel}");
         Assert.All(nodes.All, node => Assert.Equal($"{Format}\n", FormatOf(node)));
 
         users.Phase = "upgrade finish";
@@ -55,7 +61,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         Assert.All(nodes.All, node => Assert.Equal($"{Format + 1}\n", FormatOf(node)));
         await ExpectAsync(
             "upgrade status",
-            $"format {Format + 1}, messages of level {Level + 1}: all nodes have the same"
+            $"format {Format + 1}, messages of level {step.NewerLevel}: all nodes have the same"
         );
         await users.GoOnAsync();
     }
@@ -102,6 +108,11 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         node.Program = program;
         await nodes.StartAsync(index);
         await ExpectAsync($"node resume {node.Name}", "is not drained");
+        await Eventually.Is(
+            () => nodes.CliAsync("health"),
+            health => health.Output.StartsWith("health: OK", StringComparison.Ordinal),
+            "health is OK"
+        );
         await users.GoOnAsync();
     }
 
