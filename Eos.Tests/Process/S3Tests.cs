@@ -65,6 +65,19 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task An_empty_upload_that_expects_to_continue_closes_its_connection()
+    {
+        var url = new Uri(await UrlAsync(HttpVerb.PUT, "empty"));
+        using var raw = await RawHttp.ConnectAsync(url.Port);
+        await raw.SendAsync(
+            $"PUT {url.PathAndQuery} HTTP/1.1\r\nHost: {url.Authority}\r\nContent-Length: 0\r\n"
+                + "Expect: 100-continue\r\n\r\n"
+        );
+
+        Assert.Matches("(?s)^HTTP/1.1 200 .*Connection: close", await raw.ReadAsync("\r\n\r\n"));
+    }
+
+    [Fact]
     public async Task A_small_object_is_the_same_whether_it_is_the_first_of_its_key_or_not()
     {
         foreach (var text in (string[])["first", "second"])

@@ -22,6 +22,10 @@ internal sealed class S3Door(S3Parts parts, HttpMeter meter, ILogger log)
     {
         using var measured = meter.Begin("s3", http);
         http.Response.Headers[RequestId] = RandomNumberGenerator.GetHexString(16);
+
+        // No "100 Continue" precedes the answer to an empty body, and botocore then misreads the next answer.
+        if (http.Request is { ContentLength: 0, Headers.Expect.Count: > 0 })
+            http.Response.Headers.Connection = "close";
         try
         {
             await ServeAsync(http);
