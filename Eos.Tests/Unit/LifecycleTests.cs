@@ -93,6 +93,8 @@ public sealed class LifecycleTests
     [InlineData("<Filter><prefix>tmp/</prefix></Filter>")]
     [InlineData("<Filters><Prefix>tmp/</Prefix></Filters>")]
     [InlineData("<Filter>tmp/</Filter>")]
+    [InlineData("<Filter><And/></Filter>")]
+    [InlineData("<Filter><Tag/></Filter>")]
     [InlineData("<Filter/><Filter><Prefix>tmp/</Prefix></Filter>")]
     [InlineData("<Filter><And><And><Prefix>tmp/</Prefix></And></And></Filter>")]
     [InlineData("<Filter><And><Prefix/><Tags><Key>k</Key></Tags></And></Filter>")]

@@ -99,6 +99,11 @@ internal sealed record ExpiryRule(string Id, string Prefix)
             throw new EosException(Errno.BadMessage, "a rule says what expires, and its Expiration in one way");
         if (filter != rule && (rule.Element("Prefix") is not null || rule.Element("Filter")!.Elements().Count() > 1))
             throw new EosException(Errno.BadMessage, "a rule has one filter; several conditions stand in And");
+        if (
+            filter is { Name.LocalName: "And", HasElements: false }
+            || filter.Elements("Tag").Any(tag => tag.Element("Key") is null)
+        )
+            throw new EosException(Errno.BadMessage, "And needs a condition, and Tag a Key");
         return new ExpiryRule((string?)rule.Element("ID") ?? "", (string?)filter.Element("Prefix") ?? "")
         {
             Tags =
