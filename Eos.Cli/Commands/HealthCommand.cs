@@ -19,7 +19,7 @@ internal static class HealthCommand
     public static Command Build(Session session)
     {
         var command = new Command("health", "Say what is wrong with the instance, and what to do.") { Files(session) };
-        Reports.Fill(session, command, "health", "", [], [Accepted()]);
+        Reports.Fill(session, command, "health", "", [], [Accepted()], HasOnlyTransientProblems);
         foreach (var (section, about) in Sections)
             command.Add(Reports.Verb(session, "health", section, about, flags: [Accepted()]));
         return command;
@@ -40,6 +40,10 @@ internal static class HealthCommand
             onlyIncomplete: true,
             _ => null
         );
+
+    /// <summary>The first record is the summary, and each other one a problem.</summary>
+    private static bool HasOnlyTransientProblems(Report report) =>
+        report.Records.Length > 1 && report.Records.Skip(1).All(problem => problem.ValueOf("transient") == "1");
 
     private static Option<bool> Accepted() => new("-a") { Description = "Accepted for EOS." };
 

@@ -45,13 +45,15 @@ internal static class Reports
     }
 
     /// <summary>The same for a command that is there: what it does without a sub-command.</summary>
+    /// <param name="isProvisional">A report of which this is true is requested again, for up to three seconds.</param>
     public static void Fill(
         Session session,
         Command command,
         string noun,
         string verb,
         Argument[] words,
-        Option[] flags
+        Option[] flags,
+        Func<Report, bool>? isProvisional = null
     )
     {
         foreach (var word in words)
@@ -74,6 +76,11 @@ internal static class Reports
                         )
                     );
                 var report = await session.Client.AdministerAsync(noun, verb, arguments, options, cancel);
+                for (var retries = 15; retries > 0 && isProvisional?.Invoke(report) == true; retries--)
+                {
+                    await Task.Delay(TimeSpan.FromMilliseconds(200), cancel);
+                    report = await session.Client.AdministerAsync(noun, verb, arguments, options, cancel);
+                }
                 Print(session, form, report with { Lines = report.Lines.RemoveAll(IsFailure) });
                 return Complain(session, report) == 0 ? 0 : (int)Errno.InputOutput;
             }

@@ -7,7 +7,7 @@ internal static class MemberHealthRules
 {
     public static IEnumerable<HealthProblem> Problems(RosterState roster)
     {
-        if (roster.Away.Select(card => card.Name).ToList() is [var first, ..] away)
+        if (roster.Away.Select(card => UniqueName(roster, card)).ToList() is [var first, ..] away)
             yield return Warning(
                 $"{HealthRules.Named("node", away)} away",
                 $"Start it. If it is gone for good, run 'eos node replace {first}' or 'eos node forget {first}'."
@@ -43,6 +43,10 @@ internal static class MemberHealthRules
 
     public static string NameOf(RosterState roster, string place) =>
         roster.Cards.FirstOrDefault(card => card.Place == place)?.Name ?? place;
+
+    /// <summary>A node that has got another address is known twice under its name.</summary>
+    private static string UniqueName(RosterState roster, NodeCard card) =>
+        roster.Cards.Count(other => other.Name == card.Name) > 1 ? card.Place : card.Name;
 
     /// <summary>A leader of an earlier release does not name them; then all members count as voters.</summary>
     private static List<string> Voters(RosterState roster)

@@ -27,6 +27,10 @@ internal sealed class StopCheckOperation(NodeCard node, Head head, OperationFact
             return new Done(Op);
 
         var absent = await HealthOperation.ReadAbsentAsync(Context, Facts.Places);
+        var comparing = filesystems.Where(fs => fs.Value.Report.Health.IsComparing).Select(fs => fs.Key);
+        if (comparing.Except(own).Except(absent).ToList() is { Count: > 0 } doubtful)
+            return Busy($"{HealthRules.Named("filesystem", doubtful)} being checked for missing copies");
+
         var known = await CheckAsync(DegradedFiles.Sources(absent), Facts.Settings.RequestDeadline / 2);
         if (known is Unknown)
             return Busy($"too many files lack copies to check whether {node.Name} may stop");

@@ -15,7 +15,10 @@ internal static class DeletionVerbs
     public static IEnumerable<HealthProblem> Problems(DeletionPause pause)
     {
         if (pause.IsStarting)
-            yield return Warning("this node has not read yet whether deletion is paused", "Ask again in a moment.");
+            yield return Warning("this node has not read yet whether deletion is paused", "Ask again in a moment.") with
+            {
+                IsTransient = true,
+            };
         if (pause.IsAfterRestore)
             yield return Warning(
                 "automatic deletion is paused after a restore of the metadata",

@@ -22,7 +22,11 @@ internal enum HealthLevel
 
 /// <summary>One thing that is wrong.</summary>
 /// <param name="Section">`files`, `nodes`, `drain`, `placement`, `deletion` or `backup`.</param>
-internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice);
+internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice)
+{
+    /// <summary>It is normal for a moment after a node has started.</summary>
+    public bool IsTransient { get; init; }
+}
 
 /// <summary>What is wrong with the instance, and what to do. Never leaves the process.</summary>
 internal sealed record HealthReport(
@@ -91,6 +95,7 @@ internal sealed record HealthReport(
                     .Add("status", WordOf(problem.Level))
                     .Add("text", problem.Text)
                     .Add("advice", problem.Advice)
+                    .Add("transient", problem.IsTransient ? 1ul : 0ul)
             ),
         ];
 

@@ -20,7 +20,10 @@ internal static class HealthRules
         "nodes",
         "no node is master, so files are neither counted nor repaired",
         "See 'eos ns master'."
-    );
+    )
+    {
+        IsTransient = true,
+    };
 
     /// <param name="absent">The filesystems that do not serve.</param>
     public static IEnumerable<HealthProblem> Problems(
@@ -89,7 +92,10 @@ internal static class HealthRules
                 "nodes",
                 $"{Named("filesystem", filesystems)} being checked for missing and damaged copies",
                 "Wait for the counts; 'eos fs status ID' shows what was found so far."
-            );
+            )
+            {
+                IsTransient = true,
+            };
     }
 
     private static IEnumerable<HealthProblem> OfFilesystems(Places places, ImmutableArray<FsId> absent)

@@ -20,12 +20,16 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
     /// <summary>A node that starts has other things to do.</summary>
     private static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(1);
 
+    /// <summary>Health waits for the check at the start, so it begins soon after the filesystem has booted.</summary>
+    private static readonly TimeSpan BootPollInterval = TimeSpan.FromMilliseconds(50);
+
     private readonly CancellationTokenSource _stopped = new();
     private readonly ScanParts _parts;
     private readonly Scanner _scanner;
     private readonly IPeers _peers;
     private readonly Instant _started;
     private InstanceState? _instance;
+    private bool _isStartChecked;
     private (InstanceState? From, ViewConfiguration Configuration) _parsed;
 
     public ScanActor(ScanParts parts)
@@ -43,6 +47,11 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         Receive<InstanceProtocol.Published>(published => _instance = published.State);
         Receive<AskScanTerms>(ask => filesystem.Tell(ask));
         Receive<ScanTerms>(Step);
+        Receive<StartChecked>(_ =>
+        {
+            _isStartChecked = true;
+            filesystem.Tell(new AskScanTerms());
+        });
         Receive<bool>(goesOn => goesOn, _ => filesystem.Tell(new AskScanTerms()));
         Receive<bool>(_ => Pause());
         Receive<Status.Failure>(failure =>
@@ -60,7 +69,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _parts.Instance.Tell(new InstanceProtocol.Subscribe());
-        Pause();
+        Context.Parent.Tell(new AskScanTerms());
     }
 
     protected override void PostStop()
@@ -73,22 +82,40 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
 
     private void Step(ScanTerms terms)
     {
-        if (_scanner.Progress != terms.Known)
-            Context.Parent.Tell(_scanner.Progress);
+        var progress = _isStartChecked ? _scanner.Progress : _scanner.Progress with { IsComparing = true };
+        if (progress != terms.Known)
+            Context.Parent.Tell(progress);
         if (_instance is null || !terms.Serves || terms.Reported >= MostReported)
         {
-            Pause();
+            var isBooting = !_isStartChecked && _parts.Clock.Now - _started < StartDelay;
+            Timers.StartSingleTimer(nameof(Pause), new AskScanTerms(), isBooting ? BootPollInterval : _parts.Tick);
             return;
         }
+
         var number = KeysOf(_instance);
+        if (!_isStartChecked)
+        {
+            CheckAtStartAsync(isEnabled: number(ScanPlan.IntervalKey(ScanKind.Names)) > 0).PipeTo(Self);
+            return;
+        }
+
         var isEarly =
             terms.Doubts == 0
+            && !progress.IsComparing
             && _parts.Clock.Now - _started < StartDelay
             && Enum.GetValues<ScanKind>().All(kind => number(ScanPlan.IntervalKey(kind)) is 0 or > 60);
         if (isEarly)
             Pause();
         else
             StepAsync(number, terms.Doubts).PipeTo(Self);
+    }
+
+    private async Task<StartChecked> CheckAtStartAsync(bool isEnabled)
+    {
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        if (isEnabled)
+            await _scanner.CheckAtStartAsync(_stopped.Token);
+        return new StartChecked();
     }
 
     private async Task<bool> StepAsync(Func<string, ulong> number, int doubts)
@@ -112,6 +139,8 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         static ulong? NumberOf(string? text) =>
             ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
     }
+
+    private sealed record StartChecked;
 }
 
 /// <param name="Gate">Of the filesystem whose actor is given.</param>

@@ -35,6 +35,9 @@ internal sealed class Scanner(
     /// <summary>A short read counts as this part of a second's bytes: it takes a seek.</summary>
     private const ulong MostReadsASecond = 1000;
 
+    /// <summary>The check at a start looks for so many files, without pauses.</summary>
+    private const int MaxFilesAtStart = 4096;
+
     private static readonly TimeSpan StoreEvery = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
 
@@ -47,6 +50,18 @@ internal sealed class Scanner(
     public FilesystemProtocol.ScanProgress Progress => new(_doubts, _plan?.IsRunning(ScanKind.Versions) == true);
 
     private string PositionFile => Path.Combine(gate.Disk.Root, ".eosscan");
+
+    /// <summary>
+    /// Looks for the first files of the index. A missing one begins the comparison of all versions: the disk may have
+    /// lost files, or be an old copy.
+    /// </summary>
+    public async Task CheckAtStartAsync(CancellationToken cancel)
+    {
+        _plan ??= Load();
+        FileId? after = default(FileId);
+        for (var pages = MaxFilesAtStart / PageFiles; pages > 0 && after is { } last && !Progress.IsComparing; pages--)
+            after = await ScanPageAsync(ScanKind.Names, last, rate: 0, cancel);
+    }
 
     /// <summary>One page of each pass that runs or is due. False: none does.</summary>
     /// <param name="number">The value of a key of the filesystem.</param>

@@ -45,6 +45,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
 
     private async Task UpgradeAsync()
     {
+        await WaitUntilHealthyAsync();
         await DrainUnderAnUploadAsync(nodes[0]);
         await RestartAsync(0, step.Newer);
         await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages={Level}");
@@ -108,11 +109,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         node.Program = program;
         await nodes.StartAsync(index);
         await ExpectAsync($"node resume {node.Name}", "is not drained");
-        await Eventually.Is(
-            () => nodes.CliAsync("health"),
-            health => health.Output.StartsWith("health: OK", StringComparison.Ordinal),
-            "health is OK"
-        );
+        await WaitUntilHealthyAsync();
         await users.GoOnAsync();
     }
 
@@ -130,6 +127,13 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         }
         say("after the finish, the earlier version refuses to start");
     }
+
+    private Task WaitUntilHealthyAsync() =>
+        Eventually.Is(
+            () => nodes.CliAsync("health"),
+            health => health.Output.StartsWith("health: OK", StringComparison.Ordinal),
+            "health is OK"
+        );
 
     private static string FormatOf(EosProcess node) => File.ReadAllText(Path.Combine(node.Data, "format"));
 

@@ -100,6 +100,26 @@ public sealed class HealthRulesTests
         Assert.StartsWith("without node1, /eos/dev/twice can't be read", Assert.IsType<Refused>(CheckStop()).Text);
     }
 
+    [Fact]
+    public void A_node_may_not_stop_while_the_disk_of_another_is_checked()
+    {
+        _eos.AddFilesystem(2);
+        ChangeReport(2, report => report with { Health = report.Health with { IsComparing = true } });
+
+        Assert.StartsWith("filesystem 2 is being checked", Assert.IsType<Refused>(CheckStop()).Text);
+    }
+
+    [Fact]
+    public void An_offline_node_with_the_name_of_a_running_one_is_named_by_its_address()
+    {
+        var roster = Roster(Card(1), Card(2), Card(3));
+
+        Assert.Equal(
+            "node h4:1 is away",
+            Judge(roster with { Cards = roster.Cards.Add(Card(4) with { Name = "node1" }) }).Problems
+        );
+    }
+
     private static NodeCard Card(int n) =>
         new(new($"h{n}:1", n), $"node{n}", "1", Levels.OfThisBuild) { DataPlace = $"node{n}:8001" };
 
