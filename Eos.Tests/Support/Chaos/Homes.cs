@@ -47,7 +47,11 @@ internal sealed class Homes(QdbProcesses nodes) : IDisposable
                 .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Patience);
             return state.Failed.Count > 0
                 ? null
-                : state.Shards.SelectMany(s => s.EntityIds).Select(DirectorySharding.DirectoryOf).ToHashSet();
+                : state
+                    .Shards.SelectMany(s => s.EntityIds)
+                    .Where(id => id[0] != SleepReader.Mark)
+                    .Select(DirectorySharding.DirectoryOf)
+                    .ToHashSet();
         }
         catch (AskTimeoutException)
         {
