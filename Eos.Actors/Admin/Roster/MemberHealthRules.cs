@@ -15,7 +15,8 @@ internal static class MemberHealthRules
         if (OfflineVoters(roster).Select(place => NameOf(roster, place)).ToList() is [_, ..] voters)
             yield return Warning(
                 $"{HealthRules.Named("voter", voters)} missing from the metadata store",
-                "See 'eos qdb ls'. Start the node, or replace it."
+                "See 'eos qdb ls'. Start the node, or replace it. If it runs, see 'One node has lost its metadata' "
+                    + "in the runbook."
             );
         foreach (var card in roster.Running.Where(card => card.MemberTrouble.Length > 0))
             yield return Warning(

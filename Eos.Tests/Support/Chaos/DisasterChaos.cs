@@ -101,7 +101,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         }
         catch (XunitException)
         {
-            Console.WriteLine($"  {machine.Name} does not start: {machine.Log.TrimEnd().Split('\n')[^1]}");
+            Console.WriteLine($"  {machine.Name} does not start: {ErrorLine(machine.Log)}");
             await machine.KillAsync();
             return false;
         }
@@ -110,24 +110,23 @@ internal sealed class DisasterChaos(Site site, Random random)
     /// <summary>The node gets the metadata from the others. If it does not start even then, it is replaced.</summary>
     private async Task RecoverNodeAsync(Machine victim, Machine console, CommandLineInProcess line)
     {
-        Console.WriteLine("  it rejoins");
-        await victim.StopAsync();
-        await Eventually.Is(
-            () => line.RunAsync(["qdb", "rm", victim.Name]),
-            removed => removed.Code is 0 or 2,
-            "qdb rm"
-        );
-        var token = Regex.Match(await RunAsync(line, "node token"), @"eosjoin:\S+").Value;
-        var rejoined = await victim.EosAsync("server", "--init", "--rejoin", token);
-        if (rejoined.Code == 0 && await TryStartAsync(victim))
-            return;
+        string Adapt(string text) =>
+            Regex.Replace(text, "host[13]", name => name.Value == "host3" ? victim.Name : console.Name);
 
-        Console.WriteLine($"  it is replaced {rejoined.Error}");
+        try
+        {
+            Console.WriteLine("  it rejoins");
+            await site.FollowAsync(Runbook, "One node has lost its metadata", Adapt);
+            return;
+        }
+        catch (XunitException error)
+        {
+            Console.WriteLine($"  it is replaced: {ErrorLine(error.Message)}");
+        }
+
         await victim.LoseAsync();
         await Eventually.Is(() => RunAsync(line, "health"), health => health.Contains("offline"), "it is offline");
-        await site.FollowAsync(Runbook, "A node is lost", text =>
-            Regex.Replace(text, "host[13]", name => name.Value == "host3" ? victim.Name : console.Name)
-        );
+        await site.FollowAsync(Runbook, "A node is lost", Adapt);
         await AddSecondDiskAsync(victim);
     }
 
@@ -138,20 +137,33 @@ internal sealed class DisasterChaos(Site site, Random random)
         {
             foreach (var path in _files.Contents.Keys)
                 await line.RunAsync(["file", "verify", path, "-checksum"]);
-            var health = await Eventually.Is(
-                async () => (await line.RunAsync(["health"])).Output,
-                text => IsOk(text) || BrokenFilesystem(text) is not null || text.Contains("stopped"),
-                "health is OK, or says what to do"
-            );
+            var health = await ReadSettledHealthAsync(line);
             if (IsOk(health))
                 return;
             Console.WriteLine($"  {health.TrimEnd().Replace("\n", "\n  ")}");
             if (BrokenFilesystem(health) is { } id)
                 await ReplaceDiskAsync(id, console, line);
-            else
+            else if (health.Contains("metadata", StringComparison.Ordinal))
                 await RecoverNodeAsync(victim, console, line);
+            else
+                break;
         }
         await WaitUntilHealthyAsync(line);
+    }
+
+    /// <summary>Gives the instance a minute to heal by itself, unless a disk is broken.</summary>
+    private static async Task<string> ReadSettledHealthAsync(CommandLineInProcess line)
+    {
+        async Task<string> ReadAsync() => (await line.RunAsync(["health"])).Output;
+
+        try
+        {
+            return await Eventually.Is(ReadAsync, text => IsOk(text) || BrokenFilesystem(text) is not null, "health");
+        }
+        catch (TimeoutException)
+        {
+            return await ReadAsync();
+        }
     }
 
     private async Task ReplaceDiskAsync(string id, Machine console, CommandLineInProcess line)
@@ -212,6 +224,10 @@ internal sealed class DisasterChaos(Site site, Random random)
 
     private static Task WaitUntilHealthyAsync(CommandLineInProcess line) =>
         Eventually.Is(async () => (await line.RunAsync(["health"])).Output, IsOk, "health is OK");
+
+    private static string ErrorLine(string log) =>
+        log.Split('\n').LastOrDefault(line => line.Contains("error", StringComparison.OrdinalIgnoreCase))
+        ?? "no error is logged";
 
     private static bool IsOk(string health) => health.StartsWith("health: OK", StringComparison.Ordinal);
 
