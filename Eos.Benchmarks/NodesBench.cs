@@ -28,7 +28,7 @@ public sealed class NodesBench : IBenchmark
         "eos.raft.timeouts=relaxed",
         "eos.journal.session.duration=30s",
         "eos.formation.isolation=60s",
-        "eos.formation.cut-looks=30",
+        "eos.formation.partition-polls=30",
         "eos.uplink.silence=30s",
     ];
 

@@ -22,7 +22,7 @@ internal sealed record MachineSettings(
         var settings = new MachineSettings(
             [.. eos.Texts("node.disks")],
             eos.Int("qdb.voters"),
-            eos.Duration("node.token-life"),
+            eos.Duration("node.token-ttl"),
             BackupSettings.From(eos.Section("backup"))
         );
         if (settings.Disks.FirstOrDefault(path => !Path.IsPathFullyQualified(path)) is { } relative)
@@ -30,7 +30,7 @@ internal sealed record MachineSettings(
         if (settings.Voters is < 1 or > 9 || settings.Voters % 2 == 0)
             throw new ConfigurationException($"eos.qdb.voters is {settings.Voters}: 1, 3, 5, 7 or 9");
         if (settings.TokenLife < TimeSpan.FromSeconds(1) || settings.TokenLife > TimeSpan.FromDays(1))
-            throw new ConfigurationException("eos.node.token-life: 1s .. 24h");
+            throw new ConfigurationException("eos.node.token-ttl: 1s .. 24h");
         return settings;
     }
 }

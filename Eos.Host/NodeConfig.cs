@@ -101,8 +101,10 @@ public static class NodeConfig
         var text = SettingKeys.IsList(key)
             ? $"[{string.Join(", ", items.Select(item => Quoted(item.Trim('"'))))}]"
             : Quoted(value);
+        // A renamed setting gets both names, so that it overrides the file whichever name the file uses.
+        var alias = RenamedSettings.FormerName(key) is { } former ? $"\n{former} = {text}" : "";
         return key.Split('.').All(part => part.Length > 0 && part.All(c => char.IsLetterOrDigit(c) || c is '-' or '_'))
-            ? ConfigurationFactory.ParseString($"{key} = {text}")
+            ? ConfigurationFactory.ParseString($"{key} = {text}{alias}")
             : throw new ConfigurationException($"--set: '{key}' is no key");
     }
 

@@ -44,7 +44,7 @@ public sealed record HostSettings(
             s.Int("group"),
             s.Text("geotag"),
             s.Duration("restart-pause"),
-            s.Duration("port-patience"),
+            s.Duration("port-timeout"),
             s.Duration("keys-interval")
         )
         {

@@ -48,7 +48,7 @@ public sealed record TransferSettings
         ArgumentOutOfRangeException.ThrowIfLessThan(tries, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(tries, 100);
         ArgumentOutOfRangeException.ThrowIfLessThan(pause, TimeSpan.FromMilliseconds(1));
-        ArgumentOutOfRangeException.ThrowIfLessThan(patience, TimeSpan.FromSeconds(1));
+        ArgumentOutOfRangeException.ThrowIfLessThan(patience, TimeSpan.FromSeconds(1), "timeout");
         ArgumentOutOfRangeException.ThrowIfNegative(replay);
         Tries = tries;
         Pause = pause;
@@ -58,7 +58,7 @@ public sealed record TransferSettings
     }
 
     public static TransferSettings From(Settings s) =>
-        new(s.Int("tries"), s.Duration("pause"), s.Duration("patience"), s.Duration("avoid"), s.Bytes("replay"));
+        new(s.Int("tries"), s.Duration("pause"), s.Duration("timeout"), s.Duration("avoid"), s.Bytes("replay"));
 
     /// <summary>Places that are tried for one file.</summary>
     public int Tries { get; }

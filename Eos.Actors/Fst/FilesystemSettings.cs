@@ -56,7 +56,7 @@ public sealed record FilesystemSettings
         )
         {
             LeaveTimeout = s.Duration("leave-timeout"),
-            InterruptedLife = s.Duration("interrupted-life"),
+            InterruptedLife = s.Duration("interrupted-ttl"),
             ItemBytes = s.Bytes("pack-up-to") is >= 0 and <= PackFrame.MostBytes and var bytes
                 ? (int)bytes
                 : throw new ArgumentOutOfRangeException(nameof(s), "pack-up-to must be 0 .. 256 KiB"),
@@ -126,7 +126,7 @@ public sealed record SweepSettings
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(batch, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(batch, 1000);
-        ArgumentOutOfRangeException.ThrowIfLessThan(questionsInFlight, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(questionsInFlight, 1, "queries-in-flight");
         ArgumentOutOfRangeException.ThrowIfLessThan(retryInterval, TimeSpan.FromMilliseconds(100));
         Batch = batch;
         QuestionsInFlight = questionsInFlight;
@@ -134,7 +134,7 @@ public sealed record SweepSettings
     }
 
     public static SweepSettings From(Settings s) =>
-        new(s.Int("batch"), s.Int("questions-in-flight"), s.Duration("retry-interval"));
+        new(s.Int("batch"), s.Int("queries-in-flight"), s.Duration("retry-interval"));
 
     /// <summary>Replicas in one question to a directory.</summary>
     public int Batch { get; }

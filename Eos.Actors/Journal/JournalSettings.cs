@@ -22,8 +22,8 @@ public sealed record KvClientSettings(
     {
         var settings = new KvClientSettings(
             s.Bytes("batch-size"),
-            s.Duration("patience"),
-            s.Duration("most-patience"),
+            s.Duration("timeout"),
+            s.Duration("max-timeout"),
             s.Duration("pause"),
             s.Duration("tick")
         );
@@ -33,7 +33,7 @@ public sealed record KvClientSettings(
         );
         JournalSettings.Must(
             settings.Patience >= TimeSpan.FromMilliseconds(10) && settings.Patience <= settings.MostPatience,
-            "client.patience must be 10ms .. most-patience"
+            "client.timeout must be 10ms .. max-timeout"
         );
         JournalSettings.Must(settings.Pause >= TimeSpan.FromMilliseconds(1), "client.pause must be at least 1ms");
         JournalSettings.Must(settings.Tick >= TimeSpan.FromMilliseconds(1), "client.tick must be at least 1ms");
@@ -97,7 +97,7 @@ public sealed record JournalSettings(
             (int)s.Bytes("page-size"),
             (int)s.Bytes("chunk-size"),
             s.Int("chunks-in-flight"),
-            s.Duration("patience")
+            s.Duration("timeout")
         );
         Must(settings.EntryBytes is >= 1 << 10 and <= 1 << 20, "entry-size must be 1 KiB .. 1 MiB");
         Must(
@@ -107,7 +107,7 @@ public sealed record JournalSettings(
         Must(settings.PageBytes is >= 1 << 10 and <= 1 << 20, "page-size must be 1 KiB .. 1 MiB");
         Must(settings.ChunkBytes is >= 1 << 10 and <= 1 << 20, "chunk-size must be 1 KiB .. 1 MiB");
         Must(settings.ChunksInFlight is >= 1 and <= 64, "chunks-in-flight must be 1 .. 64");
-        Must(settings.Patience >= TimeSpan.FromSeconds(1), "patience must be at least 1s");
+        Must(settings.Patience >= TimeSpan.FromSeconds(1), "timeout must be at least 1s");
         return settings;
     }
 

@@ -74,13 +74,15 @@ public sealed class Settings
 
     private T Read<T>(string key, Func<string, T> read)
     {
-        var path = $"{_path}.{key}";
+        var path = RenamedSettings.CurrentName($"{_path}.{key}");
         _reads?.Add(path);
+        // Only current names have defaults, so a former name that is present was set by the user.
+        var source = RenamedSettings.FormerName(path) is { } former && _config.HasPath(former) ? former : path;
         if (!_config.HasPath(path))
             throw new ConfigurationException($"{path} is not set");
         try
         {
-            return read(path);
+            return read(source);
         }
         catch (Exception e)
             when (e

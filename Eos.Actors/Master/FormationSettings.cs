@@ -33,24 +33,24 @@ public sealed record FormationSettings(
     {
         var settings = new FormationSettings(
             s.Duration("seed-lease"),
-            s.Duration("look-interval"),
-            s.Duration("member-look-interval"),
-            s.Duration("join-patience"),
+            s.Duration("poll-interval"),
+            s.Duration("member-poll-interval"),
+            s.Duration("join-timeout"),
             s.Duration("watch-min"),
             s.Duration("watch-max"),
-            s.Int("cut-looks"),
+            s.Int("partition-polls"),
             s.Duration("isolation"),
             names.Int("shards")
         );
         Must(settings.SeedLease >= TimeSpan.FromSeconds(1), "seed-lease: 1s ..");
-        Must(settings.Look >= TimeSpan.FromMilliseconds(10), "look-interval: 10ms ..");
-        Must(settings.MemberLook >= settings.Look, "member-look-interval: look-interval ..");
-        Must(settings.Patience >= settings.Look, "join-patience: look-interval ..");
+        Must(settings.Look >= TimeSpan.FromMilliseconds(10), "poll-interval: 10ms ..");
+        Must(settings.MemberLook >= settings.Look, "member-poll-interval: poll-interval ..");
+        Must(settings.Patience >= settings.Look, "join-timeout: poll-interval ..");
         Must(
             settings.ShortestWatch >= TimeSpan.FromMilliseconds(10) && settings.LongestWatch >= settings.ShortestWatch,
             "watch-min: 10ms .. watch-max"
         );
-        Must(settings.CutLooks >= 2, "cut-looks: 2 ..");
+        Must(settings.CutLooks >= 2, "partition-polls: 2 ..");
         Must(settings.Isolation >= TimeSpan.FromSeconds(1), "isolation: 1s ..");
         if (settings.Shards is < 1 or > 65536)
             throw new ConfigurationException("eos.namespace.shards: 1 .. 65536");

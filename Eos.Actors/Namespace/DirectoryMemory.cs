@@ -11,7 +11,7 @@ public sealed record MemorySettings
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(share, 0.01);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(share, 0.9);
-        ArgumentOutOfRangeException.ThrowIfLessThan(least, 1 << 20);
+        ArgumentOutOfRangeException.ThrowIfLessThan(least, 1 << 20, "min");
         ArgumentOutOfRangeException.ThrowIfLessThan(reportInterval, TimeSpan.FromMilliseconds(10));
         Share = share;
         Least = least;
@@ -19,7 +19,7 @@ public sealed record MemorySettings
     }
 
     public static MemorySettings From(Settings s) =>
-        new(s.Real("share"), s.Bytes("least"), s.Duration("report-interval"));
+        new(s.Real("share"), s.Bytes("min"), s.Duration("report-interval"));
 
     /// <summary>Of the node's memory.</summary>
     public double Share { get; }

@@ -22,14 +22,14 @@ public sealed record GatewaySettings
         Geotag = geotag;
         PathCacheTtl = AtLeast(s, "path-cache-ttl", TimeSpan.Zero);
         PathCacheGrace = AtLeast(s, "path-cache-grace", TimeSpan.Zero);
-        PathPatience = AtLeast(s, "path-patience", TimeSpan.FromMilliseconds(1));
+        PathPatience = AtLeast(s, "path-timeout", TimeSpan.FromMilliseconds(1));
         PathCacheSize = Between(s, "path-cache-size", 16, 100_000_000);
         MaxRequests = Between(s, "max-requests", 1, 1_000_000);
         MaxRequestsPerClient = Between(s, "max-requests-per-client", 1, MaxRequests);
         MaxWaiting = Between(s, "max-waiting", 0, 10_000_000);
         RequestDeadline = AtLeast(s, "request-deadline", TimeSpan.FromSeconds(1));
         RetryInterval = AtLeast(s, "retry-interval", TimeSpan.FromMilliseconds(10));
-        NodePatience = AtLeast(s, "node-patience", TimeSpan.FromMilliseconds(10));
+        NodePatience = AtLeast(s, "node-timeout", TimeSpan.FromMilliseconds(10));
         WalkWidth = Between(s, "walk-width", 1, 1024);
         WalkWidthPerNode = Between(s, "walk-width-per-node", 0, 1024) is var width and > 0
             ? width
@@ -45,9 +45,9 @@ public sealed record GatewaySettings
         IdBlock = Between(s, "id-block", 1, 1_000_000);
         UsersRefresh = AtLeast(s, "users-refresh", TimeSpan.FromSeconds(1));
         Learning = AtLeast(s, "learning", TimeSpan.Zero);
-        LossPatience = AtLeast(s, "loss-patience", TimeSpan.Zero);
-        PortPatience = AtLeast(s, "port-patience", TimeSpan.FromMilliseconds(10));
-        CapabilityLife = AtLeast(s, "capability-life", TimeSpan.FromSeconds(1));
+        LossPatience = AtLeast(s, "node-loss-timeout", TimeSpan.Zero);
+        PortPatience = AtLeast(s, "port-timeout", TimeSpan.FromMilliseconds(10));
+        CapabilityLife = AtLeast(s, "capability-ttl", TimeSpan.FromSeconds(1));
         HasAutomaticReplicas = s.Text("replicas") == "auto";
         IsReachable = s.Flag("reachable");
         var replicas = HasAutomaticReplicas ? 1 : Between(s, "replicas", 1, LayoutPolicy.MaxStripes);

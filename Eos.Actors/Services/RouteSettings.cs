@@ -9,15 +9,15 @@ public sealed record RouteSettings
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(pollInterval, TimeSpan.FromMilliseconds(10));
         ArgumentOutOfRangeException.ThrowIfLessThan(probeTimeout, TimeSpan.FromMilliseconds(10));
-        ArgumentOutOfRangeException.ThrowIfLessThan(mostProbes, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(mostProbes, 1000);
+        ArgumentOutOfRangeException.ThrowIfLessThan(mostProbes, 1, "max-probes");
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(mostProbes, 1000, "max-probes");
         PollInterval = pollInterval;
         ProbeTimeout = probeTimeout;
         MostProbes = mostProbes;
     }
 
     public static RouteSettings From(Settings s) =>
-        new(s.Duration("poll-interval"), s.Duration("probe-timeout"), s.Int("most-probes"));
+        new(s.Duration("poll-interval"), s.Duration("probe-timeout"), s.Int("max-probes"));
 
     /// <summary>Between two questions to one endpoint.</summary>
     public TimeSpan PollInterval { get; }

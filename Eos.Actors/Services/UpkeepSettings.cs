@@ -8,9 +8,9 @@ public sealed record UpkeepSettings
     public UpkeepSettings(TimeSpan settle, TimeSpan nodeTimeout, long minEvents, int mostAtOnce, TimeSpan patience)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(minEvents, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(mostAtOnce, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(mostAtOnce, 1000);
-        ArgumentOutOfRangeException.ThrowIfLessThan(patience, TimeSpan.FromSeconds(1));
+        ArgumentOutOfRangeException.ThrowIfLessThan(mostAtOnce, 1, "max-concurrent");
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(mostAtOnce, 1000, "max-concurrent");
+        ArgumentOutOfRangeException.ThrowIfLessThan(patience, TimeSpan.FromSeconds(1), "timeout");
         MinEvents = minEvents;
         MostAtOnce = mostAtOnce;
         Patience = patience;
@@ -25,8 +25,8 @@ public sealed record UpkeepSettings
             s.Duration("settle"),
             s.Duration("node-timeout"),
             s.Int("min-events"),
-            s.Int("most-at-once"),
-            s.Duration("patience")
+            s.Int("max-concurrent"),
+            s.Duration("timeout")
         );
 
     /// <summary>A directory with so many events since its last snapshot is condensed.</summary>

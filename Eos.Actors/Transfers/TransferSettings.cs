@@ -32,6 +32,6 @@ public sealed record TransferSettings(
             http.Duration("burst")
         )
         {
-            StripePatience = http.Duration("stripe-patience"),
+            StripePatience = http.Duration("stripe-timeout"),
         };
 }

@@ -21,12 +21,12 @@ internal sealed record WorkflowSettings(
             s.Text("programs"),
             s.Text("tape-program"),
             s.Duration("timeout"),
-            s.Int("most-at-once"),
+            s.Int("max-concurrent"),
             s.Text("mail-server"),
             s.Text("mail-sender")
         );
         ArgumentOutOfRangeException.ThrowIfLessThan(settings.Timeout, TimeSpan.FromSeconds(1), "timeout");
-        ArgumentOutOfRangeException.ThrowIfLessThan(settings.MostAtOnce, 1, "most-at-once");
+        ArgumentOutOfRangeException.ThrowIfLessThan(settings.MostAtOnce, 1, "max-concurrent");
         return Uri.TryCreate($"smtp://{settings.MailServer}", UriKind.Absolute, out _)
             ? settings
             : throw new ArgumentException($"mail-server: '{settings.MailServer}' is no host with a port");

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Eos.Kernel;
 
 namespace Eos.Host;
 
@@ -40,7 +41,7 @@ internal static class SettingKeys
             return kind == Kind.Section ? null : MistakeOutside(key);
         if (Plugins.Any(plugin => key.StartsWith(plugin, StringComparison.Ordinal)))
             return null;
-        if (!Known.TryGetValue(AsDefault(key), out var wanted))
+        if (!Known.TryGetValue(AsDefault(RenamedSettings.CurrentName(key)), out var wanted))
             return kind == Kind.Section ? null : $"there is no setting {key}; the nearest is {Nearest(key).Key}";
         return kind == wanted
             ? null
@@ -59,7 +60,8 @@ internal static class SettingKeys
             return "eos is a section, and takes no value";
         if (!key.Contains('.') || key.StartsWith("akka.", StringComparison.Ordinal))
             return null;
-        var meant = Known.ContainsKey($"eos.{key}") ? (Key: $"eos.{key}", Distance: 0) : Nearest(key);
+        var prefixed = RenamedSettings.CurrentName($"eos.{key}");
+        var meant = Known.ContainsKey(prefixed) ? (Key: prefixed, Distance: 0) : Nearest(key);
         return meant.Distance <= 2 ? $"there is no setting {key}; the nearest is {meant.Key}" : null;
     }
 

@@ -27,7 +27,7 @@ internal sealed record GridSettings(
             [.. s.Texts("issuers").Select(ReadIssuer)],
             s.Texts("audiences"),
             s.Duration("key-refresh"),
-            s.Duration("key-life"),
+            s.Duration("key-ttl"),
             s.Text("voms-folder")
         );
         if (settings.Issuers.DistinctBy(issuer => issuer.Url).Count() < settings.Issuers.Count)
@@ -35,7 +35,7 @@ internal sealed record GridSettings(
         if (settings.Issuers.Count > 0 && settings.Audiences.Count == 0)
             throw new ConfigurationException("eos.grid.audiences is empty, so that no token would count");
         if (settings.KeyRefresh < TimeSpan.FromMinutes(1) || settings.KeyLife < settings.KeyRefresh)
-            throw new ConfigurationException($"eos.grid.key-refresh is {settings.KeyRefresh}: 1m .. key-life");
+            throw new ConfigurationException($"eos.grid.key-refresh is {settings.KeyRefresh}: 1m .. key-ttl");
         return settings;
     }
 

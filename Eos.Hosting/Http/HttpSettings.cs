@@ -91,12 +91,12 @@ public sealed record HttpSettings(
             Tls = s.Flag("enable-ssl") ? tls : null,
             EncryptsContents = s.Flag("encrypt-contents"),
             ConsoleNeedsTls = s.Flag("console-needs-tls"),
-            StripePatience = s.Duration("stripe-patience"),
+            StripePatience = s.Duration("stripe-timeout"),
         };
         if (settings.Burst < TimeSpan.FromMilliseconds(1))
             throw new ConfigurationException($"eos.http.burst is {settings.Burst}: at least 1 ms");
         if (settings.StripePatience < TimeSpan.FromMilliseconds(1))
-            throw new ConfigurationException($"eos.http.stripe-patience is {settings.StripePatience}: at least 1 ms");
+            throw new ConfigurationException($"eos.http.stripe-timeout is {settings.StripePatience}: at least 1 ms");
         if (settings.PeerTimeout < TimeSpan.FromSeconds(1))
             throw new ConfigurationException($"eos.http.peer-timeout is {settings.PeerTimeout}: at least 1 s");
         if (settings.ClientTimeout < TimeSpan.FromSeconds(1))

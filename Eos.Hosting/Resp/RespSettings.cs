@@ -98,11 +98,11 @@ public sealed record RespSettings(
             s.Bytes("backlog-total"),
             s.Int("entry-commands"),
             s.Bytes("entry-bytes"),
-            s.Bytes("entry-most"),
+            s.Bytes("max-transaction"),
             new ClearBounds((ulong)s.Int("flush-rows"), (ulong)s.Bytes("flush-bytes")),
-            s.Int("question-commands"),
-            s.Bytes("question-bytes"),
-            s.Bytes("reply-most"),
+            s.Int("query-commands"),
+            s.Bytes("query-bytes"),
+            s.Bytes("max-reply"),
             s.Int("reads-in-flight"),
             s.Bytes("push-queue"),
             s.Bytes("channel-bytes"),
@@ -116,21 +116,21 @@ public sealed record RespSettings(
         Must(settings.BacklogBytes >= 64 << 10, "backlog-bytes: 64 KiB ..");
         Must(
             settings.BacklogTotal >= 2 * settings.BacklogBytes && settings.BacklogTotal >= 2 * settings.ReplyMost,
-            "backlog-total: twice backlog-bytes and reply-most .."
+            "backlog-total: twice backlog-bytes and max-reply .."
         );
         Must(settings.EntryCommands is >= 1 and <= 100_000, "entry-commands: 1 .. 100000");
         Must(settings.EntryBytes is >= 1024 and <= 2 << 20, "entry-bytes: 1 KiB .. 2 MiB");
         Must(
             settings.EntryMost >= settings.EntryBytes && settings.EntryMost <= 3 << 20,
-            "entry-most: entry-bytes .. 3 MiB"
+            "max-transaction: entry-bytes .. 3 MiB"
         );
         Must(settings.FlushMost.Rows is >= 1 and <= 1_000_000, "flush-rows: 1 .. 1000000");
         Must(settings.FlushMost.Bytes is >= 64 << 10 and <= 1 << 30, "flush-bytes: 64 KiB .. 1 GiB");
-        Must(settings.QuestionCommands is >= 1 and <= 100_000, "question-commands: 1 .. 100000");
-        Must(settings.QuestionBytes >= 2 << 20, "question-bytes: 2 MiB ..");
+        Must(settings.QuestionCommands is >= 1 and <= 100_000, "query-commands: 1 .. 100000");
+        Must(settings.QuestionBytes >= 2 << 20, "query-bytes: 2 MiB ..");
         Must(
             settings.ReplyMost >= settings.QuestionBytes && settings.ReplyMost is >= 16 << 20 and <= 1 << 30,
-            "reply-most: 16 MiB and question-bytes .. 1 GiB"
+            "max-reply: 16 MiB and query-bytes .. 1 GiB"
         );
         Must(settings.ChannelBytes >= 4 << 10, "channel-bytes: 4 KiB ..");
         Must(settings.ReadsInFlight >= 1, "reads-in-flight: 1 ..");

@@ -29,6 +29,7 @@ public class SettingsTests
     public void Every_key_that_a_release_had_is_still_known() =>
         Assert.Empty(
             File.ReadAllLines(RepositoryFile.Path("Eos.Tests/Golden/released-keys.txt"))
+                .Select(RenamedSettings.CurrentName)
                 .Except(Keys().Select(k => k.Key))
         );
 

@@ -15,7 +15,7 @@ public sealed class CutPairTests
         await using var nodes = await HostedNodes.StartedAsync(
             3,
             "qdb",
-            [.. PatientGroup.Settings, "eos.formation.member-look-interval=500ms", "eos.formation.cut-looks=3"]
+            [.. PatientGroup.Settings, "eos.formation.member-poll-interval=500ms", "eos.formation.partition-polls=3"]
         );
         await Eventually.Is(() => SeenAsync(nodes), seen => seen.All(members => members.Count == 3), "all are members");
 

@@ -86,7 +86,7 @@ public sealed class JoiningTests : IAsyncLifetime
         Directory.CreateDirectory(Path.Combine(folder, "host1-notes"));
         await File.AppendAllTextAsync(
             _first.Of("/etc/eos/eos.conf"),
-            $"eos.backup {{ folder = \"{folder}\", interval = 1s, keep = 2 }}\neos.node.token-life = 1s\n"
+            $"eos.backup {{ folder = \"{folder}\", interval = 1s, keep = 2 }}\neos.node.token-ttl = 1s\n"
         );
         await SucceedsAsync(_first, "server", "--init", "--host", "host1");
         await _first.StartAsync();

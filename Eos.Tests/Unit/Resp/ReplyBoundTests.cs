@@ -15,7 +15,7 @@ public class ReplyBoundTests
     public async Task Replies_that_nobody_reads_are_bounded_and_come_in_order_when_they_are_read()
     {
         await using var door = await RespDouble.StartAsync(
-            Patient + "question-bytes = 2 MiB, backlog-bytes = 4 MiB, reply-most = 16 MiB, backlog-total = 32 MiB"
+            Patient + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
         using var other = await door.ConnectAsync();
         await FillAsync(other);
@@ -39,7 +39,7 @@ public class ReplyBoundTests
     public async Task Many_who_do_not_read_are_bounded_together_and_others_are_served()
     {
         await using var door = await RespDouble.StartAsync(
-            Patient + "question-bytes = 2 MiB, backlog-bytes = 4 MiB, reply-most = 16 MiB, backlog-total = 32 MiB"
+            Patient + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
         using var other = await door.ConnectAsync();
         await FillAsync(other);
@@ -69,7 +69,7 @@ public class ReplyBoundTests
     public async Task A_client_that_goes_without_reading_leaves_nothing()
     {
         await using var door = await RespDouble.StartAsync(
-            "question-bytes = 2 MiB, backlog-bytes = 4 MiB, reply-most = 16 MiB, backlog-total = 32 MiB"
+            "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
         using var other = await door.ConnectAsync();
         await FillAsync(other);
@@ -98,7 +98,7 @@ public class ReplyBoundTests
     [InlineData("VHGETALL v")]
     public async Task A_reply_too_large_is_an_error_and_the_connection_goes_on(string command)
     {
-        await using var door = await RespDouble.StartAsync("reply-most = 16 MiB");
+        await using var door = await RespDouble.StartAsync("max-reply = 16 MiB");
         using var client = await door.ConnectAsync();
         foreach (var i in Enumerable.Range(0, 20))
         {
@@ -184,7 +184,7 @@ public class ReplyBoundTests
     public async Task Transactions_of_all_clients_are_bounded()
     {
         await using var door = await RespDouble.StartAsync(
-            "backlog-bytes = 1 MiB, question-bytes = 2 MiB, reply-most = 16 MiB, backlog-total = 32 MiB"
+            "backlog-bytes = 1 MiB, query-bytes = 2 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
         var value = new string('x', 1 << 20);
         var clients = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => door.ConnectAsync()));

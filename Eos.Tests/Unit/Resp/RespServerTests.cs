@@ -154,7 +154,7 @@ public class RespServerTests
     [Fact]
     public async Task A_transaction_too_large_is_refused_as_a_whole()
     {
-        await using var door = await RespDouble.StartAsync("entry-bytes = 1 KiB, entry-most = 2 KiB");
+        await using var door = await RespDouble.StartAsync("entry-bytes = 1 KiB, max-transaction = 2 KiB");
         using var client = await door.ConnectAsync();
         Assert.Equal("+OK", await client.AskAsync("multi"));
         Assert.Equal("+QUEUED", await client.AskAsync("set a 1"));

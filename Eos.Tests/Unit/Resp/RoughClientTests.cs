@@ -130,7 +130,7 @@ public class RoughClientTests
     public async Task All_connections_together_hold_no_more_than_the_total()
     {
         await using var door = await RespDouble.StartAsync(
-            "backlog-commands = 100000, backlog-bytes = 16 MiB, reply-most = 16 MiB, backlog-total = 32 MiB"
+            "backlog-commands = 100000, backlog-bytes = 16 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
         door.Group.Hold();
         var flood = Enumerable
