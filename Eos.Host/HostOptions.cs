@@ -25,36 +25,37 @@ public sealed record HostOptions(
                Eos.Host restore --from DIR --data DIR --member HOST:PORT --set eos.qdb.cluster=ID
                         [--config FILE] [--set KEY=VALUE]…
 
-        Runs one node, as eos server does.
+        Runs one node, like eos server.
         {Explained}
 
-        restore creates a new metadata store with one member, and ends. The data folder must not have a member.
-          --from DIR        a checkpoint, or the folder of a member whose group has lost its majority for good
-          --member ADDRESS  the remoting address of the node that will use the data folder
+        restore creates a metadata store with one member and exits. The data folder must not contain a member.
+          --from DIR        a checkpoint, or the folder of a member whose group has permanently lost its majority
+          --member ADDRESS  remoting address of the node that will use the data folder
           --set eos.qdb.cluster=ID
-                            a new id for the store; all its nodes need this setting from then on
+                            new id of the store; all its nodes need this setting afterwards
         """;
 
     internal const string Explained = """
-          --data DIR        folder for everything that the node stores; one process at a time may use it
-          --host NAME       name or address by which other machines reach the node; default: none does, and with
-                            --join the address of this machine
-          --disk PATH       an empty folder on a disk for the contents of files; any number of times; default: the
-                            data folder
-          --join TOKEN      join an instance, with the token that its last node or eos node token has printed
-          --rejoin TOKEN    the same for a node that has run before; its metadata are put aside, its disks stay
-          --name NAME       name of the node; default: that of --host, else that of the folder
-          --roles LIST      any of qdb (metadata store), mgm (names), fst (contents of files); default: all
-          --member ADDRESS  without tokens: a member of the metadata store, this node included; once for each member,
-                            the same on every node
-          --config FILE     HOCON file with settings
-          --set KEY=VALUE   one setting, which wins over the file; any number of times
-          --init            only store host, disks and the join in the data folder, which later starts need not repeat
-          --check           only test settings, ports, disks, clock and limits; change nothing
-          --no-token        print no join token at the first start
+          --data DIR        data folder of the node; only one process can use it at a time
+          --host NAME       host name or address at which other machines reach the node; default: loopback only, or
+                            with --join the address of this machine
+          --disk PATH       empty folder on a disk for file contents; can be repeated; default: the data folder
+          --join TOKEN      join an instance, with a token printed by its newest node or by eos node token
+          --rejoin TOKEN    join again with a node that has run before; moves its metadata aside and keeps its disks
+          --name NAME       name of the node; default: the host name, or else the name of the data folder
+          --roles LIST      any of qdb (metadata store), mgm (namespace), fst (file contents); default: all
+          --member ADDRESS  member of the metadata store, for a setup without tokens; repeat for each member,
+                            including this node, and use the same list on every node
+          --config FILE     configuration file (HOCON)
+          --set KEY=VALUE   setting that overrides the configuration file; can be repeated
+          --init            save the host, disks and join in the data folder for later starts, then exit
+          --check           check settings, ports, disks, clock and limits, then exit without changing anything
+          --no-token        do not print a join token at the first start
         """;
 
     private static readonly string[] KnownRoles = [EosNode.Qdb, EosNode.Mgm, EosNode.Fst];
+
+    private static readonly string[] KnownOptions = ["--data=", "--host=", "--disk=", "--join=", "--rejoin=", "--name=", "--roles=", "--member=", "--config=", "--set=", "--init", "--check", "--no-token"];
 
     internal string? Host { get; init; }
 
@@ -80,41 +81,37 @@ public sealed record HostOptions(
     /// <exception cref="Kernel.EosException">The join token is none.</exception>
     public static HostOptions Parse(IReadOnlyList<string> args)
     {
-        var options = new HostOptions("", "", KnownRoles, [], null, []) { PrintsToken = true };
-        for (var i = 0; i < args.Count; i++)
-        {
-            var option = args[i];
-            options = option switch
-            {
-                "--init" => options with { OnlyInits = true },
-                "--check" => options with { OnlyChecks = true },
-                "--no-token" => options with { PrintsToken = false },
-                "--data" => options with { Data = DiskPaths.Normalize(Value()) },
-                "--name" => options with { Name = Value(), HasName = true },
-                "--host" => options with { Host = HostOf(Value()) },
-                "--disk" => options with { Disks = options.Disks.Add(DiskPaths.Normalize(Value())) },
-                "--join" or "--rejoin" => options with
-                {
-                    Token = JoinToken.Parse(Value()),
-                    Rejoins = option == "--rejoin",
-                },
-                "--roles" => options with { Roles = RolesOf(Value()), HasRoles = true },
-                "--member" => options with { Members = [.. options.Members, Value()] },
-                "--config" => options with { ConfigFile = Value() },
-                "--set" => options with { Overrides = [.. options.Overrides, PairOf(Value())] },
-                _ => throw new ConfigurationException($"there is no option {option}"),
-            };
+        var given = new ParsedOptions(args, maxOperands: 0, KnownOptions);
+        if (given.Unknown is { } unknown)
+            throw new ConfigurationException($"there is no option {unknown}");
+        if (given.WithoutValue is { } option)
+            throw new ConfigurationException($"{option} needs a value");
 
-            string Value() =>
-                ++i < args.Count && args[i].Length > 0
-                    ? args[i]
-                    : throw new ConfigurationException($"{option} needs a value");
-        }
-        if (options.Data.Length == 0)
+        var data = given["--data"] is { } path ? DiskPaths.Normalize(path) : "";
+        var options = new HostOptions(
+            data,
+            given["--name"] ?? Path.GetFileName(data),
+            given["--roles"] is { } roles ? RolesOf(roles) : KnownRoles,
+            [.. given.Values("--member")],
+            given["--config"],
+            [.. given.Values("--set").Select(PairOf)]
+        )
+        {
+            Host = given["--host"] is { } host ? HostOf(host) : null,
+            Disks = [.. given.Values("--disk").Select(DiskPaths.Normalize)],
+            Token = given.LastOf("--join", "--rejoin") is { } join ? JoinToken.Parse(given[join]!) : null,
+            Rejoins = given.LastOf("--join", "--rejoin") == "--rejoin",
+            HasName = given.Has("--name"),
+            HasRoles = given.Has("--roles"),
+            OnlyInits = given.Has("--init"),
+            OnlyChecks = given.Has("--check"),
+            PrintsToken = !given.Has("--no-token"),
+        };
+        if (data.Length == 0)
             throw new ConfigurationException("--data is missing");
         if (options.Token is not null && options.Members.Count > 0)
             throw new ConfigurationException("--join brings the members: leave --member out");
-        return options.HasName ? options : options with { Name = Path.GetFileName(options.Data) };
+        return options;
     }
 
     private static string HostOf(string text) =>

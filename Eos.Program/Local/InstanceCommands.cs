@@ -80,7 +80,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
     public async Task<int> RestoreAsync(IReadOnlyList<string> words)
     {
         var options = new OwnOptions(home, "restore", words, 1, "--data=", "--cluster=");
-        if (options.Plain is not [var from] || options["--cluster"] is not { } cluster)
+        if (options.Operands is not [var from] || options["--cluster"] is not { } cluster)
             throw options.Invalid("it needs the folder of a backup or member, and --cluster with a new id");
         var instance = ThisProgram.InstanceIn(MakeFolder(options));
         if (instance.Nodes.FirstOrDefault(node => node.Pid is not null) is { } running)

@@ -92,7 +92,7 @@ internal static class MountCommands
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
             throw new EosException(Errno.NotSupported, "mounts need Linux on a machine of 64 bits");
-        return given.Plain is [{ Length: > 0 } folder]
+        return given.Operands is [{ Length: > 0 } folder]
             ? Fusermount.RealPathOf(folder)
             : throw given.Invalid("name the folder");
     }

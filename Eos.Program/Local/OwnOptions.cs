@@ -1,39 +1,31 @@
 using System.Globalization;
+using Eos.Host;
 using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>The words behind `up`, `status`, `down`, `restore`, `mount` or `demo`.</summary>
+/// <summary>The arguments of `up`, `status`, `down`, `restore`, `mount` or `demo`.</summary>
 internal sealed class OwnOptions
 {
-    private readonly Dictionary<string, string> _values = [];
+    private readonly ParsedOptions _parsed;
     private readonly string _command;
 
-    /// <param name="known">The options that the command has; those with a value end in `=`.</param>
-    /// <param name="mostPlain">Words that are no options.</param>
-    /// <exception cref="EosException">EINVAL.</exception>
-    public OwnOptions(Home home, string command, IReadOnlyList<string> words, int mostPlain, params string[] known)
+    /// <inheritdoc cref="ParsedOptions(IReadOnlyList{string}, int, IEnumerable{string})"/>
+    /// <exception cref="EosException">An argument is invalid (EINVAL).</exception>
+    public OwnOptions(Home home, string command, IReadOnlyList<string> args, int maxOperands, params string[] options)
     {
         _command = command;
-        for (var i = 0; i < words.Count; i++)
-        {
-            var word = words[i];
-            if (known.Contains($"{word}="))
-                _values[word] =
-                    ++i < words.Count && words[i].Length > 0 ? words[i] : throw Invalid($"{word} needs a value");
-            else if (known.Contains(word) && !word.EndsWith('='))
-                _values[word] = "";
-            else if (!word.StartsWith('-') && Plain.Count < mostPlain)
-                Plain.Add(word);
-            else
-                throw Invalid($"unknown option '{word}'; see {home.Command} {command} --help");
-        }
+        _parsed = new ParsedOptions(args, maxOperands, options);
+        if (_parsed.Unknown is { } unknown)
+            throw Invalid($"unknown option '{unknown}'; see {home.Command} {command} --help");
+        if (_parsed.WithoutValue is { } option)
+            throw Invalid($"{option} needs a value");
     }
 
-    public List<string> Plain { get; } = [];
+    public IReadOnlyList<string> Operands => _parsed.Operands;
 
-    /// <summary>Null: it is not given.</summary>
-    public string? this[string option] => _values.GetValueOrDefault(option);
+    /// <summary>The value of an option, or null if it is not given.</summary>
+    public string? this[string option] => _parsed[option];
 
     /// <summary>The folder of `--data`, from the root; null: it is not given.</summary>
     public string? Data =>
