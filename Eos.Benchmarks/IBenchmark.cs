@@ -11,7 +11,7 @@ public interface IBenchmark
     Task Run(string[] args);
 }
 
-/// <summary>Medians of several runs, printed as plain lines that docs/figures.md quotes.</summary>
+/// <summary>Medians of several runs, printed as plain lines that docs/reference/benchmarks.md quotes.</summary>
 public static class Report
 {
     public const int Rounds = 5;

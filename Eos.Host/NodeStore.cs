@@ -118,7 +118,7 @@ internal sealed class NodeStore
         return new EosException(
             Errno.NoDevice,
             $"{problem}, but this node has served an instance{disks}. No file was changed. {firstStep}, and run "
-                + $"'eos restore BACKUP --cluster NEW-ID' (docs/runbook.md). {backup}. A new instance needs an empty "
+                + $"'eos restore BACKUP --cluster NEW-ID' (docs/guides/runbook.md). {backup}. A new instance needs an empty "
                 + "data folder and empty disks"
         );
     }

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus (docs/monitoring.md), for one instance whose nodes are all scraped.
+# Alert rules for Prometheus (docs/reference/monitoring.md), for one instance whose nodes are all scraped.
 # Each node reports the whole instance, so the rules take max or min, and not the sum.
 groups:
   - name: eos

@@ -72,7 +72,7 @@ public static partial class GatewayProtocol
         public FileId? Replaces { get; init; }
 
         /// <summary>
-        /// What the client asks for in EOS's query keys (`eos.space`); see docs/data-path.md.
+        /// What the client asks for in EOS's query keys (`eos.space`); see docs/internals/data-path.md.
         /// </summary>
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 

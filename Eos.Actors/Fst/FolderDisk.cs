@@ -6,7 +6,7 @@ namespace Eos.Fst;
 
 /// <summary>A mount that is a folder of the operating system.</summary>
 /// <remarks>
-/// docs/data-path.md lists its files. The record of an open says that its bytes are complete.
+/// docs/internals/data-path.md lists its files. The record of an open says that its bytes are complete.
 /// Keeping renames the bytes, then the record; a crash in between leaves the open's record without its bytes, which
 /// says that the file's bytes are that open's.
 /// </remarks>

@@ -5,7 +5,7 @@ using System.Text;
 namespace Eos.Cli.Render;
 
 /// <summary>
-/// The reference of the command line as Markdown, made from the definitions of the commands: docs/cli.md.
+/// The reference of the command line as Markdown, made from the definitions of the commands: docs/reference/cli.md.
 /// </summary>
 internal static class CommandReference
 {

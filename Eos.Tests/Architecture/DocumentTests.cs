@@ -6,7 +6,7 @@ namespace Eos.Tests.Architecture;
 /// <summary>The manual is short, and what it names exists.</summary>
 public sealed partial class DocumentTests
 {
-    private static readonly string[] Generated = ["docs/cli.md", "docs/rights.md"];
+    private static readonly string[] Generated = ["docs/reference/cli.md", "docs/reference/command-permissions.md"];
 
     private static readonly Dictionary<string, string> Pages = Directory
         .GetFiles(Path.Combine(SourceTree.Root, "docs"), "*.md")
@@ -100,7 +100,7 @@ public sealed partial class DocumentTests
             .ToHashSet();
         string[] ofAkka = ["AsyncWriteJournal", "DeadlineFailureDetector"];
         var missing =
-            from page in (string[])["docs/contributing.md", "docs/design.md", "docs/design-raft.md"]
+            from page in (string[])["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
             from code in CodeOf(Pages[page])
             where TypeName().IsMatch(code) && !ofAkka.Contains(code) && !EndingOfFiles().IsMatch(code)
             where !words.Contains(code)
@@ -115,7 +115,7 @@ public sealed partial class DocumentTests
             .GetDirectories(Path.Combine(SourceTree.Root, "Eos.Actors"))
             .Select(folder => Path.GetFileName(folder))
             .Except(["bin", "obj"]);
-        var text = Pages["docs/contributing.md"];
+        var text = Pages["docs/internals/contributing.md"];
         var table = text[text.IndexOf("| room |", StringComparison.Ordinal)..];
         var rooms = FirstCell().Matches(table).Select(row => row.Groups[1].Value);
         Assert.Equal(folders.Order(StringComparer.Ordinal), rooms.Order(StringComparer.Ordinal));
@@ -128,7 +128,7 @@ public sealed partial class DocumentTests
     {
         var example = File.ReadAllLines(Path.Combine(SourceTree.Root, file)).Select(line => line.Trim()).ToHashSet();
         var quoted = QuotedCode()
-            .Matches(Pages["docs/embedding.md"])
+            .Matches(Pages["docs/reference/embedding.md"])
             .Select(code => code.Groups[1].Value)
             .First(code => code.Contains(mark, StringComparison.Ordinal));
         Assert.Empty(quoted.Split('\n').Select(line => line.Trim()).Except(example));

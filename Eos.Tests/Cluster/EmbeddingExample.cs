@@ -9,7 +9,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Eos inside another Akka application: docs/embedding.md quotes this file.</summary>
+/// <summary>Eos inside another Akka application: docs/reference/embedding.md quotes this file.</summary>
 public sealed class EmbeddingExample
 {
     [Fact]

@@ -13,7 +13,7 @@ public class CommandReferenceTests
     /// </summary>
     [Fact]
     public void The_reference_of_the_command_line_is_that_of_its_commands() =>
-        RepositoryFile.MustEqual("docs/cli.md", CommandReference.Write(new CommandLine(NewSession()).Root));
+        RepositoryFile.MustEqual("docs/reference/cli.md", CommandReference.Write(new CommandLine(NewSession()).Root));
 
     [Fact]
     public void A_command_that_is_named_first_is_built_alone()

@@ -74,7 +74,7 @@ public sealed class DavProgramsTests : IDisposable
     private static string ExamplesOfTheManual() =>
         string.Join(
             '\n',
-            File.ReadLines(RepositoryFile.Path("docs/webdav.md"))
+            File.ReadLines(RepositoryFile.Path("docs/reference/webdav.md"))
                 .Where(line => line.StartsWith("    ", StringComparison.Ordinal) && line.Contains("localhost:8002"))
                 .Select(line => line.Replace("localhost:8002", "$1").Replace("curl ", "curl --fail "))
         );

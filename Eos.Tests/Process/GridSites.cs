@@ -68,7 +68,7 @@ public sealed class GridSites : IAsyncLifetime
 
     /// <summary>The examples below a heading of the manual's page, with the address of this issuer.</summary>
     internal IEnumerable<string> ExamplesOf(string heading) =>
-        File.ReadLines(RepositoryFile.Path("docs/grid.md"))
+        File.ReadLines(RepositoryFile.Path("docs/reference/grid.md"))
             .SkipWhile(line => line.TrimStart('#', ' ') != heading)
             .Skip(1)
             .TakeWhile(line => !line.StartsWith('#'))

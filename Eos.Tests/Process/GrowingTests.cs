@@ -8,7 +8,7 @@ namespace Eos.Tests.Processes;
 /// </summary>
 public sealed class GrowingTests : IAsyncLifetime
 {
-    private const string FirstDay = "docs/install.md";
+    private const string FirstDay = "docs/guides/install.md";
 
     private readonly StartScript _script = StartScript.OfThisBuild();
 

@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 /// <summary>Three machines are installed as the manual says, and then have every bad day of the runbook.</summary>
 public sealed class RunbookTests : IAsyncLifetime
 {
-    private const string Runbook = "docs/runbook.md";
+    private const string Runbook = "docs/guides/runbook.md";
     private const int Files = 12;
 
     private readonly Site _site = new();
@@ -48,7 +48,7 @@ public sealed class RunbookTests : IAsyncLifetime
 
     private async Task InstallAsync()
     {
-        await _site.FollowAsync("docs/install.md", "Three machines");
+        await _site.FollowAsync("docs/guides/install.md", "Three machines");
         await using (var late = new Machine("host4"))
         {
             var used = await late.EosAsync(
@@ -143,7 +143,7 @@ public sealed class RunbookTests : IAsyncLifetime
 
     private async Task RestoreABackupAsync()
     {
-        await _site.FollowAsync("docs/backup.md", "Make one now");
+        await _site.FollowAsync("docs/guides/backup.md", "Make one now");
         Assert.Contains("OK: the last good backup is ", await _site.EosAsync("health"), StringComparison.Ordinal);
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/later");
         Assert.Contains("nameless", await FollowAsync("The metadata must be restored"), StringComparison.Ordinal);

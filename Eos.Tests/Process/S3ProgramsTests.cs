@@ -110,7 +110,7 @@ public sealed class S3ProgramsTests : IDisposable
     private static string ExamplesOfTheManual() =>
         string.Join(
             '\n',
-            File.ReadLines(RepositoryFile.Path("docs/s3.md"))
+            File.ReadLines(RepositoryFile.Path("docs/reference/s3.md"))
                 .Skip(2)
                 .TakeWhile(line => line.Length > 0)
                 .Select(line => line.Replace("$(eos s3 key add)", ""))

@@ -69,13 +69,13 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
     /// <summary>The others show commands that need a key, a file or a second instance.</summary>
     private static readonly string[] Manual =
     [
-        "docs/namespace.md",
-        "docs/operate.md",
-        "docs/permissions.md",
-        "docs/storage.md",
-        "docs/services.md",
-        "docs/repair.md",
-        "docs/cleaning.md",
+        "docs/reference/namespace.md",
+        "docs/reference/configuration.md",
+        "docs/reference/permissions.md",
+        "docs/reference/storage.md",
+        "docs/reference/services.md",
+        "docs/reference/repair.md",
+        "docs/reference/services.md",
     ];
 
     /// <summary>Some start a node or need more; `ns check` finds differences until totals have come up.</summary>

@@ -10,7 +10,7 @@ namespace Eos.Tests.Support.Chaos;
 /// </summary>
 internal sealed class DisasterChaos(Site site, Random random)
 {
-    private const string Runbook = "docs/runbook.md";
+    private const string Runbook = "docs/guides/runbook.md";
 
     private readonly DisasterFiles _files = new(new Random(random.Next()));
     private int _restores;
@@ -40,7 +40,7 @@ internal sealed class DisasterChaos(Site site, Random random)
 
     private async Task InstallAsync()
     {
-        await site.FollowAsync("docs/install.md", "Three machines");
+        await site.FollowAsync("docs/guides/install.md", "Three machines");
         foreach (var machine in site.Machines)
             await AddSecondDiskAsync(machine);
         await using var line = site["host1"].CommandLine();
@@ -187,7 +187,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         if (isMetadataLost)
             await site.EosAsync("backup --node host1");
         else
-            await site.FollowAsync("docs/backup.md", "Make one now");
+            await site.FollowAsync("docs/guides/backup.md", "Make one now");
         await using (var line = site["host1"].CommandLine())
             await _files.ChangeAsync(line);
         if (isMetadataLost)

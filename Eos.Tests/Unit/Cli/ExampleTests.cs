@@ -39,7 +39,7 @@ public sealed partial class ExampleTests
     public void Every_example_is_a_line_that_the_command_line_understands()
     {
         var examples = Examples
-            .All.Where(e => e.File != "docs/cli.md")
+            .All.Where(e => e.File != "docs/reference/cli.md")
             .Select(e => (e.File, e.Line, Words: Examples.WordsOf(e.Line)))
             .ToList();
         Assert.True(examples.Count > 30, $"{examples.Count} examples were found");
@@ -54,7 +54,7 @@ public sealed partial class ExampleTests
     [Fact]
     public void Commands_and_options_that_pages_name_in_their_text_exist()
     {
-        var calls = Examples.InText.Where(call => call.File != "docs/cli.md").ToList();
+        var calls = Examples.InText.Where(call => call.File != "docs/reference/cli.md").ToList();
         Assert.True(calls.Count > 60, $"{calls.Count} were found");
         var wrong =
             from call in calls
@@ -81,7 +81,7 @@ public sealed partial class ExampleTests
     [Fact]
     public void Every_usage_in_the_reference_is_understood_with_its_arguments()
     {
-        var usages = Examples.Of("docs/cli.md").ToList();
+        var usages = Examples.Of("docs/reference/cli.md").ToList();
         Assert.True(usages.Count > 100, $"{usages.Count} usages were found");
         var wrong = usages
             .Select(usage => $"{usage}: {ProblemOf(Examples.WordsOf(WithArguments(usage)))}")
@@ -90,7 +90,7 @@ public sealed partial class ExampleTests
         Assert.Empty(wrong);
     }
 
-    /// <summary>The forms of which docs/cli.md tells.</summary>
+    /// <summary>The forms of which docs/reference/cli.md tells.</summary>
     [Theory]
     [InlineData("vid set membership 4713 -uids 4714,4715")]
     [InlineData("vid set membership 4713 -gids 4714")]

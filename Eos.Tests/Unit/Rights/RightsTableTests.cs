@@ -14,7 +14,7 @@ namespace Eos.Tests.Unit.Rights;
 public sealed class RightsTableTests
 {
     private const string Flags = "rwxmqcAXapt";
-    private const string Page = "docs/rights.md";
+    private const string Page = "docs/reference/command-permissions.md";
     private const string Begin = "<!-- begin of the table -->\n",
         End = "<!-- end of the table -->\n";
 
