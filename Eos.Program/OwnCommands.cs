@@ -13,43 +13,48 @@ internal static class OwnCommands
     [
         (
             "server --data DIR [options]",
-            $"Run one node, until SIGTERM or Ctrl-C. Without --data: in EOS_DATA, or for the user eos in /var/lib/eos.\n{HostOptions.Explained}"
+            "Run a node until SIGTERM or Ctrl-C. --data defaults to EOS_DATA, or /var/lib/eos for the user eos.\n"
+                + HostOptions.Explained
         ),
         (
             "up [--nodes N] [--fs N] [--data DIR] [--listen]",
             """
-            Start an instance on this machine, or those of its nodes that do not run, and return when it serves.
-              --nodes N    number of nodes; a smaller instance grows; default: the nodes that it has, or one
-              --fs N       number of filesystems on each node
-              --data DIR   folder for all data; default: EOS_DATA, else ~/.local/state/eos/data or, in a checkout, .eos/data
-              --listen     let other machines reach the HTTP, data and Redis ports
+            Start a local instance, or restart its stopped nodes, and wait until it is ready.
+              --nodes N    number of nodes; missing nodes are added (default: the current number, or 1)
+              --fs N       number of filesystems per node
+              --data DIR   data directory (default: EOS_DATA, else ~/.local/state/eos/data; .eos/data in a checkout)
+              --listen     accept remote connections on the HTTP, data and Redis ports
             """
         ),
-        ("status [--data DIR]", "Print the state and the ports of each node."),
-        ("down [--data DIR]", "Stop the instance. The data stay."),
+        ("status [--data DIR]", "Show the status and ports of each local node."),
+        ("down [--data DIR]", "Stop the local instance. Its data is kept."),
         (
             "mount DIR [options]",
             """
-            Show the instance as a file system in DIR, by FUSE. Returns when it can be used. SIGHUP upgrades it.
-              --path PATH      the directory of the instance that shows there; default: /eos
-              --allow-other    let all users of this machine in, each as himself; for root and sudoers of the instance
-              --own-logins     each process logs in by its own token, key or Kerberos; needs --mgm https://…
-              --check-modes    also refuse what the mode bits of a file do not allow
-              --read-only      refuse all changes
-              --cache SECONDS  how long names and attributes are believed; default: 1
-              --spool DIR      local folder for bytes that are not stored yet; default: /var/tmp
-              --foreground     serve until DIR is unmounted, or until SIGTERM or Ctrl-C
-              --mgm, --socket, --key, --timeout    as for all commands
+            Mount the instance on DIR with FUSE and wait until it is ready. Send SIGHUP to upgrade a running mount.
+              --path PATH      Eos directory to mount (default: /eos)
+              --allow-other    give all local users access under their own identities (Eos root and sudoers only)
+              --own-logins     authenticate each process with its own token, key or Kerberos; needs --mgm https://…
+              --check-modes    also enforce the mode bits of files
+              --read-only      mount read-only
+              --cache SECONDS  cache lifetime for names and attributes (default: 1)
+              --spool DIR      local directory for data awaiting upload (default: /var/tmp)
+              --foreground     run in the foreground until DIR is unmounted, or until SIGTERM or Ctrl-C
+              --mgm, --socket, --key, --timeout    connection options, as for other commands
             """
         ),
-        ("umount DIR [--lazy]", "End a mount. With --lazy also one that is in use: it ends with its last open file."),
+        (
+            "umount DIR [--lazy]",
+            "Unmount DIR. With --lazy, detach a busy mount, which exits when its last open file is closed."
+        ),
         (
             "demo",
-            "Start three nodes, store files, kill a node, lose a disk, and compare every file. Cleans up at the end."
+            "Start three nodes, write files, simulate a node and a disk failure, verify every file, and clean up."
         ),
         (
             "restore FROM --cluster ID [--data DIR]",
-            "Restore the metadata of a stopped instance or node from a backup, a data disk or a member's folder, under a new id."
+            "Restore the metadata of a stopped instance or node under a new cluster id.\n"
+                + "  FROM is a backup, a data disk or the directory of a metadata store member."
         ),
     ];
 

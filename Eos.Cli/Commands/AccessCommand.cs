@@ -6,39 +6,39 @@ namespace Eos.Cli.Commands;
 internal static class AccessCommand
 {
     public static Command Build(Session session) =>
-        new("access", "Who is let in: bans, allowed callers, redirections, delays and limits.")
+        new("access", "Manage access to the instance: bans, allow lists, redirects, stalls and rate limits.")
         {
-            Words(session, "ban", "Keep a caller out.", "user|group|host|domain|token NAME"),
-            Words(session, "unban", "Lift a ban.", "user|group|host|domain|token NAME"),
+            Words(session, "ban", "Ban a user, group, host, domain or token.", "user|group|host|domain|token NAME"),
+            Words(session, "unban", "Remove a ban.", "user|group|host|domain|token NAME"),
             Words(
                 session,
                 "allow",
-                "Let in only the callers that are allowed.",
-                "user|group|host|domain|token NAME. Callers must be in one of these lists and come from an allowed "
-                    + "domain; with `domain -` one of the two is enough."
+                "Add an entry to an allow list. Only allowed clients can then use the instance.",
+                "user|group|host|domain|token NAME. A client must be on one of these lists and connect from "
+                    + "an allowed domain. With `domain -`, either condition is sufficient."
             ),
-            Words(session, "unallow", "Remove a caller from the allowed ones.", "user|group|host|domain|token NAME"),
+            Words(session, "unallow", "Remove an entry from an allow list.", "user|group|host|domain|token NAME"),
             Words(
                 session,
                 "set",
-                "Redirect, delay or limit callers.",
+                "Redirect, stall (delay) or rate-limit client requests.",
                 "redirect HOST[:PORT[:MS]] [r|w|ENOENT|ENONET|ENETUNREACH] | stall SECONDS [type] | limit N "
                     + "rate:user|group:NAME:COUNTER | limit N threads:NAME"
             ),
-            Words(session, "rm", "Remove a redirection, delay or limit.", "redirect [type] | stall [type] | limit KEY"),
+            Words(session, "rm", "Remove a redirect, stall or limit.", "redirect [type] | stall [type] | limit KEY"),
             Words(
                 session,
                 "stallhosts",
-                "Choose the hosts that are delayed, or not.",
+                "Select the hosts that are stalled or exempt from stalls.",
                 "add|remove stall|nostall PATTERN"
             ),
             Reports.Verb(
                 session,
                 "access",
                 "ls",
-                "List all rules.",
+                "List all access rules.",
                 [],
-                [new Option<bool>("-n") { Description = "Show users and groups as numbers." }]
+                [new Option<bool>("-n") { Description = "Show numeric user and group ids." }]
             ),
         };
 

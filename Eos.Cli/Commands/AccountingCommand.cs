@@ -15,9 +15,12 @@ internal static class AccountingCommand
 
     public static Command Build(Session session)
     {
-        var report = new Command("report", "Print size and use of each quota node as JSON.")
+        var report = new Command("report", "Print the capacity and usage of each quota node as JSON.")
         {
-            new Option<bool>("-f") { Description = "Accepted for EOS; the report is always fresh." },
+            new Option<bool>("-f")
+            {
+                Description = "Accepted for compatibility with CERN EOS; the report is never cached.",
+            },
         };
         report.SetAction(
             async (_, cancel) =>
@@ -27,7 +30,7 @@ internal static class AccountingCommand
                 return 0;
             }
         );
-        return new Command("accounting", "Reports for those who pay.") { report };
+        return new Command("accounting", "Generate storage accounting reports.") { report };
     }
 
     private static async Task<JsonObject> DescribeAsync(Session session, CancellationToken cancel)

@@ -12,30 +12,36 @@ internal static class AclCommand
 {
     public static Command Build(Session session)
     {
-        var recursive = new Option<bool>("-R", "--recursive") { Description = "Also all directories below." };
-        var list = new Option<bool>("-l", "--list") { Description = "Show the rules." };
-        var sys = new Option<bool>("--sys") { Description = "The rules of sys.acl, which is the default for sudoers." };
+        var recursive = new Option<bool>("-R", "--recursive")
+        {
+            Description = "Apply to all subdirectories recursively.",
+        };
+        var list = new Option<bool>("-l", "--list") { Description = "List the ACL entries." };
+        var sys = new Option<bool>("--sys") { Description = "Use sys.acl (the default for sudoers)." };
         var user = new Option<bool>("--user")
         {
-            Description = "The rules of user.acl, which is the default for others.",
+            Description = "Use user.acl (the default for users who are not sudoers).",
         };
-        var front = new Option<bool>("-f", "--front") { Description = "Put the rule first." };
+        var front = new Option<bool>("-f", "--front") { Description = "Insert the entry at the start of the ACL." };
         var position = new Option<uint?>("-p", "--position")
         {
-            Description = "Put the rule at this position, counted from 1.",
+            Description = "Insert the entry at this position, starting at 1.",
         };
         var locked = new Option<bool>("--with-synchronous-write-lock")
         {
-            Description = "Accepted for EOS; every change is synchronous.",
+            Description = "Accepted for compatibility with CERN EOS; changes are always synchronous.",
         };
         var words = new Argument<string[]>("rule path")
         {
             Arity = new ArgumentArity(1, 2),
             Description =
-                "u:<id>=rwx sets, u:<id>:+w-d changes, u:<id>= takes away; also g:, egroup:, k: and z. With -l the "
-                + "path alone.",
+                "A rule and a path. u:<id>=rwx sets an entry, u:<id>:+w-d modifies it and u:<id>= removes it. "
+                + "The other entry types are g:, egroup:, k: and z. With -l, specify only the path.",
         };
-        var command = new Command("acl", "Show or change access rules. All rules of one attribute have at most 64 KiB.")
+        var command = new Command(
+            "acl",
+            "Show or modify an access control list (ACL). Each ACL attribute is limited to 64 KiB."
+        )
         {
             recursive,
             list,

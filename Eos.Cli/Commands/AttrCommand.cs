@@ -30,8 +30,8 @@ internal static class AttrCommand
     public static Command Build(Session session) =>
         new(
             "attr",
-            "Attributes of files and directories. A value has at most 64 KiB (EINVAL), all of one file or "
-                + "directory 256 KiB (ENOSPC)."
+            "Manage extended attributes. The size limit is 64 KiB per value (EINVAL) and "
+                + "256 KiB per file or directory (ENOSPC)."
         )
         {
             List(session),
@@ -47,7 +47,7 @@ internal static class AttrCommand
     {
         var recursive = Recursive();
         var path = new Argument<string>("path");
-        var command = new Command("ls", "Print all attributes, one key=\"value\" a line.") { recursive, path };
+        var command = new Command("ls", "List all attributes, one key=\"value\" per line.") { recursive, path };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -68,7 +68,7 @@ internal static class AttrCommand
     {
         var key = new Argument<string>("key");
         var path = new Argument<string>("path");
-        var command = new Command("get", "Print one attribute; ENODATA if it is not set.") { key, path };
+        var command = new Command("get", "Print an attribute. Fails with ENODATA if it is not set.") { key, path };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -86,11 +86,12 @@ internal static class AttrCommand
     private static Command Set(Session session)
     {
         var recursive = Recursive();
-        var onlyNew = new Option<bool>("-c") { Description = "Only if it is not set yet (EEXIST)." };
+        var onlyNew = new Option<bool>("-c") { Description = "Fail with EEXIST if the attribute is already set." };
         var pair = new Argument<string>("key=value")
         {
             Description =
-                $"default=replica, {string.Join(", ", CodedLayout.Named.Select(layout => layout.Name))} or rs:K+M sets "
+                "The attribute and its value. The shorthand default=replica, "
+                + $"{string.Join(", ", CodedLayout.Named.Select(layout => layout.Name))} or rs:K+M sets "
                 + "all attributes of the layout.",
         };
         var path = new Argument<string>("path");
@@ -122,7 +123,12 @@ internal static class AttrCommand
         var recursive = Recursive();
         var key = new Argument<string>("key");
         var path = new Argument<string>("path");
-        var command = new Command("rm", "Remove an attribute; ENODATA if it is not set.") { recursive, key, path };
+        var command = new Command("rm", "Remove an attribute. Fails with ENODATA if it is not set.")
+        {
+            recursive,
+            key,
+            path,
+        };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -147,10 +153,10 @@ internal static class AttrCommand
     {
         var origin = new Argument<string>("origin")
         {
-            Description = "A directory. Its attributes apply where the key is missing.",
+            Description = "The directory to link to. Its attributes apply unless they are set locally.",
         };
         var path = new Argument<string>("path");
-        var command = new Command("link", "Use the attributes of another directory as well.") { origin, path };
+        var command = new Command("link", "Inherit attributes from another directory through a link.") { origin, path };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -167,7 +173,7 @@ internal static class AttrCommand
     private static Command Unlink(Session session)
     {
         var path = new Argument<string>("path");
-        var command = new Command("unlink", "Stop using the attributes of another directory.") { path };
+        var command = new Command("unlink", "Remove the link to another directory's attributes.") { path };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -183,7 +189,10 @@ internal static class AttrCommand
     private static Command Fold(Session session)
     {
         var path = new Argument<string>("path");
-        var command = new Command("fold", "Remove attributes that the linked directory has too.") { path };
+        var command = new Command("fold", "Remove local attributes that duplicate those of the linked directory.")
+        {
+            path,
+        };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -217,7 +226,8 @@ internal static class AttrCommand
         return (int)done.First;
     }
 
-    private static Option<bool> Recursive() => new("-r", "--recursive") { Description = "Also all directories below." };
+    private static Option<bool> Recursive() =>
+        new("-r", "--recursive") { Description = "Apply to all subdirectories recursively." };
 
     private static KeyValuePair<string, string>[] ParsePairs(string typed)
     {

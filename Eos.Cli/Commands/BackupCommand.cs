@@ -9,13 +9,17 @@ internal static class BackupCommand
 {
     public static Command Build(Session session)
     {
-        var command = new Command("backup", "Back up the metadata, verify the backup, and remove the oldest.")
+        var command = new Command("backup", "Back up the metadata, verify the backup and delete the oldest backups.")
         {
-            Reports.Verb(session, "backup", "ls", "List the last good backup of each node, and its last failure."),
-            Job(session, new Command("verify", "Read all backups of a node in a folder again."), "verify"),
+            Reports.Verb(session, "backup", "ls", "List the last successful backup and the last failure of each node."),
+            Job(session, new Command("verify", "Verify all of a node's backups in a directory."), "verify"),
         };
         command.Add(
-            new Option<int>("--keep") { Description = "How many stay; default: eos.backup.keep.", HelpName = "N" }
+            new Option<int>("--keep")
+            {
+                Description = "The number of backups to keep (default: eos.backup.keep).",
+                HelpName = "N",
+            }
         );
         return Job(session, command, "");
     }
@@ -25,12 +29,14 @@ internal static class BackupCommand
     {
         var folder = new Option<string>("--folder")
         {
-            Description = "A folder on the node's machine; default: eos.backup.folder.",
+            Description = "The backup directory on the node's host (default: eos.backup.folder).",
             HelpName = "path",
         };
         var node = new Option<string>("--node")
         {
-            Description = "The node; default: the one that is asked, or without the role qdb the leader.",
+            Description =
+                "The node to run on (default: the node you are connected to, or the "
+                + "leader if that node lacks the qdb role).",
             HelpName = "name",
         };
         command.Add(folder);

@@ -8,7 +8,7 @@ internal static class CatCommand
     public static Command Build(Session session)
     {
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
-        var command = new Command("cat", "Print files.") { paths };
+        var command = new Command("cat", "Write the contents of files to standard output.") { paths };
         command.SetAction(
             async (parsed, cancel) =>
             {

@@ -12,10 +12,14 @@ internal static class ChmodCommand
 {
     public static Command Build(Session session)
     {
-        var recursive = new Option<bool>("-r", "--recursive") { Description = "Also all directories below." };
+        var recursive = new Option<bool>("-r", "--recursive")
+        {
+            Description = "Apply to all subdirectories recursively.",
+        };
         var mode = new Argument<string>("mode")
         {
-            Description = "Octal. 1000 is sticky; with 4000, new sub-directories do not inherit attributes.",
+            Description =
+                "An octal mode. 1000 is the sticky bit; 4000 stops new subdirectories from inheriting attributes.",
         };
         var path = new Argument<string>("path");
         var command = new Command("chmod", "Change permission bits.") { recursive, mode, path };

@@ -11,18 +11,24 @@ internal static class ChownCommand
     {
         var recursive = new Option<bool>("-r", "--recursive")
         {
-            Description = "Also everything below; no symbolic links, or with -h the links themselves.",
+            Description = "Apply recursively. Symbolic links are skipped; with -h, the links themselves are changed.",
         };
         var ofLink = new Option<bool>("-h", "--nodereference")
         {
-            Description = "The symbolic link itself, not its target.",
+            Description = "Change a symbolic link instead of its target.",
         };
         var owner = new Argument<string>("owner[:group]")
         {
-            Description = "A user, a user and a group, or :group alone; names or numbers.",
+            Description = "The new owner as user, user:group or :group, by name or id.",
         };
         var path = new Argument<string>("path");
-        var command = new Command("chown", "Change the owner.") { recursive, ofLink, owner, path };
+        var command = new Command("chown", "Change the owner or group of a file or directory.")
+        {
+            recursive,
+            ofLink,
+            owner,
+            path,
+        };
         command.SetAction(
             async (parsed, cancel) =>
             {

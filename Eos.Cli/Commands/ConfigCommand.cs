@@ -6,7 +6,7 @@ namespace Eos.Cli.Commands;
 internal static class ConfigCommand
 {
     public static Command Build(Session session) =>
-        new("config", "The configuration of the instance.")
+        new("config", "Manage the instance configuration.")
         {
             Reports.Verb(
                 session,
@@ -19,14 +19,14 @@ internal static class ConfigCommand
                 session,
                 "config",
                 "ls",
-                "List the configurations; the current one has a star.",
-                flags: [Flag("--backup", "-b", "Also backups.")]
+                "List saved configurations. An asterisk marks the current one.",
+                flags: [Flag("--backup", "-b", "Include backups.")]
             ),
             Reports.Verb(
                 session,
                 "config",
                 "save",
-                "Save the configuration under a name, which is its name from then on.",
+                "Save the current configuration under a name and make that the current name.",
                 [Name(ArgumentArity.ExactlyOne)],
                 [Force(), Comment()]
             ),
@@ -34,21 +34,21 @@ internal static class ConfigCommand
                 session,
                 "config",
                 "load",
-                "Use a saved configuration; the current one is saved first.",
+                "Load a saved configuration. The current one is saved first.",
                 [Name(ArgumentArity.ExactlyOne)]
             ),
             Export(session),
-            Reports.Verb(session, "config", "reset", "Empty the configuration; the old one becomes a backup."),
+            Reports.Verb(session, "config", "reset", "Clear the configuration. The previous one is kept as a backup."),
             Reports.Verb(
                 session,
                 "config",
                 "changelog",
-                "Print the last changes.",
+                "Print recent configuration changes.",
                 [
                     new Argument<string?>("lines")
                     {
                         Arity = ArgumentArity.ZeroOrOne,
-                        Description = "How many; default 10.",
+                        Description = "The number of changes to print (default: 10).",
                     },
                 ]
             ),
@@ -56,10 +56,7 @@ internal static class ConfigCommand
 
     private static Command Export(Session session)
     {
-        var file = new Argument<string>("file")
-        {
-            Description = "A local file, with lines as `config dump` prints them.",
-        };
+        var file = new Argument<string>("file") { Description = "A local file in the format of `config dump`." };
         var force = Force();
         var command = new Command(
             "export",
@@ -96,13 +93,13 @@ internal static class ConfigCommand
     }
 
     private static Argument Name(ArgumentArity arity) =>
-        new Argument<string?>("name") { Arity = arity, Description = "Name of a saved configuration." };
+        new Argument<string?>("name") { Arity = arity, Description = "The name of a saved configuration." };
 
     private static Option Force() =>
-        Flag("--force", "-f", "Replace the configuration of that name, which becomes a backup.");
+        Flag("--force", "-f", "Overwrite an existing configuration with this name, keeping it as a backup.");
 
     private static Option Comment() =>
-        new Option<string>("--comment", "-c") { Description = "A comment, stored with the configuration." };
+        new Option<string>("--comment", "-c") { Description = "A comment to store with the configuration." };
 
     private static Option Flag(string name, string alias, string description) =>
         new Option<bool>(name, alias) { Description = description };

@@ -11,14 +11,17 @@ internal static class ConsoleCommand
     {
         var url = new Option<string>("--url")
         {
-            Description = "How the browser reaches a node, if by an alias or a tunnel.",
+            Description = "The base URL for the link, if the browser connects through an alias or a tunnel.",
             HelpName = "http[s]://host:port",
         };
-        var all = new Option<bool>("--all") { Description = "Those of all users. Root only." };
-        var command = new Command("console", "Print a link that logs a browser in as you, once and within ten minutes.")
+        var all = new Option<bool>("--all") { Description = "Log out all users (root only)." };
+        var command = new Command(
+            "console",
+            "Print a single-use login link for the web console. The link expires after ten minutes."
+        )
         {
             url,
-            Reports.Verb(session, "console", "logout", "End your logins in all browsers.", flags: [all]),
+            Reports.Verb(session, "console", "logout", "Log out of the web console in all browsers.", flags: [all]),
         };
         command.SetAction(
             async (parsed, cancel) =>

@@ -11,7 +11,7 @@ internal static class ConvertCommand
     private const string Service = "converter";
 
     public static Command Build(Session session) =>
-        new("convert", "Store files in another layout, space or group.")
+        new("convert", "Convert files to another layout, space or group.")
         {
             OfFile(session, "file", job => $"Scheduled conversion job: {job}"),
             Rule(session),
@@ -19,7 +19,7 @@ internal static class ConvertCommand
                 session,
                 "convert",
                 "config",
-                "Show or set the keys of the converter.",
+                "Show or change converter settings.",
                 [
                     new Argument<string[]>("words")
                     {
@@ -28,8 +28,8 @@ internal static class ConvertCommand
                     },
                 ]
             ),
-            Queue(session, "list", "queue", "List the conversions that are not done."),
-            Queue(session, "clear", "clear", "Remove all conversions that are not done."),
+            Queue(session, "list", "queue", "List unfinished conversions."),
+            Queue(session, "clear", "clear", "Cancel all unfinished conversions."),
         };
 
     /// <summary>`file convert`.</summary>
@@ -43,11 +43,18 @@ internal static class ConvertCommand
         {
             Arity = new ArgumentArity(0, 4),
             Description =
-                "The layout (replica:2, raid6, rs:8+3 or a hexadecimal id), a space or group, a placement policy, a checksum.",
+                "The target layout (replica:2, raid6, rs:8+3 or a hexadecimal id), space or "
+                + "group, placement policy and checksum type.",
         };
-        var waits = new Option<bool>("--sync") { Description = "Wait until it is done." };
-        var rewrites = new Option<bool>("--rewrite") { Description = "Without a layout: store it anew in its own." };
-        var command = new Command(name, "Have a file stored anew. It keeps its id, times and attributes.")
+        var waits = new Option<bool>("--sync") { Description = "Wait for the conversion to finish." };
+        var rewrites = new Option<bool>("--rewrite")
+        {
+            Description = "Rewrite the file in its current layout if no layout is specified.",
+        };
+        var command = new Command(
+            name,
+            "Convert a file to another layout or location, preserving its id, timestamps and attributes."
+        )
         {
             path,
             words,
@@ -82,14 +89,17 @@ internal static class ConvertCommand
     private static Command Rule(Session session)
     {
         var path = new Argument<string>("path");
-        var layout = new Argument<string>("layout") { Description = "replica:2, raid6, rs:8+3 or a hexadecimal id." };
+        var layout = new Argument<string>("layout")
+        {
+            Description = "The target layout, such as replica:2, raid6, rs:8+3 or a hexadecimal id.",
+        };
         var space = new Argument<string?>("space") { Arity = ArgumentArity.ZeroOrOne };
         var policy = new Argument<string?>("placement")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "scattered, hybrid:GEOTAG or gathered:GEOTAG.",
+            Description = "The placement policy: scattered, hybrid:GEOTAG or gathered:GEOTAG.",
         };
-        var command = new Command("rule", "Have the LRU service convert all files of a directory.")
+        var command = new Command("rule", "Add a rule for the LRU service to convert all files in a directory.")
         {
             path,
             layout,

@@ -13,51 +13,52 @@ namespace Eos.Cli.Commands;
 internal static class CpCommand
 {
     private const string Description =
-        "Copy files into, out of and within Eos. A symbolic link is copied as the file that it leads to. With -r, "
-        + "everything that can be copied is copied. The rest is listed at the end, and the exit code is not 0: files that cannot be read or stored, named pipes, sockets, devices, and links to directories.";
+        "Copy files to, from or within Eos. Symbolic links to files are followed. With -r, the copy continues "
+        + "after errors, lists the skipped entries at the end and exits with a nonzero code. It skips files "
+        + "that cannot be read or written, named pipes, sockets, devices and links to directories.";
 
     public static Command Build(Session session)
     {
         var recursive = Flag(
-            "Copy directories with their contents; source/ means only the contents.",
+            "Copy directories recursively. With a trailing slash (source/), copy only the contents.",
             "-r",
             "-R",
             "--recursive"
         );
-        var keep = Flag("Do not replace existing files (EEXIST).", "-k", "--no-overwrite");
-        var preserve = Flag("Keep the modification time.", "-P", "--preserve");
-        var parents = Flag("Create the directory of the target first.", "-p");
-        var silent = Flag("Print nothing.", "-s", "--silent");
-        var noProgress = Flag("Show no progress bar.", "-n");
-        var checksums = Flag("Print path, size and checksum of each file.", "--checksum");
+        var keep = Flag("Do not overwrite existing files (EEXIST).", "-k", "--no-overwrite");
+        var preserve = Flag("Preserve modification times.", "-P", "--preserve");
+        var parents = Flag("Create the target's directory if it is missing.", "-p");
+        var silent = Flag("Suppress output.", "-s", "--silent");
+        var noProgress = Flag("Hide the progress bar.", "-n");
+        var checksums = Flag("Print the path, size and checksum of each file.", "--checksum");
         var jobs = new Option<int>("--jobs")
         {
-            Description = "Number of files that are copied at the same time.",
+            Description = "The number of files to copy in parallel.",
             DefaultValueFactory = _ => 8,
             HelpName = "n",
         };
-        var depth = new Option<uint?>("--depth") { Description = "With -r: at most this many levels.", HelpName = "n" };
-        var atomic = Flag("Accepted for EOS; a file is always complete or absent.", "--atomic");
+        var depth = new Option<uint?>("--depth")
+        {
+            Description = "The maximum directory depth for -r.",
+            HelpName = "n",
+        };
+        var atomic = Flag("Accepted for compatibility with CERN EOS; uploads are always atomic.", "--atomic");
         var streams = new Option<int>("--streams")
         {
-            Description = "Download a file in this many parts at the same time. Uploads use one stream.",
+            Description = "The number of parallel streams per download. Uploads use one stream.",
             DefaultValueFactory = _ => 1,
             HelpName = "n",
         };
-        var rate = new Option<double?>("--rate")
-        {
-            Description = "Limit the speed of all files together.",
-            HelpName = "MB/s",
-        };
-        var append = Flag("Append to the target. A target in Eos is stored again as a whole.", "-a", "--append");
-        var debug = Flag("Write what is done with each file to standard error; also -d=LEVEL.", "-d");
-        var totals = Flag("Accepted for EOS; the totals are always printed.", "-S");
+        var rate = new Option<double?>("--rate") { Description = "Limit the total transfer rate.", HelpName = "MB/s" };
+        var append = Flag("Append to the target. A target in Eos is rewritten in full.", "-a", "--append");
+        var debug = Flag("Write debug output for each file to standard error. -d=LEVEL is also accepted.", "-d");
+        var totals = Flag("Accepted for compatibility with CERN EOS; the summary is always printed.", "-S");
         var places = new Argument<string[]>("source… target")
         {
             Arity = new ArgumentArity(2, 100_000),
             Description =
-                "/eos/… is in Eos, everything else on this machine (also file:/eos/…). - is standard "
-                + "input or output.",
+                "Paths under /eos/ are in Eos; all others, including file:/eos/…, are "
+                + "local. Use - for standard input or output.",
         };
         var command = new Command("cp", Description)
         {

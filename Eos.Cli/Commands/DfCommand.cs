@@ -22,14 +22,13 @@ internal static class DfCommand
 
     public static Command Build(Session session)
     {
-        var path = new Argument<string?>("path")
+        var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne, Description = "An existing path." };
+        var human = new Option<bool>("-H")
         {
-            Arity = ArgumentArity.ZeroOrOne,
-            Description = "A path that must exist.",
+            Description = "Print human-readable sizes in powers of 1000 (the default).",
         };
-        var human = new Option<bool>("-H") { Description = "Sizes with units of 1000, which is the default." };
-        var bytes = new Option<bool>("-b") { Description = "Sizes in bytes." };
-        var command = new Command("df", "Size and use of the spaces.") { path, human, bytes };
+        var bytes = new Option<bool>("-b") { Description = "Print sizes in bytes." };
+        var command = new Command("df", "Show the capacity and usage of each space.") { path, human, bytes };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>

@@ -13,12 +13,18 @@ internal static class DuCommand
 {
     public static Command Build(Session session)
     {
-        var files = new Option<bool>("-a", "--all") { Description = "Also files." };
-        var human = new Option<bool>("-h") { Description = "Readable sizes in units of 1000: 12.35 kB." };
-        var si = new Option<bool>("--si") { Description = "Readable sizes in units of 1024: 12.06 kiB." };
-        var summary = new Option<bool>("-s", "--summarize") { Description = "Print only the sum." };
+        var files = new Option<bool>("-a", "--all") { Description = "List files as well as directories." };
+        var human = new Option<bool>("-h")
+        {
+            Description = "Print human-readable sizes in powers of 1000, such as 12.35 kB.",
+        };
+        var si = new Option<bool>("--si")
+        {
+            Description = "Print human-readable sizes in powers of 1024, such as 12.06 kiB.",
+        };
+        var summary = new Option<bool>("-s", "--summarize") { Description = "Print only the total." };
         var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("du", "Print the sizes of trees.") { files, human, si, summary, path };
+        var command = new Command("du", "Print the size of directory trees.") { files, human, si, summary, path };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>

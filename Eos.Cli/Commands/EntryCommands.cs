@@ -20,7 +20,8 @@ internal static class EntryCommands
         var target = new Argument<string>("target")
         {
             Description =
-                "A path, absolute or relative to the link, or the number of a file or directory (fid:, " + "cid:).",
+                "The link target: an absolute path, a path relative to the link, or a "
+                + "file or directory id (fid:, cid:).",
         };
         var replace = new Option<bool>("-f") { Description = "Replace an existing file or link." };
         var command = new Command(word, "Create a symbolic link.") { replace, link, target };
@@ -64,17 +65,20 @@ internal static class EntryCommands
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
         var unplaced = new Option<bool>("-n")
         {
-            Description = "Create the file with one replica, whatever the directory says.",
+            Description = "Create the file with one replica, ignoring the directory's layout.",
         };
-        var truncate = new Option<bool>("-0") { Description = "Empty an existing file." };
+        var truncate = new Option<bool>("-0") { Description = "Truncate an existing file to zero bytes." };
         var locks = new Option<bool>("-l")
         {
             Description =
-                "Lock PATH for this user and application (eos -a). After it: the time in seconds (default: a day), "
-                + "and `user` or `app` to lock for one of the two only.",
+                "Lock PATH for the current user and application (eos -a). PATH can be followed by a lifetime "
+                + "in seconds (default: one day), and by `user` or `app` to tie the lock to only one of them.",
         };
         var unlocks = new Option<bool>("-u") { Description = "Unlock the file." };
-        var command = new Command("touch", "Set the time of a file to now, or create an empty file; or lock a file.")
+        var command = new Command(
+            "touch",
+            "Update the modification time of a file, create an empty file, or lock a file."
+        )
         {
             unplaced,
             truncate,
@@ -114,9 +118,9 @@ internal static class EntryCommands
         var path = new Argument<string>("path");
         var place = new Argument<string>("place")
         {
-            Description = "+fsid: it has the file. -fsid: forget its replica. ~fsid: delete its replica.",
+            Description = "+fsid registers a replica, -fsid unregisters it, and ~fsid deletes it.",
         };
-        var command = new Command("tag", "Record that a filesystem has a file or does not; no data is moved.")
+        var command = new Command("tag", "Edit the replica locations in a file's metadata without moving data.")
         {
             path,
             place,

@@ -11,9 +11,9 @@ internal static class FileCommand
 {
     public static Command Build(Session session)
     {
-        var command = new Command("file", "Files and their replicas.")
+        var command = new Command("file", "Manage files and their replicas.")
         {
-            Info(session, new Command("info", "Print everything known about a file or directory.")),
+            Info(session, new Command("info", "Print the metadata of a file or directory.")),
         };
         foreach (var verb in ReplicaCommands.All(session))
             command.Add(verb);
@@ -32,7 +32,7 @@ internal static class FileCommand
 
     public static Command BuildInfo(Session session)
     {
-        var command = new Command("fileinfo", "Print everything known about a file or directory.");
+        var command = new Command("fileinfo", "Print the metadata of a file or directory.");
         command.Aliases.Add("info");
         return Info(session, command);
     }
@@ -42,18 +42,21 @@ internal static class FileCommand
         var path = new Argument<string>("path");
         var only = new (Option<bool> Option, Func<IFinal, IEnumerable<string>> Lines)[]
         {
-            (new Option<bool>("--path") { Description = "Only the path." }, i => [FileFields.Path(i)]),
-            (new Option<bool>("--fid") { Description = "Only the id, decimal." }, i => [FileFields.Fid(i)]),
-            (new Option<bool>("--fxid") { Description = "Only the id, hexadecimal." }, i => [FileFields.Fxid(i)]),
-            (new Option<bool>("--size") { Description = "Only the size." }, i => [FileFields.Size(i)]),
-            (new Option<bool>("--checksum") { Description = "Only the checksum." }, FileFields.Checksum),
+            (new Option<bool>("--path") { Description = "Print only the path." }, i => [FileFields.Path(i)]),
+            (new Option<bool>("--fid") { Description = "Print only the decimal id." }, i => [FileFields.Fid(i)]),
+            (new Option<bool>("--fxid") { Description = "Print only the hexadecimal id." }, i => [FileFields.Fxid(i)]),
+            (new Option<bool>("--size") { Description = "Print only the size." }, i => [FileFields.Size(i)]),
+            (new Option<bool>("--checksum") { Description = "Print only the checksum." }, FileFields.Checksum),
         };
         var fullPath = new Option<bool>("--fullpath")
         {
-            Description = "Also the path of each replica on its filesystem; in a pack: PACK@OFFSET.",
+            Description = "Include the physical path of each replica (PACK@OFFSET for a packed file).",
         };
         command.Add(path);
-        var proxy = new Option<bool>("--proxy") { Description = "Also the proxy group of each replica's filesystem." };
+        var proxy = new Option<bool>("--proxy")
+        {
+            Description = "Include the proxy group of each replica's filesystem.",
+        };
         command.Add(fullPath);
         command.Add(proxy);
         foreach (var (option, _) in only)

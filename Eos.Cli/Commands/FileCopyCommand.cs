@@ -14,9 +14,9 @@ internal static class FileCopyCommand
     {
         var source = new Argument<string>("source");
         var target = new Argument<string>("target");
-        var force = new Option<bool>("-f") { Description = "Replace an existing file." };
-        var silent = new Option<bool>("-s") { Description = "Print nothing." };
-        var clone = new Option<bool>("-c") { Description = "Keep the modification time of the source." };
+        var force = new Option<bool>("-f") { Description = "Overwrite an existing file." };
+        var silent = new Option<bool>("-s") { Description = "Suppress output." };
+        var clone = new Option<bool>("-c") { Description = "Preserve the modification time." };
         var command = new Command("copy", "Copy a file within Eos.") { source, target, force, silent, clone };
         command.SetAction(
             async (parsed, cancel) =>

@@ -22,14 +22,17 @@ internal static class FileShareCommand
         var lifetime = new Argument<string?>("lifetime")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = $"A number with s, min, h, d, w, mo or y. Default {UsualLife}; at most 90d, except for root.",
+            Description =
+                "The lifetime of the link: a number followed by s, min, h, d, w, mo or y (default: "
+                + $"{UsualLife}). The maximum is 90d, except for root.",
         };
         var http = new Option<string?>("--http")
         {
-            Description = "The HTTP address of the instance, if it is not the usual port of the node that answers.",
+            Description =
+                "The HTTP endpoint for the link (default: the node you are connected to, on the default port).",
             HelpName = "host:port",
         };
-        var command = new Command("share", "Create a link with which others can read a file for some time.")
+        var command = new Command("share", "Create a temporary link that lets others read a file.")
         {
             path,
             lifetime,

@@ -16,17 +16,19 @@ internal sealed class FindAction
 
     private readonly Option<bool> _balance = new("-b")
     {
-        Description = "Print how the results are spread over filesystems, groups and spaces.",
+        Description = "Print the distribution of the matches across filesystems, groups and spaces.",
     };
     private readonly Option<string?> _purge = new("--purge")
     {
-        Description = "A number: keep this many versions. atomic: remove parts of unfinished uploads older than a day.",
+        Description =
+            "With a number, keep only that many versions. With atomic, remove incomplete uploads older than one day.",
         HelpName = "atomic",
     };
 
     private readonly Option<int?> _stripes = new("--layoutstripes")
     {
-        Description = "Change the layouts to this many replicas; 'file adjustreplica' then creates them.",
+        Description =
+            "Set the replica count of matching files. Run `file adjustreplica` afterward to create the replicas.",
         HelpName = "n",
     };
 

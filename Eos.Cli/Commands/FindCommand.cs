@@ -19,7 +19,7 @@ internal static class FindCommand
         var path = new Argument<string?>("path")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "A path in Eos (also root://host//path), or file:path on this machine.",
+            Description = "An Eos path, a root://host//path URL, or file:path for a local path.",
         };
         command.Add(path);
         var filter = new FindFilter(command, session.Names);

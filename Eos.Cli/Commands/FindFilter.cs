@@ -14,44 +14,52 @@ internal sealed class FindFilter
     /// <inheritdoc cref="Changed"/>
     public const string Modified = "--mtime-days";
 
-    private readonly Option<bool> _files = Flag("-f", "Files only.");
-    private readonly Option<bool> _directories = Flag("-d", "Directories only.");
-    private readonly Option<bool> _empty = Flag("-0", "Empty files.");
-    private readonly Option<bool> _mixed = Flag("-g", "Files with replicas in several groups.");
-    private readonly Option<bool> _hour = Flag("-1", "Older than an hour.");
-    private readonly Option<string?> _uid = Value("-uid", "user", "Owned by this user.");
-    private readonly Option<string?> _notUid = Value("-nuid", "user", "Owned by another user.");
-    private readonly Option<string?> _gid = Value("-gid", "group", "Owned by this group.");
-    private readonly Option<string?> _notGid = Value("-ngid", "group", "Owned by another group.");
-    private readonly Option<string?> _mode = Value("-flag", "octal", "With these permissions.");
-    private readonly Option<string?> _notMode = Value("-nflag", "octal", "With other permissions.");
+    private readonly Option<bool> _files = Flag("-f", "Match only files.");
+    private readonly Option<bool> _directories = Flag("-d", "Match only directories.");
+    private readonly Option<bool> _empty = Flag("-0", "Match empty files.");
+    private readonly Option<bool> _mixed = Flag("-g", "Match files with replicas in more than one scheduling group.");
+    private readonly Option<bool> _hour = Flag("-1", "Match entries older than one hour.");
+    private readonly Option<string?> _uid = Value("-uid", "user", "Match entries owned by this user.");
+    private readonly Option<string?> _notUid = Value("-nuid", "user", "Match entries not owned by this user.");
+    private readonly Option<string?> _gid = Value("-gid", "group", "Match entries owned by this group.");
+    private readonly Option<string?> _notGid = Value("-ngid", "group", "Match entries not owned by this group.");
+    private readonly Option<string?> _mode = Value("-flag", "octal", "Match entries with this permission mode.");
+    private readonly Option<string?> _notMode = Value(
+        "-nflag",
+        "octal",
+        "Match entries with any other permission mode."
+    );
     private readonly Option<string?> _changed = Value(
         Changed,
         "±days",
-        "Changed more (+) or less (-) than this many days ago; also --ctime ±days."
+        "Match a ctime more (+) or less (-) than this many days ago. Same as --ctime ±days."
     );
     private readonly Option<string?> _modified = Value(
         Modified,
         "±days",
-        "Content changed more (+) or less (-) than this many days ago; also --mtime ±days."
+        "Match an mtime more (+) or less (-) than this many days ago. Same as --mtime ±days."
     );
-    private readonly Option<string?> _attribute = Value("-x", "key=value", "With this attribute; key=* for any value.");
+    private readonly Option<string?> _attribute = Value(
+        "-x",
+        "key=value",
+        "Match entries with this attribute. Use key=* for any value."
+    );
     private readonly Option<string?> _name = Value(
         "--name",
         "regex",
-        "The name contains a match of this regular expression."
+        "Match names against this unanchored regular expression."
     );
     private readonly Option<uint?> _depth = new("--maxdepth")
     {
-        Description = "Levels below the path; 0: only the path itself.",
+        Description = "The maximum depth to search; 0 selects only the path itself.",
         HelpName = "n",
     };
-    private readonly Option<bool> _faultyAcl = Flag("--faultyacl", "With invalid access rules.");
+    private readonly Option<bool> _faultyAcl = Flag("--faultyacl", "Match entries with an invalid ACL.");
     private readonly Option<bool> _stripes = Flag(
         "--stripediff",
-        "Files with more or fewer replicas than their layout says."
+        "Match files whose replica count differs from their layout."
     );
-    private readonly Option<bool> _noVersions = Flag("--skip-version-dirs", "Skip directories of versions.");
+    private readonly Option<bool> _noVersions = Flag("--skip-version-dirs", "Skip version directories.");
     private readonly Names _names;
 
     public FindFilter(Command command, Names names)

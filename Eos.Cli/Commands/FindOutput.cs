@@ -9,19 +9,19 @@ internal sealed class FindOutput
     /// <summary>Options that add a key, in the order in which they are printed.</summary>
     private static readonly (string Key, string Description)[] Keys =
     [
-        ("size", "Its size; of a directory, that of its tree."),
-        ("fid", "The number (decimal)."),
-        ("uid", "Its user."),
-        ("gid", "Its group."),
-        ("fs", "The filesystems that have it."),
-        ("online", "The filesystems that have it and are online."),
-        ("partition", "Host and path of the filesystems that have it."),
-        ("hosts", "The hosts of the filesystems that have it."),
-        ("nrep", "How many replicas it has."),
-        ("nunlink", "How many replicas are still to be deleted."),
-        ("checksum", "Its checksum."),
-        ("ctime", "When it was changed."),
-        ("mtime", "When its content was changed."),
+        ("size", "The size (the tree size for a directory)."),
+        ("fid", "The decimal id."),
+        ("uid", "The owner."),
+        ("gid", "The group."),
+        ("fs", "The filesystems that store the file."),
+        ("online", "The online filesystems that store the file."),
+        ("partition", "The host and path of each filesystem that stores the file."),
+        ("hosts", "The hosts that store the file."),
+        ("nrep", "The number of replicas."),
+        ("nunlink", "The number of replicas pending deletion."),
+        ("checksum", "The checksum."),
+        ("ctime", "The change time."),
+        ("mtime", "The modification time."),
     ];
 
     private readonly (string Key, Option<bool> Option)[] _keys =
@@ -31,7 +31,7 @@ internal sealed class FindOutput
                 k.Key,
                 new Option<bool>("--" + k.Key)
                 {
-                    Description = "Print: " + char.ToLowerInvariant(k.Description[0]) + k.Description[1..],
+                    Description = "Print " + char.ToLowerInvariant(k.Description[0]) + k.Description[1..],
                 }
             )
         ),
@@ -39,28 +39,31 @@ internal sealed class FindOutput
 
     private readonly Option<string?> _attribute = new("-p")
     {
-        Description = "Print: this attribute.",
+        Description = "Print the value of this attribute.",
         HelpName = "key",
     };
     private readonly Option<string?> _format = new("--format")
     {
-        Description = "Print these keys: type,size,uid,gid,mode,fid,fxid,pid,pxid,…",
+        Description = "Print these fields: type,size,uid,gid,mode,fid,fxid,pid,pxid,…",
         HelpName = "key,…",
     };
-    private readonly Option<bool> _count = new("--count") { Description = "Print only the number of results." };
+    private readonly Option<bool> _count = new("--count") { Description = "Print only the number of matches." };
     private readonly Option<bool> _childCount = new("--childcount")
     {
-        Description = "Print how many files and directories each directory has.",
+        Description = "Print the number of files and subdirectories directly in each directory.",
     };
     private readonly Option<bool> _treeCount = new("--treecount")
     {
-        Description = "Print how many files and directories are below each directory.",
+        Description = "Print the number of files and directories in each directory tree.",
     };
     private readonly Option<bool> _fileInfo = new("--fileinfo")
     {
-        Description = "Print everything known, like fileinfo -m; with -j as one JSON array.",
+        Description = "Print all metadata in the format of fileinfo -m, or with -j as one JSON array.",
     };
-    private readonly Option<bool> _du = new("--du") { Description = "Print the size of each, like du." };
+    private readonly Option<bool> _du = new("--du")
+    {
+        Description = "Print the size of each match in the format of du.",
+    };
     private readonly Option<bool> _url = new("--xurl") { Description = "Print paths as URLs." };
     private readonly Option<bool> _cache = new("--cache") { Description = ArgumentTexts.NoEffect };
 

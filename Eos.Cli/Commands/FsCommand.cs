@@ -8,25 +8,27 @@ namespace Eos.Cli.Commands;
 internal static class FsCommand
 {
     public static Command Build(Session session) =>
-        new("fs", "Filesystems.")
+        new("fs", "Manage filesystems (data disks).")
         {
             List(session),
             Reports.Verb(
                 session,
                 "fs",
                 "add",
-                "Add a disk to a node: fs add NODE PATH. Or register a filesystem by its uuid, as in EOS.",
+                "Add a disk to a node (fs add NODE PATH), or register a filesystem by UUID as in CERN EOS.",
                 [
-                    new Argument<string>("node|uuid") { Description = "The name or host of a node, or a uuid." },
+                    new Argument<string>("node|uuid") { Description = "A node name or host, or a filesystem UUID." },
                     new Argument<string>("path|host[:port]")
                     {
-                        Description = "An empty folder on the node's disk; after a uuid, the node.",
+                        Description =
+                            "An empty directory on the node's disk, or the node's address if "
+                            + "the first argument is a UUID.",
                     },
                     new Argument<string?>("mount") { Arity = ArgumentArity.ZeroOrOne },
                     new Argument<string?>("space|group") { Arity = ArgumentArity.ZeroOrOne },
                     new Argument<string?>("status") { Arity = ArgumentArity.ZeroOrOne },
                 ],
-                [new Option<string>("-m") { Description = "The number of the filesystem.", HelpName = "fsid" }]
+                [new Option<string>("-m") { Description = "The id to assign to the filesystem.", HelpName = "fsid" }]
             ),
             Reports.Verb(
                 session,
@@ -41,11 +43,11 @@ internal static class FsCommand
                 session,
                 "fs",
                 "retire",
-                "Move all files off a filesystem, and then remove it.",
+                "Drain a filesystem and then remove it.",
                 [Which],
-                [new Option<bool>("--dead") { Description = "Read nothing from it, although it is online." }]
+                [new Option<bool>("--dead") { Description = "Do not read from the filesystem, even if it is online." }]
             ),
-            Reports.Verb(session, "fs", "rm", "Remove a filesystem; its status must be empty.", [Which]),
+            Reports.Verb(session, "fs", "rm", "Remove a filesystem whose status is `empty`.", [Which]),
             Reports.Verb(
                 session,
                 "fs",
@@ -55,7 +57,9 @@ internal static class FsCommand
                 [
                     new Option<bool>("--force")
                     {
-                        Description = "Also with files, and into a group that is full or already has the node.",
+                        Description =
+                            "Move even if the filesystem holds files, or the target group is "
+                            + "full or already includes the node.",
                     },
                 ]
             ),
@@ -69,7 +73,7 @@ internal static class FsCommand
                 session,
                 "fs",
                 "dropdeletion",
-                "Forget everything that a filesystem still has to delete. The bytes stay there and belong to no file.",
+                "Discard the pending deletions of a filesystem. The data remains on the disk as orphans.",
                 [Which]
             ),
         };
@@ -92,7 +96,7 @@ internal static class FsCommand
     public static IEnumerable<Option> Accepted() =>
         [
             new Option<int?>("-g") { Description = ArgumentTexts.NoEffect, HelpName = "depth" },
-            new Option<bool>("-b") { Description = "Short names." },
+            new Option<bool>("-b") { Description = "Print short names." },
         ];
 
     private static Argument<string> Which => new("fsid|uuid|host:port/path");
@@ -101,18 +105,21 @@ internal static class FsCommand
     {
         var forms = new (Option<bool> Option, FsTables.Kind Kind)[]
         {
-            (new("-l") { Description = "Also uuid, headroom, scanning." }, FsTables.Kind.Long),
-            (new("-e") { Description = "Only filesystems with an error, with its text." }, FsTables.Kind.Errors),
-            (new("-d", "-D") { Description = "Only filesystems that are being drained." }, FsTables.Kind.Drain),
-            (new("--io") { Description = "Load and streams." }, FsTables.Kind.Io),
-            (new("--fsck", "-F") { Description = "Number of errors found." }, FsTables.Kind.Fsck),
+            (new("-l") { Description = "Include the UUID, headroom and scan columns." }, FsTables.Kind.Long),
+            (
+                new("-e") { Description = "List only filesystems with errors, and show the error messages." },
+                FsTables.Kind.Errors
+            ),
+            (new("-d", "-D") { Description = "List only draining filesystems." }, FsTables.Kind.Drain),
+            (new("--io") { Description = "Show I/O load and stream counts." }, FsTables.Kind.Io),
+            (new("--fsck", "-F") { Description = "Show fsck error counts." }, FsTables.Kind.Fsck),
         };
-        var silent = new Option<bool>("-s") { Description = "Print nothing." };
-        var brief = new Option<bool>("-b") { Description = "Host names without the domain." };
+        var silent = new Option<bool>("-s") { Description = "Suppress output." };
+        var brief = new Option<bool>("-b") { Description = "Print host names without the domain." };
         var match = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,
-            Description = "Part of host:port, path, group or status, or the id.",
+            Description = "Filter by id, or by a substring of host:port, path, group or status.",
         };
         var list = new Command("ls", "List filesystems.") { silent, brief, match };
         foreach (var (option, _) in forms)

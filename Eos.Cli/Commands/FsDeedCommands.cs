@@ -14,18 +14,18 @@ internal static class FsDeedCommands
         var which = Which("fsid|uuid|host:port/path|*");
         var disk = new Option<bool>("--syncdisk")
         {
-            Description = "Also check all files on the disk: report unknown ones, delete those that were removed.",
+            Description = "Also check every file on the disk, reporting unknown files and purging deleted ones.",
         };
         var namespaces = new Option<bool>("--syncmgm")
         {
             Description =
-                "Also check that all files of the namespace exist; missing ones are created from other replicas.",
+                "Also check that every replica in the namespace exists, and rebuild missing ones from other replicas.",
         };
         var replaced = new Option<bool>("--replaced")
         {
-            Description = "The disk was replaced by an empty one: label it, and make its files again.",
+            Description = "Label an empty replacement disk and rebuild its files.",
         };
-        var command = new Command("boot", "Check the mount of a filesystem again; * for all.")
+        var command = new Command("boot", "Recheck the mount of a filesystem, or of all filesystems with *.")
         {
             which,
             disk,
@@ -62,7 +62,7 @@ internal static class FsDeedCommands
         var target = Which("target");
         var command = new Command(
             "clone",
-            "Copy all files that only the first filesystem has to the second. 'fs compare' shows what is left."
+            "Copy the files of one filesystem that are missing on another. Use `fs compare` to see what remains."
         )
         {
             source,
@@ -80,9 +80,13 @@ internal static class FsDeedCommands
         var which = Which("fsid");
         var force = new Option<bool>("-f")
         {
-            Description = "Forget them at once, even the last replicas of files; the bytes stay on the disk.",
+            Description =
+                "Unregister the replicas immediately, even the last replica of a file. The data remains on the disk.",
         };
-        var command = new Command("dropfiles", "Remove all replicas on a filesystem, but never the last one of a file.")
+        var command = new Command(
+            "dropfiles",
+            "Remove all replicas from a filesystem, except the last replica of any file."
+        )
         {
             which,
             force,
@@ -99,11 +103,11 @@ internal static class FsDeedCommands
         var which = Which("fsid");
         var only = new Option<string[]>("--fxid")
         {
-            Description = "Only these files.",
+            Description = "Remove only the entries with these hexadecimal file ids.",
             HelpName = "fxid",
             AllowMultipleArgumentsPerToken = true,
         };
-        var command = new Command("dropghosts", "Remove index entries of a filesystem that have no file.")
+        var command = new Command("dropghosts", "Remove a filesystem's index entries for files that no longer exist.")
         {
             which,
             only,
@@ -120,7 +124,11 @@ internal static class FsDeedCommands
     {
         var source = Which("source");
         var target = Which("target");
-        var command = new Command("compare", "List the files that only one of two filesystems has.") { source, target };
+        var command = new Command("compare", "List the files that are on only one of two filesystems.")
+        {
+            source,
+            target,
+        };
         command.SetAction(
             async (parsed, cancel) =>
             {

@@ -11,9 +11,9 @@ internal static class FsFilesCommands
     public static Command Status(Session session)
     {
         var which = new Argument<string>("fsid|uuid|host:port/path");
-        var onlyRisk = new Option<bool>("-r") { Description = "Only the risk." };
-        var list = new Option<bool>("-l") { Description = "Also the files at risk." };
-        var command = new Command("status", "Print everything known about a filesystem, and which files depend on it.")
+        var onlyRisk = new Option<bool>("-r") { Description = "Print only the risk analysis." };
+        var list = new Option<bool>("-l") { Description = "Also list the files at risk." };
+        var command = new Command("status", "Show the status of a filesystem and the files at risk if it fails.")
         {
             which,
             onlyRisk,
@@ -54,14 +54,14 @@ internal static class FsFilesCommands
         var which = new Argument<string>("fsid");
         Option<bool>[] flags =
         [
-            new("--fid") { Description = "Print the number of each file, decimal." },
-            new("--fxid") { Description = "Print the number of each file, hexadecimal." },
+            new("--fid") { Description = "Print the decimal id of each file." },
+            new("--fxid") { Description = "Print the hexadecimal id of each file." },
             new("--path") { Description = "Print the path of each file." },
             new("--size") { Description = "Print the size of each file." },
-            new("-m") { Description = "Print everything known about each file, as key=value pairs." },
-            new("-s") { Description = "Print nothing; only the exit code counts." },
+            new("-m") { Description = "Print all metadata of each file as key=value pairs." },
+            new("-s") { Description = "Suppress output and only set the exit code." },
         ];
-        var command = new Command("dumpmd", "List the files of a filesystem.") { which };
+        var command = new Command("dumpmd", "List the files on a filesystem.") { which };
         foreach (var flag in flags)
             command.Options.Add(flag);
         command.SetAction(

@@ -17,12 +17,9 @@ internal static class FsReplaceCommand
         var path = new Argument<string?>("path")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "Where the new disk is mounted on the same node; default: where the old one was.",
+            Description = "The mount point of the new disk on the same node (default: that of the old disk).",
         };
-        var command = new Command(
-            "replace",
-            "Put an empty disk in the place of a filesystem, which gets its files again."
-        )
+        var command = new Command("replace", "Replace a filesystem's disk with an empty one and rebuild its files.")
         {
             id,
             path,

@@ -10,20 +10,20 @@ namespace Eos.Cli.Commands;
 internal static class FsckCommand
 {
     public static Command Build(Session session) =>
-        new("fsck", "Compare the filesystems with the namespace.")
+        new("fsck", "Check consistency between the filesystems and the namespace.")
         {
             Statistics(session),
             Reports.Verb(
                 session,
                 "fsck",
                 "config",
-                "Set a key of fsck.",
+                "Change an fsck setting.",
                 [
                     new Argument<string>("key")
                     {
-                        Description = "collect, repair, or another of `service status fsck`.",
+                        Description = "collect, repair, or any other setting listed by `service status fsck`.",
                     },
-                    new Argument<string>("value") { Description = "Its new value." },
+                    new Argument<string>("value") { Description = "The new value." },
                 ]
             ),
             Report(session),
@@ -33,7 +33,7 @@ internal static class FsckCommand
 
     private static Command Statistics(Session session)
     {
-        var command = new Command("stat", "Show the switches of fsck, and how many copies each category has.");
+        var command = new Command("stat", "Show the fsck settings and the number of replicas in each error category.");
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
@@ -69,16 +69,16 @@ internal static class FsckCommand
 
     private static Command Report(Session session)
     {
-        var byFilesystem = new Option<bool>("-a") { Description = "A line for each filesystem." };
-        var ids = new Option<bool>("-i") { Description = "With the ids of the files." };
-        var paths = new Option<bool>("-l") { Description = "With their paths." };
+        var byFilesystem = new Option<bool>("-a") { Description = "Print one line per filesystem." };
+        var ids = new Option<bool>("-i") { Description = "Include file ids." };
+        var paths = new Option<bool>("-l") { Description = "Include file paths." };
         var only = new Option<string[]>("--error")
         {
-            Description = "Only these categories.",
+            Description = "Report only these error categories.",
             HelpName = "tag",
             AllowMultipleArgumentsPerToken = true,
         };
-        var command = new Command("report", "List what differs, by category.") { byFilesystem, ids, paths, only };
+        var command = new Command("report", "List inconsistencies by category.") { byFilesystem, ids, paths, only };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
@@ -140,17 +140,23 @@ internal static class FsckCommand
     {
         var fxid = new Option<string>("--fxid")
         {
-            Description = "The file.",
+            Description = "The hexadecimal id of the file.",
             HelpName = "fxid",
             Required = true,
         };
         var returns = new Option<bool>("--async") { Description = "Do not wait for the result." };
-        var command = new Command("repair", "Read all copies of a file, and bring it to its layout.")
+        var command = new Command("repair", "Verify all replicas of a file and repair it to match its layout.")
         {
             fxid,
             returns,
-            new Option<string>("--fsid") { Description = "Accepted for EOS; all copies are read." },
-            new Option<string>("--error") { Description = "Accepted for EOS; all categories are repaired." },
+            new Option<string>("--fsid")
+            {
+                Description = "Accepted for compatibility with CERN EOS; all replicas are read.",
+            },
+            new Option<string>("--error")
+            {
+                Description = "Accepted for compatibility with CERN EOS; all categories are repaired.",
+            },
         };
         command.SetAction(
             async (parsed, cancel) =>
@@ -171,8 +177,8 @@ internal static class FsckCommand
 
     private static Command CleanOrphans(Session session)
     {
-        var only = new Option<uint?>("--fsid") { Description = "Only those on this filesystem." };
-        var command = new Command("clean_orphans", "Delete the copies that the report lists as orphans_n.") { only };
+        var only = new Option<uint?>("--fsid") { Description = "Delete orphans only on this filesystem." };
+        var command = new Command("clean_orphans", "Delete orphaned replicas (orphans_n in the fsck report).") { only };
         command.SetAction(
             async (parsed, cancel) =>
             {

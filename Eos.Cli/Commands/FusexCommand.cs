@@ -13,24 +13,24 @@ internal static class FusexCommand
         var reason = new Argument<string?>("reason")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "Is written to the log of its machine.",
+            Description = "A message to log on the client host.",
         };
-        return new Command("fusex", "The mounts of the instance (root only).")
+        return new Command("fusex", "Manage FUSE mounts of the instance (root only).")
         {
             Reports.Verb(session, "fusex", "ls", "List the mounts.", [Id(ArgumentArity.ZeroOrOne)]),
             Reports.Verb(
                 session,
                 "fusex",
                 "caps",
-                "List the directories that mounts have leases on.",
+                "List the directory leases held by mounts.",
                 [Id(ArgumentArity.ZeroOrOne)]
             ),
-            Reports.Verb(session, "fusex", "dropcaps", "End the leases of a mount.", [Id(ArgumentArity.ExactlyOne)]),
+            Reports.Verb(session, "fusex", "dropcaps", "Revoke the leases of a mount.", [Id(ArgumentArity.ExactlyOne)]),
             Reports.Verb(
                 session,
                 "fusex",
                 "evict",
-                "Have a mount store its changes and unmount.",
+                "Make a mount flush its changes and unmount.",
                 [Id(ArgumentArity.ExactlyOne), reason]
             ),
             DropLocks(session),
@@ -38,12 +38,12 @@ internal static class FusexCommand
     }
 
     private static Argument<string?> Id(ArgumentArity arity) =>
-        new("id") { Arity = arity, Description = "A mount, as 'fusex ls' names it." };
+        new("id") { Arity = arity, Description = "A mount id from `fusex ls`." };
 
     private static Command DropLocks(Session session)
     {
-        var file = new Argument<string>("file") { Description = "Its path, or fid:NUMBER." };
-        var command = new Command("droplocks", "End the locks that mounts have on a file.") { file };
+        var file = new Argument<string>("file") { Description = "A file path or fid:NUMBER." };
+        var command = new Command("droplocks", "Release all locks that mounts hold on a file.") { file };
         command.SetAction(
             async (parsed, cancel) =>
             {

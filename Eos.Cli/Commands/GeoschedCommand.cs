@@ -7,21 +7,21 @@ namespace Eos.Cli.Commands;
 internal static class GeoschedCommand
 {
     public static Command Build(Session session) =>
-        new("geosched", "Where filesystems stand, and which places get new copies.")
+        new("geosched", "Manage replica placement by geotag.")
         {
             Reports.Verb(
                 session,
                 "geosched",
                 "show",
                 "List the filesystems by group and geotag.",
-                [Words("`tree`, and perhaps a group.")]
+                [Words("`tree`, optionally followed by a group.")]
             ),
             Reports.Verb(
                 session,
                 "geosched",
                 "disabled",
-                "Keep new copies from a geotag.",
-                [Words("`show`, or `add` or `rm` with GEOTAG plct GROUP; * stands for all.")]
+                "Exclude geotags from the placement of new replicas.",
+                [Words("`show`, or `add` or `rm` followed by GEOTAG plct GROUP. Use * to match all.")]
             ),
         };
 

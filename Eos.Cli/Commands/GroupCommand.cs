@@ -22,17 +22,17 @@ internal static class GroupCommand
     ];
 
     public static Command Build(Session session) =>
-        new("group", "Scheduling groups.")
+        new("group", "Manage scheduling groups.")
         {
             List(session),
             Reports.Verb(
                 session,
                 "group",
                 "set",
-                "Turn a group on or off, or drain it.",
+                "Enable, disable or drain a group.",
                 [Name, new Argument<string>("on|off|drain")]
             ),
-            Reports.Verb(session, "group", "rm", "Remove a group without filesystems.", [Name]),
+            Reports.Verb(session, "group", "rm", "Remove a group that has no filesystems.", [Name]),
         };
 
     internal static string[] Cells(GroupView group) =>
@@ -78,11 +78,11 @@ internal static class GroupCommand
         var words = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,
-            Description = "Part of the name.",
+            Description = "Filter by a substring of the name.",
         };
-        var io = new Option<bool>("--io", "--IO") { Description = "Load and streams." };
-        var filesystems = new Option<bool>("-l") { Description = "Also the filesystems." };
-        var silent = new Option<bool>("-s") { Description = "Print nothing." };
+        var io = new Option<bool>("--io", "--IO") { Description = "Show I/O load and stream counts." };
+        var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
+        var silent = new Option<bool>("-s") { Description = "Suppress output." };
         var list = new Command("ls", "List groups.") { words, io, filesystems, silent };
         foreach (var option in FsCommand.Accepted())
             list.Add(option);

@@ -10,15 +10,18 @@ internal static class HealthCommand
 {
     private static readonly (string Section, string About)[] Sections =
     [
-        ("all", "The same as without a command."),
-        ("nodes", "Only about filesystems that do not serve."),
-        ("drain", "Only about drains."),
-        ("placement", "Only about room for new files."),
+        ("all", "Run all checks (the default)."),
+        ("nodes", "Check only for unavailable filesystems."),
+        ("drain", "Check only drains."),
+        ("placement", "Check only whether there is space for new files."),
     ];
 
     public static Command Build(Session session)
     {
-        var command = new Command("health", "Say what is wrong with the instance, and what to do.") { Files(session) };
+        var command = new Command("health", "Report problems with the instance and how to fix them.")
+        {
+            Files(session),
+        };
         Reports.Fill(session, command, "health", "", [], [Accepted()], HasOnlyTransientProblems);
         foreach (var (section, about) in Sections)
             command.Add(Reports.Verb(session, "health", section, about, flags: [Accepted()]));
@@ -36,7 +39,7 @@ internal static class HealthCommand
     public static Command Tracker(Session session) =>
         Listing(
             session,
-            new Command("tracker", "List the files that were written with too few copies, and are not repaired yet."),
+            new Command("tracker", "List files that were written with too few replicas and are awaiting repair."),
             onlyIncomplete: true,
             _ => null
         );
@@ -45,17 +48,17 @@ internal static class HealthCommand
     private static bool HasOnlyTransientProblems(Report report) =>
         report.Records.Length > 1 && report.Records.Skip(1).All(problem => problem.ValueOf("transient") == "1");
 
-    private static Option<bool> Accepted() => new("-a") { Description = "Accepted for EOS." };
+    private static Option<bool> Accepted() => new("-a") { Description = "Accepted for compatibility with CERN EOS." };
 
     private static Command Files(Session session)
     {
         var state = new Argument<string?>("state")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "Only files in this state.",
+            Description = "List only files in this state.",
         };
         state.AcceptOnlyFromAmong("lost", "offline", "degraded", "crowded", "surplus");
-        var command = new Command("files", "List the files that are lost, offline or degraded, or have surplus copies.")
+        var command = new Command("files", "List files that are lost, offline or degraded, or have surplus replicas.")
         {
             state,
         };

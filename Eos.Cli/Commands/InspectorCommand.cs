@@ -11,34 +11,37 @@ internal static class InspectorCommand
 {
     private static readonly (string Name, string Letter, string About)[] Flags =
     [
-        ("last", "l", "The last complete scan; the default."),
-        ("current", "c", "The scan that runs."),
-        ("all", "a", "All parts; the default."),
-        ("layouts", "L", "Files and copies by layout."),
-        ("accesstime", "A", "By the time since the last access."),
-        ("birthtime", "B", "By age."),
-        ("birthvsaccesstime", "V", "By both."),
-        ("size", "S", "By size."),
-        ("usage", "U", "Bytes on disk and tape by user and group."),
-        ("cost", "C", "Their cost since the files were created."),
+        ("last", "l", "Show the last completed scan (the default)."),
+        ("current", "c", "Show the scan in progress."),
+        ("all", "a", "Show all sections (the default)."),
+        ("layouts", "L", "Show files and replicas by layout."),
+        ("accesstime", "A", "Show files by time since last access."),
+        ("birthtime", "B", "Show files by age."),
+        ("birthvsaccesstime", "V", "Show files by both age and time since last access."),
+        ("size", "S", "Show files by size."),
+        ("usage", "U", "Show disk and tape usage by user and group."),
+        ("cost", "C", "Show the storage cost accrued since the files were created."),
     ];
 
     public static Command Build(Session session)
     {
-        var space = new Option<string>("--space", "-s") { Description = "The space whose prices count." };
+        var space = new Option<string>("--space", "-s")
+        {
+            Description = "The space whose prices are used to calculate costs.",
+        };
         var prints = new Option<bool>("--print", "-p")
         {
-            Description = "List the files that have too few or too many copies now.",
+            Description = "List files that currently have too few or too many replicas.",
         };
         var exports = new Option<bool>("--export", "-e")
         {
-            Description = "Write that list to FileInspector.TIME.list in the current directory.",
+            Description = "Write the list of --print to FileInspector.TIME.list in the current directory.",
         };
         var flags = Array.ConvertAll(Flags, flag => new Option<bool>($"--{flag.Name}", $"-{flag.Letter}")
         {
             Description = flag.About,
         });
-        var command = new Command("inspector", "Statistics of all files, from the last scan.")
+        var command = new Command("inspector", "Show file statistics from the last namespace scan.")
         {
             space,
             prints,

@@ -8,57 +8,63 @@ internal static class IoCommand
     private const string Noun = "io";
 
     public static Command Build(Session session) =>
-        new(Noun, "Statistics, reports and limits of what clients read and write.")
+        new(Noun, "Monitor and limit client I/O.")
         {
             Reports.Verb(
                 session,
                 Noun,
                 "stat",
-                "Print bytes and calls of the last minute, 5 minutes, hour and day, and in all.",
+                "Print byte and call counts for the last minute, 5 minutes, hour and day, and in total.",
                 flags:
                 [
-                    Flag("-l", "The sum of all; the default."),
-                    Flag("-a", "By user and group."),
-                    Flag("-x", "By application."),
-                    Flag("-d", "By domain."),
-                    Flag("-t", "The ten users and groups with the highest totals."),
-                    Flag("-n", "Numbers in place of names."),
-                    Flag("--ss", "How long the transfers of the last 5 minutes took."),
-                    Value("--sa", "An interval that ended so many seconds ago."),
-                    Value("--si", "The seconds of that interval; default 60."),
+                    Flag("-l", "Show overall totals (the default)."),
+                    Flag("-a", "Break down by user and group."),
+                    Flag("-x", "Break down by application."),
+                    Flag("-d", "Break down by domain."),
+                    Flag("-t", "Show the top ten users and groups."),
+                    Flag("-n", "Show numeric ids instead of names."),
+                    Flag("--ss", "Show transfer durations for the last 5 minutes."),
+                    Value("--sa", "Report on an interval that ended this many seconds ago."),
+                    Value("--si", "The length of the --sa interval in seconds (default: 60)."),
                 ]
             ),
             Reports.Verb(
                 session,
                 Noun,
                 "history",
-                "Print bytes, requests, latency and errors of the last hour, by ten seconds.",
-                flags: [Flag("--day", "Of the last day, by five minutes.")]
+                "Print bytes, requests, latency and errors for the last hour in 10-second intervals.",
+                flags: [Flag("--day", "Show the last day in 5-minute intervals.")]
             ),
-            Reports.Verb(session, Noun, "enable", "Switch statistics on, or what the options name.", flags: Switches()),
+            Reports.Verb(
+                session,
+                Noun,
+                "enable",
+                "Enable I/O statistics, or the features selected by the options.",
+                flags: Switches()
+            ),
             Reports.Verb(
                 session,
                 Noun,
                 "disable",
-                "Switch statistics off, or what the options name.",
+                "Disable I/O statistics, or the features selected by the options.",
                 flags: Switches()
             ),
-            Reports.Verb(session, Noun, "report", "Print the reports of a file.", [new Argument<string>("path")]),
+            Reports.Verb(session, Noun, "report", "Print the I/O reports for a file.", [new Argument<string>("path")]),
             Reports.Verb(
                 session,
                 Noun,
                 "ns",
-                "Rank directories by today's reads below them.",
+                "Rank directory trees by today's reads.",
                 flags:
                 [
-                    Flag("-n", "By the number of reads."),
-                    Flag("-b", "By bytes."),
-                    Flag("-w", "Of the last 7 days."),
-                    Flag("-f", "List the files that are open now."),
-                    Flag("-100", "The first 100; default 10."),
-                    Flag("-1000", "The first 1000."),
-                    Flag("-10000", "The first 10000."),
-                    Flag("-a", "All."),
+                    Flag("-n", "Rank by number of reads."),
+                    Flag("-b", "Rank by bytes read."),
+                    Flag("-w", "Cover the last 7 days."),
+                    Flag("-f", "List the files that are currently open."),
+                    Flag("-100", "Show the top 100 instead of the top 10."),
+                    Flag("-1000", "Show the top 1000."),
+                    Flag("-10000", "Show the top 10000."),
+                    Flag("-a", "Show all entries."),
                 ]
             ),
             Shaping(session),
@@ -66,48 +72,57 @@ internal static class IoCommand
 
     private static Command Shaping(Session session)
     {
-        return new Command("shaping", "Rates, limits and reservations.")
+        return new Command("shaping", "Manage traffic shaping: I/O rates, bandwidth limits and reservations.")
         {
-            Verb("enable", "Apply the policies."),
-            Verb("disable", "Stop applying the policies."),
+            Verb("enable", "Start enforcing the shaping policies."),
+            Verb("disable", "Stop enforcing the shaping policies."),
             Verb(
                 "ls",
-                "Print rates; by default of applications.",
+                "Print I/O rates (by application unless specified otherwise).",
                 [
                     .. Kinds(),
-                    Flag("--nodes", "Of nodes."),
-                    Flag("--fs", "Of filesystems."),
-                    Flag("--all", "Of all these."),
-                    Flag("-n", "Numbers in place of names."),
-                    Value("--window", "Seconds to look back, up to 300; default 60."),
+                    Flag("--nodes", "Show nodes."),
+                    Flag("--fs", "Show filesystems."),
+                    Flag("--all", "Show all categories."),
+                    Flag("-n", "Show numeric ids instead of names."),
+                    Value("--window", "The time window in seconds (default: 60, maximum: 300)."),
                 ]
             ),
-            new Command("policy", "Limits and reservations, for the whole instance.")
+            new Command("policy", "Manage instance-wide bandwidth limits and reservations.")
             {
                 Verb("policy ls", "List the policies.", Kinds()),
                 Verb(
                     "policy set",
-                    "Make or change a policy. Rates are bytes a second, such as 10M; 0 removes one.",
+                    "Create or modify a policy. Rates are in bytes per second, such as 10M; "
+                        + "0 removes a limit or reservation.",
                     [
                         .. Subjects(),
-                        Value("--limit-read", "The most that it reads."),
-                        Value("--limit-write", "The most that it writes."),
-                        Value("--reservation-read", "Others are slowed while an application gets less."),
-                        Value("--reservation-write", "The same for writing."),
-                        Flag("--enable", "The policy counts."),
-                        Flag("--disable", "The policy is kept, and does not count."),
+                        Value("--limit-read", "The maximum read rate."),
+                        Value("--limit-write", "The maximum write rate."),
+                        Value(
+                            "--reservation-read",
+                            "The read rate reserved for an application. Other traffic is "
+                                + "throttled while it is not met."
+                        ),
+                        Value(
+                            "--reservation-write",
+                            "The write rate reserved for an application. Other traffic is "
+                                + "throttled while it is not met."
+                        ),
+                        Flag("--enable", "Enable the policy."),
+                        Flag("--disable", "Disable the policy without removing it."),
                     ]
                 ),
                 Verb("policy rm", "Remove a policy.", Subjects()),
             },
-            new Command("pressure", "Whether reservations are met.")
+            new Command("pressure", "Check whether reservations are being met.")
             {
-                Verb("pressure ls", "Print rate and pressure of each reservation at each node."),
+                Verb("pressure ls", "Print the rate and pressure of each reservation on each node."),
             },
-            new Command("config", "The state of shaping.")
+            new Command("config", "Manage traffic shaping settings.")
             {
-                Verb("config ls", "Print whether shaping is on, and its settings."),
-                Verb("config set", "Change settings of shaping.", Settings()),
+                Verb("config ls", "Print whether traffic shaping is enabled, and its settings."),
+                Verb("config set", "Change traffic shaping settings.", Settings()),
             },
         };
 
@@ -122,10 +137,16 @@ internal static class IoCommand
     /// <summary>The hidden ones are those of CERN's EOS that the node refuses with a reason.</summary>
     private static Option[] Settings() =>
         [
-            Value("--limits", "`enabled` or `disabled`: whether the limits of policies count."),
-            Value("--reservations", "The same for their reservations."),
-            Value("--controller-min-limit", "What others keep at a node beside a reservation; default 1 MiB/s."),
-            Value("--io-pressure-threshold", "Others are slowed from this pressure on, 0 to 1; default 0.5."),
+            Value("--limits", "Whether limits are enforced: `enabled` or `disabled`."),
+            Value("--reservations", "Whether reservations are enforced: `enabled` or `disabled`."),
+            Value(
+                "--controller-min-limit",
+                "The minimum rate per node for traffic throttled by a reservation (default: 1 MiB/s)."
+            ),
+            Value(
+                "--io-pressure-threshold",
+                "The pressure, from 0 to 1, at which other traffic is throttled (default: 0.5)."
+            ),
             .. from name in (string[])
                 [
                     "--estimators-period",
@@ -143,17 +164,21 @@ internal static class IoCommand
 
     private static Option[] Switches() =>
         [
-            Flag("-r", "A report file for each day."),
-            Flag("-n", "Reports by path, for `io report`."),
-            Flag("-p", "Popularity, for `io ns`."),
-            Value("--udp", "Each report as a datagram to ADDRESS:PORT."),
+            Flag("-r", "Daily report files."),
+            Flag("-n", "Per-path reports, used by `io report`."),
+            Flag("-p", "Popularity statistics, used by `io ns`."),
+            Value("--udp", "Delivery of each report as a UDP datagram to ADDRESS:PORT."),
         ];
 
     private static Option[] Kinds() =>
-        [Flag("--apps", "Of applications."), Flag("--users", "Of users."), Flag("--groups", "Of groups.")];
+        [Flag("--apps", "Show applications."), Flag("--users", "Show users."), Flag("--groups", "Show groups.")];
 
     private static Option[] Subjects() =>
-        [Value("--app", "For an application."), Value("--uid", "For a user."), Value("--gid", "For a group.")];
+        [
+            Value("--app", "The application that the policy applies to."),
+            Value("--uid", "The user that the policy applies to."),
+            Value("--gid", "The group that the policy applies to."),
+        ];
 
     private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 

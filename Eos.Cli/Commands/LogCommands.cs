@@ -9,19 +9,23 @@ internal static class LogCommands
     {
         var level = new Argument<string>("level")
         {
-            Description = "get, this, or debug, info, notice, warning, err, crit, alert, emerg.",
+            Description = "get, this, or a log level: debug, info, notice, warning, err, crit, alert or emerg.",
         };
         var node = new Argument<string?>("node")
         {
             Arity = ArgumentArity.ZeroOrOne,
             Description =
-                "A node's name, host:port, /eos/host:port/mgm|fst, or * (the default). With `this`: the level.",
+                "A node name, host:port, /eos/host:port/mgm|fst, or * for all nodes (the default). "
+                + "After `this`, specify the log level instead.",
         };
         var filter = new Option<string?>("--filter")
         {
-            Description = "Sources whose lines rtlog does not keep; several with commas.",
+            Description = "A comma-separated list of log sources to exclude from rtlog.",
         };
-        var command = new Command("debug", "Show or set how much the nodes log, until they stop.")
+        var command = new Command(
+            "debug",
+            "Show or set the log level of nodes. A change lasts until the node restarts."
+        )
         {
             level,
             node,
@@ -58,7 +62,7 @@ internal static class LogCommands
 
     public static Command BuildRealTime(Session session)
     {
-        var command = new Command("rtlog", "Print the last log lines of the nodes.");
+        var command = new Command("rtlog", "Print recent log messages from nodes.");
         Reports.Fill(
             session,
             command,
@@ -68,22 +72,23 @@ internal static class LogCommands
                 new Argument<string>("node")
                 {
                     Description =
-                        "A node's name, host:port, /eos/host:port/mgm|fst, * for all, . for the one that answers.",
+                        "A node name, host:port, /eos/host:port/mgm|fst, * for all nodes, or . "
+                        + "for the node you are connected to.",
                 },
                 new Argument<string?>("seconds")
                 {
                     Arity = ArgumentArity.ZeroOrOne,
-                    Description = "How far back; default 3600.",
+                    Description = "The maximum age of messages in seconds (default: 3600).",
                 },
                 new Argument<string?>("level")
                 {
                     Arity = ArgumentArity.ZeroOrOne,
-                    Description = "The lowest level; default err.",
+                    Description = "The minimum log level (default: err).",
                 },
                 new Argument<string?>("filter")
                 {
                     Arity = ArgumentArity.ZeroOrOne,
-                    Description = "Only lines with this word.",
+                    Description = "Print only lines that contain this text.",
                 },
             ],
             []

@@ -13,20 +13,20 @@ internal static class LsCommand
 {
     public static Command Build(Session session)
     {
-        var longForm = Flag("-l", "Long format: mode, replicas, owner, group, size, date.");
-        var all = Flag("-a", "Also names that begin with a dot.");
-        var inode = Flag("-i", "Show the inode.");
+        var longForm = Flag("-l", "Use the long format: mode, replicas, owner, group, size and date.");
+        var all = Flag("-a", "Include names that begin with a dot.");
+        var inode = Flag("-i", "Show inode numbers.");
         var checksum = Flag("-c", "Show the checksum; implies -l.");
         var copies = Flag("-y", "Show the number of copies on disk and tape; implies -l.");
-        var human = Flag("-h", "With -l: sizes like 1.50 M. Help is --help.");
-        var directory = Flag("-d", "The directory itself, not its contents.");
-        var numeric = Flag("-n", "Show users and groups as numbers.");
+        var human = Flag("-h", "With -l, print human-readable sizes such as 1.50 M. For help, use --help.");
+        var directory = Flag("-d", "List the directory itself instead of its contents.");
+        var numeric = Flag("-n", "Show numeric user and group ids.");
         var classify = Flag("-F", "Append a slash to directories.");
-        var silent = Flag("-s", "Print nothing: only the exit code counts.");
-        var recursive = Flag("-R", "Also all directories below, each with its path.");
+        var silent = Flag("-s", "Suppress output and only set the exit code.");
+        var recursive = Flag("-R", "List subdirectories recursively.");
         var reverse = Flag("-r", ArgumentTexts.NoEffect);
         var byTime = Flag("-t", ArgumentTexts.NoEffect);
-        var literal = new Option<bool>("-N", "--no-globbing") { Description = "Do not treat * ? [ ] as patterns." };
+        var literal = new Option<bool>("-N", "--no-globbing") { Description = "Do not treat * ? [ ] as wildcards." };
         var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("ls", "List a directory.")
         {

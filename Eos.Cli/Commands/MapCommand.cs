@@ -6,9 +6,9 @@ namespace Eos.Cli.Commands;
 internal static class MapCommand
 {
     public static Command Build(Session session) =>
-        new("map", "Map paths to other paths.")
+        new("map", "Manage path mappings.")
         {
-            Reports.Verb(session, "map", "ls", "List the mapping."),
+            Reports.Verb(session, "map", "ls", "List the mappings."),
             Reports.Verb(
                 session,
                 "map",

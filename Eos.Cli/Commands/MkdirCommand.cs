@@ -9,7 +9,7 @@ internal static class MkdirCommand
     {
         var parents = new Option<bool>("-p", "--parents")
         {
-            Description = "Also create missing parents; existing directories are no error.",
+            Description = "Create missing parent directories, and do not fail if a directory exists.",
         };
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
         var command = new Command("mkdir", "Create directories.") { parents, paths };

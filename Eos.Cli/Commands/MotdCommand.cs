@@ -10,7 +10,7 @@ internal static class MotdCommand
         var file = new Argument<string?>("file")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "A local file; its text becomes the message. An empty file removes it.",
+            Description = "A local file that contains the new message. An empty file clears the message.",
         };
         var command = new Command("motd", "Print the message of the day, or set it (root only).") { file };
         var printing = Printing.OptionsOf(command);

@@ -13,14 +13,15 @@ internal static class MvCommand
             session,
             new Command(
                 "mv",
-                "Rename a file or directory. An existing directory receives it, an existing file is " + "replaced."
+                "Move or rename a file or directory. If the target is a directory, the source is "
+                    + "moved into it. If it is a file, it is replaced."
             ),
             true
         );
 
     public static IEnumerable<Command> Verbs(Session session) =>
         [
-            Rename(session, new Command("rename", "Rename a file or directory; an existing name is refused."), false),
+            Rename(session, new Command("rename", "Rename a file or directory. Fails if the new name exists."), false),
             WithLink(session),
         ];
 

@@ -37,42 +37,42 @@ internal static class NodeCommand
     ];
 
     public static Command Build(Session session) =>
-        new("node", "Nodes.")
+        new("node", "Manage nodes.")
         {
             List(session),
-            Reports.Verb(session, "node", "set", "Turn a node on or off.", [Name, new Argument<string>("on|off")]),
+            Reports.Verb(session, "node", "set", "Enable or disable a node.", [Name, new Argument<string>("on|off")]),
             RosterCommands.Drain(session),
             RosterCommands.Resume(session),
             RosterCommands.Forget(session),
-            Reports.Verb(session, "node", "token", "Print a token with which one more node can join."),
+            Reports.Verb(session, "node", "token", "Print a join token for one new node."),
             Reports.Verb(
                 session,
                 "node",
                 "replace",
-                "Give up a lost node with its disks, and print a token for its successor.",
+                "Declare a node and its disks permanently lost, and print a join token for its replacement.",
                 [new Argument<string>("node") { Description = "The name, host or address of the lost node." }]
             ),
-            Reports.Verb(session, "node", "rm", "Remove a node without filesystems.", [Name]),
+            Reports.Verb(session, "node", "rm", "Remove a node that has no filesystems.", [Name]),
             Reports.Verb(
                 session,
                 "node",
                 "config",
-                "Configure a node; keys of filesystems are set on all its filesystems.",
+                "Configure a node. Filesystem settings are applied to all of its filesystems.",
                 [Name, new Argument<string>("key=value")]
             ),
-            Reports.Verb(session, "node", "status", "Print everything known about a node.", [Name]),
+            Reports.Verb(session, "node", "status", "Show the detailed status of a node.", [Name]),
             Reports.Verb(
                 session,
                 "node",
                 "txgw",
-                "Mark a node as a gateway for transfers; stored only.",
+                "Set a node's transfer gateway flag. The flag is stored but has no effect.",
                 [Name, new Argument<string>("on|off")]
             ),
             Reports.Verb(
                 session,
                 "node",
                 "proxygroupadd",
-                "Add a node to a proxy group; stored only.",
+                "Add a node to a proxy group. The membership is stored but has no effect.",
                 [new Argument<string>("group"), Name]
             ),
             Reports.Verb(
@@ -155,14 +155,14 @@ internal static class NodeCommand
         var words = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,
-            Description = "Part of host:port.",
+            Description = "Filter by a substring of host:port.",
         };
-        var io = new Option<bool>("--io") { Description = "Load and streams." };
-        var filesystems = new Option<bool>("-l") { Description = "Also the filesystems." };
-        var silent = new Option<bool>("-s") { Description = "Print nothing." };
-        var brief = new Option<bool>("-b") { Description = "Host names without the domain." };
-        var system = new Option<bool>("--sys") { Description = "Show the processes and their machines." };
-        var faults = new Option<bool>("--fsck") { Description = "Number of errors found on the filesystems." };
+        var io = new Option<bool>("--io") { Description = "Show I/O load and stream counts." };
+        var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
+        var silent = new Option<bool>("-s") { Description = "Suppress output." };
+        var brief = new Option<bool>("-b") { Description = "Print host names without the domain." };
+        var system = new Option<bool>("--sys") { Description = "Show process and host statistics." };
+        var faults = new Option<bool>("--fsck") { Description = "Show fsck error counts." };
         var list = new Command("ls", "List nodes.") { words, io, system, faults, filesystems, silent, brief };
         var printing = Printing.OptionsOf(list);
         list.SetAction(

@@ -12,12 +12,12 @@ internal static class NsBenchmark
 {
     public static Command Build(Session session)
     {
-        var threads = Number("threads", "Number of operations at the same time.");
-        var directories = Number("directories", "Number of directories for each.");
-        var files = Number("files", "Number of files in each directory.");
+        var threads = Number("threads", "The number of concurrent workers.");
+        var directories = Number("directories", "The number of directories per worker.");
+        var files = Number("files", "The number of files per directory.");
         var command = new Command(
             "benchmark",
-            "Measure the namespace: create, stat, list and remove entries below /eos/INSTANCE."
+            "Benchmark the namespace with create, stat, list and remove operations under /eos/INSTANCE."
         )
         {
             threads,

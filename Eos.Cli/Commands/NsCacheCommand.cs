@@ -9,40 +9,52 @@ namespace Eos.Cli.Commands;
 internal static class NsCacheCommand
 {
     public static Command Build(Session session) =>
-        new("cache", "Control which parts of the namespace are in memory.")
+        new("cache", "Manage the in-memory namespace cache.")
         {
             Verb(
                 session,
                 "set",
-                "Limit how many directories gateways remember, until they stop.",
+                "Limit the number of directories that gateways cache. The limit lasts until they restart.",
                 [],
                 [
-                    new Option<string>("--directories", "-d") { Description = "The limit." },
-                    new Option<string>("--files", "-f") { Description = "Not available: there is no cache of files." },
+                    new Option<string>("--directories", "-d")
+                    {
+                        Description = "The maximum number of cached directories.",
+                    },
+                    new Option<string>("--files", "-f")
+                    {
+                        Description = "Not supported, because there is no separate file cache.",
+                    },
                 ]
             ),
             Verb(
                 session,
                 "drop",
-                "Remove idle directories from memory, on all nodes.",
+                "Evict idle directories from memory on all nodes.",
                 [],
                 [
-                    new Option<bool>("--directories", "-d") { Description = "The same as without the option." },
-                    new Option<bool>("--files", "-f") { Description = "The same as without the option." },
+                    new Option<bool>("--directories", "-d")
+                    {
+                        Description = "Accepted for compatibility with CERN EOS; the result is the same without it.",
+                    },
+                    new Option<bool>("--files", "-f")
+                    {
+                        Description = "Accepted for compatibility with CERN EOS; the result is the same without it.",
+                    },
                 ]
             ),
             Verb(
                 session,
                 "drop-single-file",
-                "Not available: files are part of their directories.",
-                [new Argument<string>("fid") { Description = "The number (decimal)." }],
+                "Not supported, because files are cached with their directories.",
+                [new Argument<string>("fid") { Description = "The decimal id." }],
                 []
             ),
             Verb(
                 session,
                 "drop-single-container",
-                "Remove one directory from memory.",
-                [new Argument<string>("cid") { Description = "The number (decimal)." }],
+                "Evict one directory from memory.",
+                [new Argument<string>("cid") { Description = "The decimal id." }],
                 []
             ),
         };

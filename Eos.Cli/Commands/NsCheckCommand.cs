@@ -14,23 +14,27 @@ internal static class NsCheckCommand
     {
         var after = new Option<string>("--after")
         {
-            Description = "Go on where an interrupted check has stopped.",
+            Description = "Resume an interrupted check from this position.",
             HelpName = "position",
         };
-        var anew = new Option<bool>("--anew") { Description = "Begin at the root, also if a check was interrupted." };
+        var anew = new Option<bool>("--anew")
+        {
+            Description = "Start from the root instead of resuming an interrupted check.",
+        };
         var slots = new Option<string>("--slots")
         {
-            Description = "Check only the directories of these slots, of 0-4095. Ranges can run at the same time.",
+            Description =
+                "Check only the directories in this slot range, within 0-4095. Different ranges can run in parallel.",
             HelpName = "first-last",
         };
         var storeEvery = new Option<uint?>("--store-every")
         {
-            Description = "Store the position so often. Default: 10.",
+            Description = "The interval at which progress is saved (default: 10).",
             HelpName = "seconds",
         };
         var command = new Command(
             "check",
-            "Compare all directories, indexes, quota and replicas. Exit code 1 if anything differs."
+            "Check the consistency of directories, indexes, quota and replicas. Exits with 1 if any are inconsistent."
         )
         {
             after,

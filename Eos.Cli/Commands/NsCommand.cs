@@ -7,7 +7,7 @@ internal static class NsCommand
 {
     public static Command Build(Session session)
     {
-        var command = new Command("ns", "Print the state of the namespace: master, leader, totals.")
+        var command = new Command("ns", "Show the namespace status: master, leader and totals.")
         {
             NsStatCommand.Build(session),
             NsMasterCommand.Build(session),
@@ -19,25 +19,26 @@ internal static class NsCommand
                 session,
                 "ns",
                 "reserve-ids",
-                "Never use file and directory ids up to these.",
+                "Reserve all file and directory ids up to these values, so that they are never allocated.",
                 [new Argument<string>("fid"), new Argument<string>("cid")]
             ),
             Reports.Verb(
                 session,
                 "ns",
                 "compact",
-                "Compact the metadata: `on [delay [interval [type]]]` in seconds, or `off`.",
+                "Schedule metadata compaction with `on [delay [interval [type]]]`, or disable it with `off`.",
                 [
                     new Argument<string[]>("order")
                     {
                         Arity = ArgumentArity.OneOrMore,
                         Description =
-                            "`on` or `off`; after `on` the delay, the interval, and files, directories " + "or all.",
+                            "`off`, or `on` optionally followed by a delay and an interval in seconds "
+                            + "and a type (files, directories or all).",
                     },
                 ]
             ),
             Refused(session, "mutex"),
-            WithWords(session, "drain", "Show or set the limits of drains.", "`list`, or `set KEY=VALUE`."),
+            WithWords(session, "drain", "Show or set drain limits.", "`list`, or `set KEY=VALUE`."),
             Tracker(session),
             Refused(session, "behaviour"),
         };
@@ -59,18 +60,22 @@ internal static class NsCommand
 
     private static Command Tracker(Session session)
     {
-        var clear = new Command("clear", "Give up running jobs, which frees their files. Services try them again.");
+        var clear = new Command(
+            "clear",
+            "Cancel running jobs and release their files. The services retry the jobs later."
+        );
         Reports.Fill(session, clear, "ns", "tracker clear", [], [Name()]);
         var words = new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = "`list`." };
         var tracker = Reports.Verb(session, "ns", "tracker", "List files that have a running job.", [words], [Name()]);
         tracker.Add(clear);
         return tracker;
 
-        static Option<string> Name() => new("--name") { Description = "drain, balance, fsck or convert." };
+        static Option<string> Name() =>
+            new("--name") { Description = "The job type: drain, balance, fsck or convert." };
     }
 
     private static Command Refused(Session session, string verb) =>
-        WithWords(session, verb, "Not available.", "Ignored.");
+        WithWords(session, verb, "Not supported.", "Ignored.");
 
     private static Command WithWords(Session session, string verb, string description, string words) =>
         Reports.Verb(

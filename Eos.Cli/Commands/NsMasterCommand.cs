@@ -13,18 +13,15 @@ internal static class NsMasterCommand
     {
         var node = new Argument<string?>("node")
         {
-            Description = "The new master: its name, or host:port.",
+            Description = "The name or host:port of the new master.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var log = new Option<bool>("--log") { Description = "Print all changes of the role." };
-        var clear = new Option<bool>("--log-clear") { Description = "Empty that log." };
-        var enable = new Option<bool>("--enable")
-        {
-            Description = "Another node takes over when the master fails. The default.",
-        };
+        var log = new Option<bool>("--log") { Description = "Print the log of master changes." };
+        var clear = new Option<bool>("--log-clear") { Description = "Clear the log of master changes." };
+        var enable = new Option<bool>("--enable") { Description = "Enable automatic master failover (the default)." };
         var disable = new Option<bool>("--disable")
         {
-            Description = "No node takes over by itself; `ns master NODE` still moves the role.",
+            Description = "Disable automatic master failover. `ns master NODE` can still move the role.",
         };
         var command = new Command("master", "Show or move the master role.") { node, log, clear, enable, disable };
         command.SetAction(

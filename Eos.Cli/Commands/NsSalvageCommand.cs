@@ -9,15 +9,15 @@ internal static class NsSalvageCommand
 {
     public static Command Build(Session session)
     {
-        var dry = new Option<bool>("--dry-run") { Description = "Only list; change nothing." };
+        var dry = new Option<bool>("--dry-run") { Description = "Report the findings without changing anything." };
         var gone = new Option<uint[]>("--gone")
         {
-            Description = "An offline filesystem that will not return; may be repeated.",
+            Description = "Treat this offline filesystem as permanently lost. Can be repeated.",
             HelpName = "fsid",
         };
         var command = new Command(
             "salvage",
-            "After a restore: list names without bytes, and bring bytes without names into lost+found."
+            "After a metadata restore, list files whose data is missing and recover orphaned data into lost+found."
         )
         {
             dry,

@@ -44,11 +44,11 @@ internal static class NsStatCommand
 
     public static Command Build(Session session)
     {
-        var all = new Option<bool>("-a", "--all") { Description = "Also by user and group." };
-        var apps = new Option<bool>("-x", "--apps") { Description = "Also by application." };
-        var numeric = new Option<bool>("-n", "--numeric") { Description = "Show users and groups as numbers." };
-        var reset = new Option<bool>("--reset") { Description = "Set the counters to zero afterwards." };
-        var command = new Command("stat", "Print how often each command ran, and how long it took.")
+        var all = new Option<bool>("-a", "--all") { Description = "Also break down by user and group." };
+        var apps = new Option<bool>("-x", "--apps") { Description = "Also break down by application." };
+        var numeric = new Option<bool>("-n", "--numeric") { Description = "Show numeric user and group ids." };
+        var reset = new Option<bool>("--reset") { Description = "Reset the counters after printing them." };
+        var command = new Command("stat", "Print call counts and execution times for each command.")
         {
             all,
             apps,

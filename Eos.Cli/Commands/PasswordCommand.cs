@@ -7,24 +7,27 @@ namespace Eos.Cli.Commands;
 internal static class PasswordCommand
 {
     public static Command Build(Session session) =>
-        new("password", "Passwords for HTTPS and WebDAV.")
+        new("password", "Manage passwords for HTTPS and WebDAV.")
         {
             New(session),
-            Reports.Verb(session, "password", "ls", "List your passwords, or as root those of all users."),
+            Reports.Verb(session, "password", "ls", "List your passwords. Root sees those of all users."),
             Reports.Verb(
                 session,
                 "password",
                 "rm",
-                "End a password.",
-                [new Argument<string>("id") { Description = "As `password ls` shows it." }]
+                "Revoke a password.",
+                [new Argument<string>("id") { Description = "A password id from `password ls`." }]
             ),
         };
 
     private static Command New(Session session)
     {
-        var label = new Argument<string>("label") { Description = "What it is for, as `laptop`." };
-        var user = new Option<string>("--user") { Description = "For this user. Root only." };
-        var command = new Command("new", "Make a password, and print it once.") { label, user };
+        var label = new Argument<string>("label")
+        {
+            Description = "A label that identifies the password, such as `laptop`.",
+        };
+        var user = new Option<string>("--user") { Description = "Create the password for this user (root only)." };
+        var command = new Command("new", "Generate a password. It is shown only once.") { label, user };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>

@@ -6,21 +6,27 @@ namespace Eos.Cli.Commands;
 internal static class QdbCommand
 {
     public static Command Build(Session session) =>
-        new("qdb", "The members of the metadata store.")
+        new("qdb", "Manage the members of the metadata store.")
         {
-            Reports.Verb(session, "qdb", "ls", "List the members, their roles and how many entries each is behind."),
+            Reports.Verb(session, "qdb", "ls", "List the members with their roles and replication lag in log entries."),
             Reports.Verb(
                 session,
                 "qdb",
                 "add",
-                "Add a node that was started with --member. It gets a vote when that helps.",
+                "Add a node that was started with --member. It is promoted to voter when that results "
+                    + "in an odd number of voters, up to eos.qdb.voters.",
                 [new Argument<string>("host:port") { Description = "The remoting address of the node." }],
-                [new Option<bool>("--observer") { Description = "It gets the data, and no vote." }]
+                [
+                    new Option<bool>("--observer")
+                    {
+                        Description = "Add the node as an observer, which replicates the metadata but does not vote.",
+                    },
+                ]
             ),
-            Reports.Verb(session, "qdb", "promote", "Give an observer a vote.", [Member]),
-            Reports.Verb(session, "qdb", "demote", "Take the vote of a member away.", [Member]),
+            Reports.Verb(session, "qdb", "promote", "Promote an observer to voter.", [Member]),
+            Reports.Verb(session, "qdb", "demote", "Demote a voter to observer.", [Member]),
             Reports.Verb(session, "qdb", "rm", "Remove a member.", [Member]),
-            Reports.Verb(session, "qdb", "lead", "Make a voter the leader.", [Member]),
+            Reports.Verb(session, "qdb", "lead", "Transfer leadership to a voter.", [Member]),
         };
 
     private static Argument<string> Member => new("member") { Description = "The name, host or address of a node." };

@@ -23,32 +23,30 @@ internal static class QuotaCommand
 
     public static Command Build(Session session)
     {
-        var command = new Command("quota", "Print usage and limits of yourself and your projects.")
+        var command = new Command("quota", "Show quota usage and limits for you and your projects.")
         {
             List(
                 session,
-                new Command(
-                    "ls",
-                    "Print usage and limits of all quota nodes, or of the one that a path " + "belongs to."
-                ),
+                new Command("ls", "Show usage and limits for all quota nodes, or for the one that contains a path."),
                 "ls"
             ),
             Reports.Verb(
                 session,
                 "quota",
                 "set",
-                "Limit the bytes (-v) or files (-i) of a user (-u) or group (-g) below a directory (-p), which "
-                    + "becomes a quota node.",
+                "Set a volume (-v) or file count (-i) limit for a user (-u) or group (-g) on a "
+                    + "directory (-p), which becomes a quota node.",
                 flags:
                 [
                     User(),
                     Group(),
                     Value(
                         "-v",
-                        "Bytes on disks, all replicas counted; also 500M, 10G, 2T, in powers of 1000.",
+                        "The volume limit in bytes on disk, including all replicas. Suffixes are "
+                            + "powers of 1000, as in 500M, 10G or 2T.",
                         "bytes"
                     ),
-                    Value("-i", "Number of files.", "number"),
+                    Value("-i", "The maximum number of files.", "number"),
                     Path(),
                 ]
             ),
@@ -56,9 +54,16 @@ internal static class QuotaCommand
                 session,
                 "quota",
                 "rm",
-                "Remove limits of a user (-u) or group (-g) at a quota node (-p): of bytes (-v), of files (-i), or "
-                    + "both.",
-                flags: [User(), Group(), Flag("-v", "The limit of bytes."), Flag("-i", "The limit of files."), Path()]
+                "Remove the volume limit (-v), the file count limit (-i) or both for a user "
+                    + "(-u) or group (-g) on a quota node (-p).",
+                flags:
+                [
+                    User(),
+                    Group(),
+                    Flag("-v", "Remove the volume limit."),
+                    Flag("-i", "Remove the file count limit."),
+                    Path(),
+                ]
             ),
             RemoveNode(session),
         };
@@ -72,22 +77,27 @@ internal static class QuotaCommand
                 session,
                 "ns",
                 "recompute_tree_size",
-                "Count a tree again.",
+                "Recompute the size of a directory tree.",
                 [new Argument<string>("path")],
-                [new Option<string>("--depth") { Description = "Levels below the path; default: all." }]
+                [
+                    new Option<string>("--depth")
+                    {
+                        Description = "The maximum depth below the path (default: unlimited).",
+                    },
+                ]
             ),
             Reports.Verb(
                 session,
                 "ns",
                 "recompute_quotanode",
-                "Use the counted usage again after update_quotanode.",
+                "Discard the overrides of update_quotanode and return to the actual usage.",
                 [new Argument<string>("path")]
             ),
             Reports.Verb(
                 session,
                 "ns",
                 "update_quotanode",
-                "Set the usage of a user or group by hand.",
+                "Override the recorded usage of a user or group.",
                 [new Argument<string[]>("words") { Arity = ArgumentArity.OneOrMore }]
             ),
         ];
@@ -97,17 +107,17 @@ internal static class QuotaCommand
         var path = new Argument<string?>("path")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "A path; only its quota node is printed.",
+            Description = "Show only the quota node that contains this path.",
             Hidden = verb.Length == 0, // help would show it with all sub-commands
         };
         Option[] flags =
         [
-            Flag("-n", "Show users and groups as numbers."),
+            Flag("-n", "Show numeric user and group ids."),
             User(),
             Group(),
             Path(),
-            Value("-x", "The same as -p.", "path"),
-            Value("-q", "The same as -p, but the path must be a quota node.", "path"),
+            Value("-x", "Same as -p.", "path"),
+            Value("-q", "Same as -p, but the path must be a quota node.", "path"),
         ];
         command.Arguments.Add(path);
         foreach (var flag in flags)
@@ -149,7 +159,10 @@ internal static class QuotaCommand
         {
             Description = "Do not ask for confirmation. Required without a terminal.",
         };
-        var command = new Command("rmnode", "Remove a quota node; its usage counts for the next one above.")
+        var command = new Command(
+            "rmnode",
+            "Remove a quota node. Its usage is then charged to the enclosing quota node."
+        )
         {
             path,
             sure,
@@ -236,10 +249,10 @@ internal static class QuotaCommand
 
     private static Option<string> Path() => Value("-p", "The quota node, or a path below it.", "path");
 
-    private static Option<string> User() => Value("-u", "A user, by name or number.", "user");
+    private static Option<string> User() => Value("-u", "A user name or uid.", "user");
 
     private static Option<string> Group() =>
-        Value("-g", "A group, by name or number; 99 is the project, all users together.", "group");
+        Value("-g", "A group name or gid. Group 99 is the project quota, which all users share.", "group");
 
     private static Option<string> Value(string name, string description, string value) =>
         new(name) { Description = description, HelpName = value };

@@ -12,13 +12,13 @@ internal static class RecycleCommand
 
     public static Command Build(Session session)
     {
-        var command = new Command("recycle", "The recycle bin. Without a command: how full it is.")
+        var command = new Command("recycle", "Manage the recycle bin. Without a subcommand, show its usage.")
         {
             Reports.Verb(
                 session,
                 "recycle",
                 "ls",
-                "List the bin: your own removed files, or those of others.",
+                "List deleted entries in the recycle bin (your own by default).",
                 [Date()],
                 Which()
             ),
@@ -26,20 +26,26 @@ internal static class RecycleCommand
                 session,
                 "recycle",
                 "purge",
-                "Remove things in the bin for good.",
+                "Permanently delete entries from the recycle bin.",
                 [Date()],
-                [.. Which(), new Option<string>("--key", "-k") { Description = "Only the one with this restore key." }]
+                [
+                    .. Which(),
+                    new Option<string>("--key", "-k") { Description = "Purge only the entry with this restore key." },
+                ]
             ),
             Reports.Verb(
                 session,
                 "recycle",
                 "restore",
-                "Restore a removed file or tree.",
+                "Restore a deleted file or directory tree.",
                 [new Argument<string>("key")],
                 [
-                    new Option<bool>("--force", "-f") { Description = "If the name is in use, rename what has it." },
-                    new Option<bool>("--parents", "-p") { Description = "Create missing directories." },
-                    new Option<bool>("--versions", "-r") { Description = "Also restore its versions." },
+                    new Option<bool>("--force", "-f")
+                    {
+                        Description = "If the original path is in use, rename the existing entry.",
+                    },
+                    new Option<bool>("--parents", "-p") { Description = "Create missing parent directories." },
+                    new Option<bool>("--versions", "-r") { Description = "Also restore the file's versions." },
                 ]
             ),
             ProjectVerb(session),
@@ -54,9 +60,15 @@ internal static class RecycleCommand
 
     private static Option[] Which() =>
         [
-            new Option<bool>("--all") { Description = "Of everybody (root and administrators)." },
-            new Option<string>("--rid") { Description = "Of the project with this number." },
-            new Option<string>("--project") { Description = "Of the project that this directory belongs to." },
+            new Option<bool>("--all")
+            {
+                Description = "Select the entries of all users (root and administrators only).",
+            },
+            new Option<string>("--rid") { Description = "Select the entries of the project with this id." },
+            new Option<string>("--project")
+            {
+                Description = "Select the entries of the project that contains this directory.",
+            },
         ];
 
     /// <summary>The bin first, then the attribute by which everything below belongs to it.</summary>
@@ -64,12 +76,15 @@ internal static class RecycleCommand
     {
         var path = new Option<string>("--path")
         {
-            Description = "The directory of the project.",
+            Description = "The project directory.",
             Required = true,
             HelpName = "path",
         };
-        var acl = new Option<string?>("--acl") { Description = "An access rule for the bin, as for `eos acl`." };
-        var command = new Command("project", "Give a project a bin of its own.") { path, acl };
+        var acl = new Option<string?>("--acl")
+        {
+            Description = "An ACL rule for the recycle bin, in the syntax of `eos acl`.",
+        };
+        var command = new Command("project", "Create a separate recycle bin for a project.") { path, acl };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -98,25 +113,30 @@ internal static class RecycleCommand
 
     private static Command Config(Session session)
     {
-        var add = new Option<string>("--add-bin") { Description = "Files removed below PATH go to the bin." };
+        var add = new Option<string>("--add-bin") { Description = "Enable the recycle bin for this directory tree." };
         var remove = new Option<string>("--remove-bin") { Description = "Undo --add-bin." };
         Option[] settings =
         [
             new Option<bool>("--dump") { Description = "Show all settings." },
-            Setting("lifetime", "Remove older things for good: a number with s, min, h, d, w, mo or y; at least 60 s."),
+            Setting(
+                "lifetime",
+                "The retention time, after which entries are purged: a number followed by s, "
+                    + "min, h, d, w, mo or y (minimum: 60 s)."
+            ),
             Setting(
                 "ratio",
-                "Remove them only while more than this part of the bin is used (0 to 1), until it is a tenth less."
+                "Purge expired entries only when usage exceeds this fraction of the bin "
+                    + "(0 to 1), and stop 0.1 below it."
             ),
-            Setting("size", "Size of the bin in bytes, also 10G; 0: unlimited."),
-            Setting("inodes", "Number of files and directories in the bin; 0: unlimited."),
-            Setting("collect-interval", "Time between two searches for old things, at least 10 s."),
-            Setting("remove-interval", "Time between two removals, at least 10 s."),
-            Setting("dry-run", "yes: only log what would be removed."),
-            Setting("enforce", "on: all removed files go to the bin."),
-            Setting("enable", "off: no removed file goes to the bin."),
+            Setting("size", "The capacity of the bin in bytes, such as 10G, or 0 for no limit."),
+            Setting("inodes", "The maximum number of files and directories in the bin, or 0 for no limit."),
+            Setting("collect-interval", "The interval between scans for expired entries (minimum: 10 s)."),
+            Setting("remove-interval", "The interval between purge runs (minimum: 10 s)."),
+            Setting("dry-run", "Set to yes to log expired entries instead of purging them."),
+            Setting("enforce", "Set to on to use the recycle bin for all deleted files."),
+            Setting("enable", "Set to off to disable the recycle bin everywhere."),
         ];
-        var command = new Command("config", "Configure the bin (root only).") { add, remove };
+        var command = new Command("config", "Configure the recycle bin (root only).") { add, remove };
         foreach (var setting in settings)
             command.Add(setting);
         var printing = Printing.OptionsOf(command);

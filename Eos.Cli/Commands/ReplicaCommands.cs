@@ -19,7 +19,7 @@ internal static class ReplicaCommands
             Verify(session),
             Check(session),
             Drop(session),
-            Copy(session, "replicate", "Create one more replica from an existing one.", moves: false),
+            Copy(session, "replicate", "Copy a replica to another filesystem.", moves: false),
             Copy(session, "move", "Move a replica to another filesystem.", moves: true),
             Layout(session),
         ];
@@ -30,11 +30,14 @@ internal static class ReplicaCommands
         var keepsAll = new Option<bool>("--nodrop") { Description = "Only create missing replicas." };
         var excluded = new Option<uint[]>("--exclude-fs")
         {
-            Description = "Create no replica on this filesystem.",
+            Description = "Do not place replicas on this filesystem.",
             HelpName = "fsid",
             AllowMultipleArgumentsPerToken = false,
         };
-        var recursive = new Option<bool>("-r", "--recursive") { Description = "All files below a directory." };
+        var recursive = new Option<bool>("-r", "--recursive")
+        {
+            Description = "Process all files in a directory tree.",
+        };
         var command = new Command("adjustreplica", "Create missing replicas, and remove surplus and lost ones.")
         {
             recursive,
@@ -76,25 +79,28 @@ internal static class ReplicaCommands
     {
         var path = new Argument<string>("path");
         var fs = new Argument<uint?>("fsid") { Arity = ArgumentArity.ZeroOrOne };
-        var checksum = new Option<bool>("-checksum") { Description = "Accepted for EOS; all bytes are read anyway." };
+        var checksum = new Option<bool>("-checksum")
+        {
+            Description = "Accepted for compatibility with CERN EOS; all data is read by default.",
+        };
         var resync = new Option<bool>("-resync") { Description = "Only check that the replicas exist." };
         var commits = new (Option<bool> Option, FstProtocol.Correction What)[]
         {
             (
-                new("-commitchecksum") { Description = "Store the checksum of the actual bytes in the namespace." },
+                new("-commitchecksum") { Description = "Update the namespace with the checksum of the data on disk." },
                 FstProtocol.Correction.Checksum
             ),
             (
-                new("-commitsize") { Description = "Store the actual size in the namespace." },
+                new("-commitsize") { Description = "Update the namespace with the size of the data on disk." },
                 FstProtocol.Correction.Size
             ),
             (
-                new("-commitfmd") { Description = "Rewrite the record beside the bytes from the actual bytes." },
+                new("-commitfmd") { Description = "Rebuild the replica's local metadata from the data on disk." },
                 FstProtocol.Correction.Record
             ),
         };
-        var rate = new Option<uint?>("-rate") { Description = "Limit the speed of reading.", HelpName = "MB/s" };
-        var command = new Command("verify", "Read the replicas of a file and repair them.")
+        var rate = new Option<uint?>("-rate") { Description = "Limit the read rate.", HelpName = "MB/s" };
+        var command = new Command("verify", "Verify and repair the replicas of a file.")
         {
             path,
             fs,
@@ -158,15 +164,11 @@ internal static class ReplicaCommands
     {
         var path = new Argument<string>("path");
         var stripes = new Option<int?>("-stripes") { Description = "The number of replicas.", HelpName = "n" };
-        var type = new Option<string?>("-type") { Description = "A layout id, hexadecimal.", HelpName = "hex" };
-        var checksum = new Option<string?>("-checksum")
-        {
-            Description = "The type of the checksum.",
-            HelpName = "type",
-        };
+        var type = new Option<string?>("-type") { Description = "A hexadecimal layout id.", HelpName = "hex" };
+        var checksum = new Option<string?>("-checksum") { Description = "The checksum type.", HelpName = "type" };
         var command = new Command(
             "layout",
-            "Change the layout of a file; 'file adjustreplica' then creates or " + "removes replicas."
+            "Change the layout of a file. Run `file adjustreplica` afterward to create or remove replicas."
         )
         {
             path,
@@ -207,9 +209,10 @@ internal static class ReplicaCommands
         {
             Arity = ArgumentArity.ZeroOrOne,
             Description =
-                "What to compare: %size%checksum%nrep. %output prints only differences, %silent prints nothing.",
+                "The properties to compare: %size%checksum%nrep. %output prints only "
+                + "mismatches; %silent suppresses output.",
         };
-        var command = new Command("check", "Compare all replicas with the namespace; EFAULT if one differs.")
+        var command = new Command("check", "Compare all replicas with the namespace. Fails with EFAULT on a mismatch.")
         {
             path,
             tags,
@@ -245,9 +248,10 @@ internal static class ReplicaCommands
         var fs = new Argument<uint>("fsid");
         var force = new Option<bool>("-f")
         {
-            Description = "Forget it at once, even the last one; its bytes stay on the disk.",
+            Description =
+                "Unregister the replica immediately, even if it is the last one. The data remains on the disk.",
         };
-        var command = new Command("drop", "Remove the replica on one filesystem.") { path, fs, force };
+        var command = new Command("drop", "Remove a replica from a filesystem.") { path, fs, force };
         command.SetAction(
             async (parsed, cancel) =>
             {

@@ -21,21 +21,25 @@ internal static class RmCommand
     {
         var recursive = new Option<bool>("-r", "--recursive", "-rf")
         {
-            Description = "Remove directories with their contents.",
+            Description = "Remove directories and their contents recursively.",
         };
         var sure = new Option<bool>("--no-confirmation")
         {
             Description =
-                "Do not ask before removing a tree near the root, or a pattern with -rF. Required without a terminal.",
+                "Do not ask for confirmation when removing a tree near the root, or a wildcard pattern "
+                + "with -rF. Required for these removals without a terminal.",
         };
         var force = new Option<bool>("-F", "--no-recycle-bin", "-rF", "-Fr")
         {
-            Description = "Remove for good, not to the recycle bin (root only).",
+            Description = "Delete permanently, bypassing the recycle bin (root only).",
         };
-        var noWorkflow = new Option<bool>("-n", "--no-workflow") { Description = "Cause no event (sudoers only)." };
-        var literal = new Option<bool>("--no-globbing") { Description = "Do not treat * ? [ ] as patterns." };
+        var noWorkflow = new Option<bool>("-n", "--no-workflow")
+        {
+            Description = "Do not trigger workflow events (sudoers only).",
+        };
+        var literal = new Option<bool>("--no-globbing") { Description = "Do not treat * ? [ ] as wildcards." };
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
-        var command = new Command("rm", "Remove files or trees.")
+        var command = new Command("rm", "Remove files or directory trees.")
         {
             recursive,
             force,

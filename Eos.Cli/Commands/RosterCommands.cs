@@ -13,18 +13,33 @@ internal static class RosterCommands
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(7);
 
     public static Command Key(Session session) =>
-        new("key", "Change the cluster key and the signing key.")
+        new("key", "Rotate the cluster key and the signing key.")
         {
-            Waiting(session, "key", "rotate", "Give all nodes new keys. The old ones still count."),
-            Waiting(session, "key", "retire", "End the old keys: earlier keytabs and tokens are refused."),
+            Waiting(
+                session,
+                "key",
+                "rotate",
+                "Distribute new keys to all nodes. The old keys remain valid until they are retired."
+            ),
+            Waiting(
+                session,
+                "key",
+                "retire",
+                "Revoke the old keys. Keytabs and tokens from before the rotation stop working."
+            ),
             Reports.Verb(session, "key", "status", "Print which keys each node has."),
         };
 
     public static Command Upgrade(Session session) =>
-        new("upgrade", "Upgrade the nodes one by one.")
+        new("upgrade", "Manage a rolling upgrade.")
         {
-            Reports.Verb(session, "upgrade", "status", "Print the version and the levels of each node."),
-            Waiting(session, "upgrade", "finish", "Begin the newest format. No node can go back afterwards."),
+            Reports.Verb(session, "upgrade", "status", "Print the version and the compatibility levels of each node."),
+            Waiting(
+                session,
+                "upgrade",
+                "finish",
+                "Switch to the latest data format. Nodes cannot be downgraded afterward."
+            ),
         };
 
     public static Command Drain(Session session) =>
@@ -32,11 +47,11 @@ internal static class RosterCommands
             session,
             "node",
             "drain",
-            "Keep clients from a node, and wait until it may stop. Its files stay.",
+            "Direct clients away from a node and wait until it can be stopped safely. Its files are not moved.",
             Node(),
             new Option<bool>("--force")
             {
-                Description = "Also while another node is drained or away, or files need this one.",
+                Description = "Drain even if another node is drained or offline, or if files would become unreadable.",
             }
         );
 
@@ -45,7 +60,7 @@ internal static class RosterCommands
             session,
             "node",
             "resume",
-            "Wait until a drained node runs, and send clients to it again.",
+            "Wait for a drained node to come online and return it to service.",
             Node(),
             new Option<bool>("--force") { Description = "Do not wait for the node." }
         );
@@ -55,12 +70,12 @@ internal static class RosterCommands
             session,
             "node",
             "forget",
-            "Stop waiting for a node that is gone for good, in drains, upgrades and changes of keys.",
+            "Forget a permanently lost node, so that drains, upgrades and key rotations no longer wait for it.",
             [Node()]
         );
 
     private static Argument<string> Node() =>
-        new("node") { Description = "Its name, or the host:port of its remoting or data port." };
+        new("node") { Description = "The node name, or the host:port of its remoting or data endpoint." };
 
     private static Command Waiting(
         Session session,

@@ -6,7 +6,7 @@ namespace Eos.Cli.Commands;
 internal static class RouteCommand
 {
     public static Command Build(Session session) =>
-        new("route", "Paths that other instances serve.")
+        new("route", "Manage routes that redirect paths to other instances.")
         {
             Reports.Verb(
                 session,
@@ -25,10 +25,13 @@ internal static class RouteCommand
                 session,
                 "route",
                 "link",
-                "Redirect clients for paths below PATH to another instance.",
+                "Redirect requests for paths under PATH to another instance.",
                 [
                     new Argument<string>("path"),
-                    new Argument<string>("endpoints") { Description = "host[:port[:http-port]], several with commas." },
+                    new Argument<string>("endpoints")
+                    {
+                        Description = "A comma-separated list of host[:port[:http-port]].",
+                    },
                 ]
             ),
             Reports.Verb(session, "route", "unlink", "Remove a route.", [new Argument<string>("path")]),

@@ -10,26 +10,29 @@ internal static class S3Command
         Letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
 
     public static Command Build(Session session) =>
-        new("s3", "Manage access by S3.")
+        new("s3", "Manage S3 access.")
         {
-            new Command("key", "Manage the keys by which users sign their requests.")
+            new Command("key", "Manage S3 access keys.")
             {
                 Add(session),
-                Verb(session, new Command("ls", "List your keys; root sees all."), _ => []),
-                Verb(session, new Command("show", "Print a key with its secret.") { IdOfKey() }, _ => []),
-                Verb(session, new Command("rm", "Remove a key.") { IdOfKey() }, _ => []),
+                Verb(session, new Command("ls", "List your access keys. Root sees those of all users."), _ => []),
+                Verb(session, new Command("show", "Print an access key and its secret.") { IdOfKey() }, _ => []),
+                Verb(session, new Command("rm", "Delete an access key.") { IdOfKey() }, _ => []),
             },
         };
 
-    private static Argument<string> IdOfKey() => new("id") { Description = "The id of the key." };
+    private static Argument<string> IdOfKey() => new("id") { Description = "The access key id." };
 
     private static Command Add(Session session)
     {
-        var user = new Option<string>("--user") { Description = "Whose key it is, if not yours. Root only." };
-        var group = new Option<string>("--group") { Description = "The group of what it stores." };
-        var id = new Option<string>("--id") { Description = "Its id, for a key from another server." };
-        var secret = new Option<string>("--secret") { Description = "Its secret, for a key from another server." };
-        var command = new Command("add", "Make a key, and print it as variables for AWS's clients.")
+        var user = new Option<string>("--user") { Description = "Create the key for this user (root only)." };
+        var group = new Option<string>("--group") { Description = "The group that owns objects written with the key." };
+        var id = new Option<string>("--id") { Description = "The access key id, to import a key from another server." };
+        var secret = new Option<string>("--secret")
+        {
+            Description = "The secret access key, to import a key from another server.",
+        };
+        var command = new Command("add", "Create an access key and print it as environment variables for AWS clients.")
         {
             user,
             group,

@@ -10,39 +10,39 @@ namespace Eos.Cli.Commands;
 internal static class ServiceCommand
 {
     public static Command Build(Session session) =>
-        new("service", "What runs by itself: repair, drain, balancers and others.")
+        new("service", "Manage background services such as repair, drain and the balancers.")
         {
             Reports.Verb(
                 session,
                 "service",
                 "ls",
-                "List the services with queue, rate, seconds left and last failure."
+                "List the services with their queue length, rate, seconds remaining and last error."
             ),
             Reports.Verb(
                 session,
                 "service",
                 "status",
-                "Show the keys, running jobs and last failures of a service.",
+                "Show the settings, running jobs and recent errors of a service.",
                 [new Argument<string>("service")]
             ),
             Reports.Verb(
                 session,
                 "service",
                 "config",
-                "Switch or pace a service.",
+                "Enable, disable or throttle a service.",
                 [new Argument<string>("service"), new Argument<string>("key=value")]
             ),
             Reports.Verb(
                 session,
                 "service",
                 "queue",
-                "List the jobs that commands have asked of converter, clone, fsck or repair.",
+                "List the manually requested jobs of the converter, clone, fsck or repair service.",
                 [
                     new Argument<string>("service"),
                     new Argument<string>("fxid")
                     {
                         Arity = ArgumentArity.ZeroOrOne,
-                        Description = "Only those of this file.",
+                        Description = "List only the jobs for this hexadecimal file id.",
                     },
                 ]
             ),
@@ -50,15 +50,10 @@ internal static class ServiceCommand
                 session,
                 "service",
                 "clear",
-                "Remove those jobs; running ones are given up.",
+                "Cancel the manually requested jobs of a service, including running ones.",
                 [new Argument<string>("service")]
             ),
-            Reports.Verb(
-                session,
-                "service",
-                "release",
-                "Let automatic deletion continue after a restore, or after a clock has jumped."
-            ),
+            Reports.Verb(session, "service", "release", "Resume automatic deletion after a restore or a clock jump."),
         };
 
     /// <summary>Returns when a file has no job in the queue of a service any more.</summary>

@@ -47,7 +47,7 @@ internal static class SpaceCommand
     ];
 
     public static Command Build(Session session) =>
-        new("space", "Spaces.")
+        new("space", "Manage spaces (storage pools).")
         {
             List(session),
             Reports.Verb(
@@ -65,10 +65,10 @@ internal static class SpaceCommand
                 session,
                 "space",
                 "set",
-                "Turn a space with its groups and nodes on or off.",
+                "Enable or disable a space, including its groups and nodes.",
                 [Name, new Argument<string>("on|off")]
             ),
-            Reports.Verb(session, "space", "rm", "Remove a space without filesystems.", [Name]),
+            Reports.Verb(session, "space", "rm", "Remove a space that has no filesystems.", [Name]),
             Reports.Verb(
                 session,
                 "space",
@@ -80,40 +80,40 @@ internal static class SpaceCommand
                 session,
                 "space",
                 "quota",
-                "Turn the quota of a space on or off.",
+                "Enable or disable quota enforcement in a space.",
                 [Name, new Argument<string>("on|off")]
             ),
-            Reports.Verb(session, "space", "status", "Print the configuration of a space, with defaults.", [Name]),
+            Reports.Verb(session, "space", "status", "Print the configuration of a space, including defaults.", [Name]),
             Reports.Verb(
                 session,
                 "space",
                 "node-set",
-                "Set a key of all nodes of a space.",
+                "Change a setting on all nodes of a space.",
                 [Name, new Argument<string>("key"), new Argument<string>("value")]
             ),
             Reports.Verb(
                 session,
                 "space",
                 "node-get",
-                "Print a key of the nodes of a space.",
+                "Print a setting of the nodes of a space.",
                 [Name, new Argument<string>("key")]
             ),
             Reports.Verb(
                 session,
                 "space",
                 "reset",
-                "Let all nodes reload what they have in memory: everything, or the named parts.",
+                "Reload cached state on all nodes. Without options, everything is reloaded.",
                 [Name],
                 [
                     new Option<bool>("--ns") { Description = "Reload directories." },
-                    new Option<bool>("--nsfilesystemview") { Description = "The same as --ns." },
-                    new Option<bool>("--nsfilemap") { Description = "The same as --ns." },
-                    new Option<bool>("--nsdirectorymap") { Description = "The same as --ns." },
-                    new Option<bool>("--mapping") { Description = "Reload the users and groups of the machines." },
-                    new Option<bool>("--egroup") { Description = "Not available." },
-                    new Option<bool>("--drain") { Description = "Not available." },
-                    new Option<bool>("--scheduledrain") { Description = "Not available." },
-                    new Option<bool>("--schedulebalance") { Description = "Not available." },
+                    new Option<bool>("--nsfilesystemview") { Description = "Same as --ns." },
+                    new Option<bool>("--nsfilemap") { Description = "Same as --ns." },
+                    new Option<bool>("--nsdirectorymap") { Description = "Same as --ns." },
+                    new Option<bool>("--mapping") { Description = "Reload the system users and groups." },
+                    new Option<bool>("--egroup") { Description = "Not supported." },
+                    new Option<bool>("--drain") { Description = "Not supported." },
+                    new Option<bool>("--scheduledrain") { Description = "Not supported." },
+                    new Option<bool>("--schedulebalance") { Description = "Not supported." },
                 ]
             ),
             InspectorCommand.Build(session),
@@ -122,7 +122,7 @@ internal static class SpaceCommand
             OfGroups(
                 session,
                 "groupdrainer",
-                "Show the drain of groups, or begin it again.",
+                "Show the status of group drains, or restart them.",
                 "`status SPACE` or `reset SPACE`."
             ),
         };
@@ -135,7 +135,7 @@ internal static class SpaceCommand
             description,
             [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = words }],
             [
-                new Option<bool>("--detail") { Description = "A line for each group or filesystem." },
+                new Option<bool>("--detail") { Description = "Print one line per group or filesystem." },
                 new Option<bool>("--all", "--failed") { Description = ArgumentTexts.NoEffect },
             ]
         );
@@ -208,11 +208,11 @@ internal static class SpaceCommand
         var words = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,
-            Description = "Part of the name.",
+            Description = "Filter by a substring of the name.",
         };
-        var io = new Option<bool>("--io") { Description = "Load and streams." };
-        var filesystems = new Option<bool>("-l") { Description = "Also the filesystems." };
-        var silent = new Option<bool>("-s") { Description = "Print nothing." };
+        var io = new Option<bool>("--io") { Description = "Show I/O load and stream counts." };
+        var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
+        var silent = new Option<bool>("-s") { Description = "Suppress output." };
         var list = new Command("ls", "List spaces.") { words, io, filesystems, silent };
         foreach (var option in FsCommand.Accepted())
             list.Add(option);

@@ -14,15 +14,13 @@ internal static class StatCommand
 {
     public static Command Build(Session session)
     {
-        var file = new Option<bool>("-f") { Description = "Exit code 0 if it is a file, else 1." };
-        var directory = new Option<bool>("-d") { Description = "Exit code 0 if it is a directory, else 1." };
-        var path = new Argument<string>("path");
-        var command = new Command("stat", "Print whether a path is a file or a directory, and its size.")
+        var file = new Option<bool>("-f") { Description = "Exit with 0 if the path is a file, and 1 otherwise." };
+        var directory = new Option<bool>("-d")
         {
-            file,
-            directory,
-            path,
+            Description = "Exit with 0 if the path is a directory, and 1 otherwise.",
         };
+        var path = new Argument<string>("path");
+        var command = new Command("stat", "Print the type and size of a file or directory.") { file, directory, path };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>

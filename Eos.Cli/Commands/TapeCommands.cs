@@ -12,13 +12,18 @@ internal static class TapeCommands
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
         var atOnce = new Option<bool>("--ignore-evict-counter")
         {
-            Description = "Also if others have staged the file.",
+            Description = "Evict the file even if others have staged it.",
         };
         var only = new Option<uint?>("--fsid")
         {
-            Description = "Only from this filesystem; needs --ignore-evict-counter.",
+            Description = "Evict only from this filesystem. Requires --ignore-evict-counter.",
         };
-        var command = new Command("evict", "Remove the disk copies of files that are on tape.") { atOnce, only, paths };
+        var command = new Command("evict", "Remove the disk replicas of files that are archived on tape.")
+        {
+            atOnce,
+            only,
+            paths,
+        };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -58,14 +63,14 @@ internal static class TapeCommands
     public static Command Workflow(Session session)
     {
         var path = new Argument<string>("path");
-        var workflow = new Argument<string>("workflow") { Description = "Its name, such as default." };
-        var name = new Argument<string>("event") { Description = "Such as closew or archived." };
+        var workflow = new Argument<string>("workflow") { Description = "The workflow name, such as default." };
+        var name = new Argument<string>("event") { Description = "The event name, such as closew or archived." };
         var detail = new Argument<string?>("detail")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "Of `archived` the version that is on tape; of a failure the reason.",
+            Description = "For `archived`, the version that is on tape. For a failure event, the reason.",
         };
-        var command = new Command("workflow", "Cause an event of a file.") { path, workflow, name, detail };
+        var command = new Command("workflow", "Trigger a workflow event for a file.") { path, workflow, name, detail };
         command.SetAction(
             async (parsed, cancel) =>
             {

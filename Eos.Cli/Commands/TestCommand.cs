@@ -14,16 +14,19 @@ internal static class TestCommand
 
     public static Command Build(Session session)
     {
-        var command = new Command("test", "Measure the namespace, below `test` in the current directory.");
-        command.Add(Verb(session, "mkdir", "Create ten directories with N directories in each.", MakeAsync));
-        command.Add(Verb(session, "rmdir", "Remove the directories of 'test mkdir'.", RemoveAsync));
+        var command = new Command(
+            "test",
+            "Benchmark the namespace in the `test` subdirectory of the working directory."
+        );
+        command.Add(Verb(session, "mkdir", "Create ten test directories with N subdirectories each.", MakeAsync));
+        command.Add(Verb(session, "rmdir", "Remove the directories created by `test mkdir`.", RemoveAsync));
         command.Add(
-            Verb(session, "ls", "List the ten directories N times.", (s, path, n, cancel) =>
+            Verb(session, "ls", "List the ten test directories N times.", (s, path, n, cancel) =>
                 ListAsync(s, path, n, detailed: false, cancel)
             )
         );
         command.Add(
-            Verb(session, "lsla", "List them N times with all details.", (s, path, n, cancel) =>
+            Verb(session, "lsla", "List the ten test directories N times in long format.", (s, path, n, cancel) =>
                 ListAsync(s, path, n, detailed: true, cancel)
             )
         );

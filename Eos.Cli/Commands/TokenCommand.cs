@@ -9,18 +9,19 @@ internal static class TokenCommand
     {
         var path = Text(
             "--path",
-            "The paths it allows: files, or directories with a slash at the end; several with ://: between them."
+            "The file, or directory with a trailing slash, that the token grants access "
+                + "to. Separate multiple paths with `://:`."
         );
-        var expires = Text("--expires", "The time when it expires, in seconds since 1970.");
-        var permission = Text("--permission", "Flags of an access rule; default rx.");
-        var owner = Text("--owner", "The user that its bearer acts as (root only).");
-        var group = Text("--group", "The group that its bearer acts as (root only).");
-        var tree = new Option<bool>("--tree") { Description = "Everything below the directory too." };
+        var expires = Text("--expires", "The expiration time as a Unix timestamp in seconds.");
+        var permission = Text("--permission", "The permissions to grant, as ACL flags (default: rx).");
+        var owner = Text("--owner", "The user that the bearer acts as (root only).");
+        var group = Text("--group", "The group that the bearer acts as (root only).");
+        var tree = new Option<bool>("--tree") { Description = "Grant access to the whole directory tree." };
         var origins = new Option<string[]>("--origin")
         {
-            Description = "Where it is valid: host#name#protocol, as regular expressions.",
+            Description = "Restrict the token to clients that match host#name#protocol (regular expressions).",
         };
-        var token = Text("--token", "Print the content of this token.");
+        var token = Text("--token", "Decode and print this token.");
         var command = new Command("token", "Issue and inspect tokens.")
         {
             path,

@@ -16,19 +16,15 @@ internal static class TopCommand
     {
         var count = new Option<uint?>("--count", "-n")
         {
-            Description = "End after so many pictures; default: never on a terminal, else after one.",
+            Description = "Exit after this many updates (default: unlimited on a terminal, otherwise 1).",
             HelpName = "N",
         };
         var delay = new Option<string>("--delay", "-d")
         {
-            Description = "Seconds between two pictures; default 2.",
+            Description = "The interval between updates (default: 2).",
             HelpName = "seconds",
         };
-        var command = new Command("top", "Show the rates of the busiest users and applications, live.")
-        {
-            count,
-            delay,
-        };
+        var command = new Command("top", "Show live I/O rates of the busiest users and applications.") { count, delay };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>

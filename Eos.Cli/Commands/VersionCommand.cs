@@ -8,7 +8,7 @@ internal static class VersionCommand
 {
     public static Command Build(Session session)
     {
-        var features = new Option<bool>("-f", "--features") { Description = "Also the libraries of the server." };
+        var features = new Option<bool>("-f", "--features") { Description = "Also list the server's libraries." };
         var command = new Command("version", "Print the versions of the instance and of this client.") { features };
         var printing = Printing.OptionsOf(command);
         command.SetAction(

@@ -23,9 +23,9 @@ internal static class VersionsCommand
         var keep = new Argument<int?>("n")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "Number of versions to keep; default: all.",
+            Description = "The number of versions to keep (default: all).",
         };
-        var command = new Command("version", "Create a version of the current content of a file.") { path, keep };
+        var command = new Command("version", "Save the current contents of a file as a version.") { path, keep };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -72,7 +72,7 @@ internal static class VersionsCommand
         var grab = new Argument<string?>("version")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "The version to restore; the current content becomes a version.",
+            Description = "The version to restore. The current contents are saved as a new version.",
         };
         var command = new Command("versions", "List the versions of a file, or restore one.") { path, grab };
         var printing = Printing.OptionsOf(command);
@@ -134,7 +134,7 @@ internal static class VersionsCommand
         var path = new Argument<string>("path");
         var keep = new Argument<int>("n")
         {
-            Description = "Number of versions to keep; 0: none, -1: as the directory says.",
+            Description = "The number of versions to keep. 0 removes all versions; -1 uses the directory's setting.",
             DefaultValueFactory = _ => -1,
         };
         var command = new Command("purge", "Remove versions of a file.") { path, keep };

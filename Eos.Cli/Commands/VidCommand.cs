@@ -6,54 +6,59 @@ namespace Eos.Cli.Commands;
 internal static class VidCommand
 {
     public static Command Build(Session session) =>
-        new("vid", "Identity: rules that map callers to users and groups.")
+        new("vid", "Manage the rules that map clients to users and groups (virtual identities).")
         {
             Reports.Verb(
                 session,
                 "vid",
                 "ls",
-                "List the rules.",
+                "List the identity mapping rules.",
                 [],
                 [
-                    Flag("-u", "Memberships of users."),
-                    Flag("-g", "Memberships of groups."),
-                    Flag("-s", "Sudoers."),
-                    Flag("-U", "Rules for users."),
-                    Flag("-G", "Rules for groups."),
-                    Flag("-y", "Gateways."),
-                    Flag("-a", "Protocols of authentication."),
-                    Flag("-N", "The public access level."),
-                    Flag("-l", "Geotags."),
-                    Flag("-n", "Show users and groups as numbers."),
+                    Flag("-u", "Show user memberships."),
+                    Flag("-g", "Show group memberships."),
+                    Flag("-s", "Show sudoers."),
+                    Flag("-U", "Show user mappings."),
+                    Flag("-G", "Show group mappings."),
+                    Flag("-y", "Show trusted proxy hosts."),
+                    Flag("-a", "Show authentication protocols."),
+                    Flag("-N", "Show the public access level."),
+                    Flag("-l", "Show geotags."),
+                    Flag("-n", "Show numeric user and group ids."),
                 ]
             ),
             Words(
                 session,
                 "set",
-                "Set who a caller is, and who may act for others.",
+                "Set an identity mapping, role membership, sudo privilege or client geotag.",
                 "membership UID -uids a,b | -gids a,b | +sudo | -sudo; map -sss|-unix|-https|… PATTERN vuid:U "
                     + "vgid:G; geotag ADDRESS-PREFIX TAG"
             ),
-            Words(session, "rm", "Remove a rule.", "KEY as `vid ls` shows it, or membership UID"),
-            Words(session, "enable", "Believe a protocol of authentication.", "krb5|gsi|https|sss|unix|grpc|ztn"),
+            Words(session, "rm", "Remove a rule.", "A KEY from `vid ls`, or membership UID"),
+            Words(session, "enable", "Enable an authentication protocol.", "krb5|gsi|https|sss|unix|grpc|ztn"),
             Words(
                 session,
                 "disable",
-                "Treat callers with this protocol as nobody.",
+                "Disable an authentication protocol. Its clients are mapped to the user nobody.",
                 "krb5|gsi|https|sss|unix|grpc|ztn"
             ),
-            Words(session, "add", "Believe the users of another machine without proof.", "gateway HOST [protocol]"),
-            Words(session, "remove", "Stop believing the users of another machine.", "gateway HOST [protocol]"),
+            Words(
+                session,
+                "add",
+                "Add a trusted proxy host. The user identities that it reports are accepted without credentials.",
+                "gateway HOST [protocol]"
+            ),
+            Words(session, "remove", "Remove a trusted proxy host.", "gateway HOST [protocol]"),
             Words(
                 session,
                 "publicaccesslevel",
-                "Limit how deep callers without proof see the tree.",
-                "LEVEL: they see nothing at this depth or below."
+                "Limit the directory depth that unauthenticated clients can access.",
+                "LEVEL: unauthenticated clients have no access at this depth or deeper."
             ),
             Words(
                 session,
                 "tokensudo",
-                "Set on which connections the bearer of a token acts as the user that it names.",
+                "Select the connections on which the bearer of a token acts as the user named in it.",
                 "always|encrypted|strong|never"
             ),
         };

@@ -9,14 +9,17 @@ internal static class WhoCommands
 {
     public static Command WhoAmI(Session session)
     {
-        var command = new Command("whoami", "Print your identity as the instance sees it.");
+        var command = new Command("whoami", "Print the identity that the instance maps you to.");
         Reports.Fill(session, command, "whoami", "", [], []);
         return command;
     }
 
     public static Command Who(Session session)
     {
-        var command = new Command("who", "Print the callers of the last five minutes on the node that answers.");
+        var command = new Command(
+            "who",
+            "List the clients active in the last five minutes on the node you are connected to."
+        );
         Reports.Fill(
             session,
             command,
@@ -24,10 +27,10 @@ internal static class WhoCommands
             "",
             [],
             [
-                Flag("-c", "One line for each client."),
-                Flag("-n", "Show users and groups as numbers."),
-                Flag("-z", "One line for each protocol of authentication."),
-                Flag("-a", "All of these."),
+                Flag("-c", "Print one line per client."),
+                Flag("-n", "Show numeric user and group ids."),
+                Flag("-z", "Print one line per authentication protocol."),
+                Flag("-a", "Print all sections."),
                 Flag("-s", "Print the number of clients."),
             ]
         );
@@ -36,14 +39,14 @@ internal static class WhoCommands
 
     public static Command Member(Session session)
     {
-        var command = new Command("member", "Print whether you are in an e-group.");
+        var command = new Command("member", "Check whether you are a member of an e-group.");
         Reports.Fill(
             session,
             command,
             "member",
             "",
             [new Argument<string>("egroup")],
-            [Flag("--update", "Ask the system again; nodes do that every minute.")]
+            [Flag("--update", "Refresh the membership now. Nodes refresh it automatically every minute.")]
         );
         return command;
     }

@@ -12,9 +12,11 @@ internal static class CommandReference
     public static string Write(Command root)
     {
         var text = new StringBuilder();
-        text.Append("# The command line\n\n");
+        text.Append("# Command-line reference\n\n");
         text.Append(
-            "Generated from the commands by the test `CommandReferenceTests`; `EOS_ACCEPT=1` updates this page.\n\n"
+            "This page lists the client commands of `eos` with their arguments and options. See\n"
+                + "[command permissions](command-permissions.md) for who can run each one. The page is generated\n"
+                + "from the help texts; to update it, run the test `CommandReferenceTests` with `EOS_ACCEPT=1`.\n\n"
         );
         text.Append(root.Description).Append("\n\n");
         text.Append("    eos [options] [command …]\n\n");
@@ -31,7 +33,7 @@ internal static class CommandReference
         if (command.Description is { Length: > 0 } description)
             text.Append(Safe(description)).Append("\n\n");
         if (command.Aliases.Count > 0)
-            text.Append("Also: ")
+            text.Append("Aliases: ")
                 .AppendJoin(", ", command.Aliases.Order(StringComparer.Ordinal).Select(a => $"`{a}`"))
                 .Append(".\n\n");
         if (command.Action is not null)

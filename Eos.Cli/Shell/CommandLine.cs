@@ -29,7 +29,10 @@ internal sealed class CommandLine
     public CommandLine(Session session, string? firstWord = null)
     {
         _session = session;
-        _root = new Command("eos", "Store and find files in an Eos instance. Without a command: an interactive shell.");
+        _root = new Command(
+            "eos",
+            "Access and administer an Eos instance. Without a command, eos starts an interactive shell."
+        );
         _root.Options.Add(new HelpOption("--help", "-?")); // -h is an option of commands (sizes for people)
         _globals.AddTo(_root);
         var only = Nouns.Named(firstWord, session);

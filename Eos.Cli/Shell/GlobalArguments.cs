@@ -9,57 +9,63 @@ internal sealed class GlobalArguments
 {
     private readonly Option<bool> _batch = new("--batch", "-b")
     {
-        Description = "Ask no questions and show no progress.",
+        Description = "Run non-interactively, without prompts or progress output.",
     };
     private readonly Option<bool> _stopOnError = new("--stop-on-error")
     {
-        Description = "End a script at the first command that fails, with its exit code.",
+        Description = "Stop a script at the first failed command and return its exit code.",
     };
-    private readonly Option<bool> _silent = new("--silent", "-s") { Description = "Show no progress and no summary." };
+    private readonly Option<bool> _silent = new("--silent", "-s")
+    {
+        Description = "Suppress progress output and summaries.",
+    };
     private readonly Option<bool> _json = new("--json", "-j") { Description = "Print JSON." };
     private readonly Option<bool> _monitoring = new("--monitoring", "-m") { Description = "Print key=value pairs." };
     private readonly Option<string[]> _role = new("--role", "-r")
     {
         Description =
-            "Act as this user and group, by name or number (EOSUSER; with EOS_NEWGRP: in the group of this process).",
+            "Act as this user and group, by name or id (EOSUSER). "
+            + "If EOS_NEWGRP is set, the group defaults to that of this process.",
         Arity = new ArgumentArity(2, 2),
         AllowMultipleArgumentsPerToken = true,
         HelpName = "user group",
     };
     private readonly Option<string?> _app = new("--app", "-a")
     {
-        Description = "Name of the application, for statistics and limits (EOSAPP).",
+        Description = "The application name for statistics and limits (EOSAPP).",
         HelpName = "name",
     };
     private readonly Option<string?> _mgm = new("--mgm")
     {
         Description =
-            "Nodes to ask, in this order (EOS_MGM_URL; default: 127.0.0.1:2552). As https://host[:port] or http://… "
-            + "they need no key, and take a token (EOSAUTHZ), Kerberos or a certificate (X509_USER_CERT, X509_USER_KEY).",
+            "The nodes to connect to, tried in order (EOS_MGM_URL; default: 127.0.0.1:2552). An "
+            + "https://host[:port] or http://… endpoint needs no key; it accepts a token (EOSAUTHZ), "
+            + "Kerberos or a certificate (X509_USER_CERT, X509_USER_KEY).",
         HelpName = "host:port[,host:port…]",
     };
     private readonly Option<string?> _timeout = new("--timeout")
     {
-        Description = "Give up a request after this time, with exit code 64 (EOS_TIMEOUT; default: never).",
+        Description = "The request timeout (EOS_TIMEOUT; default: none). A command that times out exits with 64.",
         HelpName = "seconds",
     };
     private readonly Option<string?> _comment = new("--comment")
     {
         Description =
-            "The reason for the command, written to the log of the node that answers. Also allowed after any command.",
+            "A comment to record in the log of the node that handles the command. Can also follow any command.",
         HelpName = "text",
     };
     private readonly Option<string?> _key = new("--key")
     {
-        Description = "File with the instance's client key (EOS_KEYTAB).",
+        Description = "The file that contains the instance's client key (EOS_KEYTAB).",
         HelpName = "file",
     };
 
     private readonly Option<string?> _socket = new("--socket")
     {
         Description =
-            "Unix socket of a node on this machine; no key is needed (EOS_SOCKET, also several with commas; default: "
-            + $"{GlobalOptions.UsualSocket}, if its folder exists and neither --mgm nor --key is given).",
+            "The Unix socket of a local node, which needs no key (EOS_SOCKET; can be a "
+            + $"comma-separated list). The default is {GlobalOptions.UsualSocket} if its directory "
+            + "exists and neither --mgm nor --key is specified.",
         HelpName = "file",
     };
 

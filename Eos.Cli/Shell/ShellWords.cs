@@ -15,25 +15,23 @@ internal static class ShellWords
     public static IEnumerable<Command> All(Session session, CommandLine commands) =>
         [
             ChangeDirectory(session),
-            Word("pwd", "Print the directory in which relative paths begin.", () =>
-                session.Out.WriteLine(Shown(session.Directory))
-            ),
+            Word("pwd", "Print the working directory in Eos.", () => session.Out.WriteLine(Shown(session.Directory))),
             Word("clear", "Clear the screen.", () => session.Out.Write("\e[H\e[2J")),
-            Word("json", "Turn JSON output on or off.", () =>
+            Word("json", "Toggle JSON output.", () =>
                 session.Standing = session.Standing with
                 {
                     Form = session.Standing.Form == Form.Json ? Form.Human : Form.Json,
                 }
             ),
-            Word("silent", "Turn progress and summaries off or on.", () =>
+            Word("silent", "Toggle progress output and summaries.", () =>
                 session.Standing = session.Standing with { Silent = !session.Standing.Silent }
             ),
-            Word("timing", "Turn the time of each command on or off.", () =>
+            Word("timing", "Toggle the display of each command's execution time.", () =>
                 session.ShowsTiming = !session.ShowsTiming
             ),
             Quit(session),
-            Word("history", "Print the lines typed so far.", () => PrintHistory(session)),
-            Word("license", "Print the licence.", () => session.Out.Write(License())),
+            Word("history", "Print the command history.", () => PrintHistory(session)),
+            Word("license", "Print the license.", () => session.Out.Write(License())),
             Role(session),
             Reconnect(session),
             Help(commands),
@@ -48,11 +46,11 @@ internal static class ShellWords
         var path = new Argument<string?>("path")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "- for the previous directory; ~ or nothing for that of EOSHOME.",
+            Description = "The new directory. Use - for the previous directory, and ~ or no argument for EOSHOME.",
         };
         var command = new Command(
             "cd",
-            "Change the directory in which relative paths begin; EOS_PWD_FILE names a file that remembers it."
+            "Change the working directory in Eos. Set EOS_PWD_FILE to a file name to keep it between invocations."
         )
         {
             path,
@@ -85,7 +83,7 @@ internal static class ShellWords
 
     private static Command Quit(Session session)
     {
-        var command = Word("quit", "Leave the shell.", () => session.HasEnded = true);
+        var command = Word("quit", "Exit the shell.", () => session.HasEnded = true);
         command.Aliases.Add("exit");
         command.Aliases.Add(".q");
         return command;
@@ -102,7 +100,7 @@ internal static class ShellWords
     {
         var user = new Argument<string>("user");
         var group = new Argument<string?>("group") { Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("role", "Act as this user and group from now on.") { user, group };
+        var command = new Command("role", "Run subsequent commands as this user and group.") { user, group };
         command.SetAction(parsed =>
         {
             var role = GlobalOptions.ClaimOf(parsed.GetValue(user), parsed.GetValue(group), "", session.Names);
@@ -134,7 +132,7 @@ internal static class ShellWords
     private static Command Help(CommandLine commands)
     {
         var words = new Argument<string[]>("command") { Arity = ArgumentArity.ZeroOrMore };
-        var command = new Command("help", "Explain a command, or list all commands.") { words };
+        var command = new Command("help", "Show help for a command, or list all commands.") { words };
         command.Aliases.Add("?");
         command.SetAction(
             (parsed, cancel) => commands.RunAsync([.. parsed.GetValue(words)!, "--help"], inShell: true, cancel)
@@ -144,8 +142,8 @@ internal static class ShellWords
 
     private static Command Source(Session session, CommandLine commands)
     {
-        var file = new Argument<string>("file") { Description = "A local file with one command a line." };
-        var command = new Command("source", "Run the commands in a file; also 'eos FILE'.") { file };
+        var file = new Argument<string>("file") { Description = "A local file with one command per line." };
+        var command = new Command("source", "Run the commands in a file. Same as 'eos FILE'.") { file };
         command.Aliases.Add(".");
         command.SetAction(
             async (parsed, cancel) =>

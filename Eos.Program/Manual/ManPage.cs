@@ -12,11 +12,11 @@ internal static class ManPage
         [
             ".TH EOS 1",
             ".SH NAME",
-            @"eos \- node and command line of Eos, a distributed file store",
+            @"eos \- server and command-line client of the Eos distributed storage system",
             ".SH SYNOPSIS",
             "eos [options] [command ...]",
             ".SH DESCRIPTION",
-            Escape($"{client.Description} The exit code is an errno. The manual is in /usr/share/doc/eos."),
+            Escape($"{client.Description} The exit code is an errno value. The manual is in /usr/share/doc/eos."),
             ".SH RUNNING NODES",
             .. own.SelectMany(command =>
                 (string[])[".TP", Bold($"eos {command.Line}"), ".nf", .. command.Text.Split('\n').Select(Escape), ".fi"]

@@ -155,7 +155,7 @@ public static class Operations
             new CopyReplica(h, $"{D}/f", w.Holder("f"), w.Other("f"), false)
         ),
         RootOnly("file layout F", (_, h) => new ChangeLayout(h, $"{D}/f", null, null, ChecksumType.Md5)),
-        RootOnly("another layout for F", (_, h) =>
+        RootOnly("convert the layout of F", (_, h) =>
             new ConvertFile(h, $"{D}/f", LayoutId.Create(LayoutType.Replica, 1, ChecksumType.Adler32, 4))
         ),
         RootOnly("file drop F", (w, h) => new DropReplica(h, $"{D}/two", w.Other("two"))),

@@ -21,29 +21,29 @@ public sealed class RightsTableTests
     /// <summary>Commands that everybody may give, and that say more or less depending on who asks.</summary>
     private static readonly Dictionary<string, string> ForEverybody = new()
     {
-        ["console link"] = "[after a login](console.md#log-in); not with a token or password",
-        ["console logout"] = "the same; `--all`: root",
+        ["console link"] = "requires [authentication](console.md), but not by token or password",
+        ["console logout"] = "same as `console link`; `--all` requires root",
         ["console status"] = "",
-        ["macaroon"] = "[by HTTPS](grid.md#macaroons), after a login; not root, not with a token",
+        ["macaroon"] = "requires [HTTPS authentication](grid.md); not as root or with a token",
         ["map ls"] = "",
         ["member"] = "",
         ["motd"] = "",
-        ["ns behaviour"] = "does nothing",
+        ["ns behaviour"] = "has no effect",
         ["ns compact status"] = "",
-        ["ns mutex"] = "does nothing",
-        ["ns stat"] = "`--reset`: root",
-        ["password ls"] = "one's own, after a login; root all",
-        ["password new"] = "the same",
-        ["password rm"] = "the same",
-        ["quota"] = "one's own and the project's",
-        ["quota ls"] = "one's own and the project's; administrators all",
-        ["recycle"] = "how full the bin is",
-        ["recycle ls"] = "see below",
-        ["recycle purge"] = "see below",
-        ["recycle restore"] = "see below",
+        ["ns mutex"] = "has no effect",
+        ["ns stat"] = "`--reset` requires root",
+        ["password ls"] = "authenticated users manage their own passwords; root manages all",
+        ["password new"] = "same as `password ls`",
+        ["password rm"] = "same as `password ls`",
+        ["quota"] = "shows the user's own quota and the project quota",
+        ["quota ls"] = "same as `quota`; administrators see all quotas",
+        ["recycle"] = "shows the usage of the recycle bin",
+        ["recycle ls"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",
+        ["recycle purge"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",
+        ["recycle restore"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",
         ["route ls"] = "",
-        ["s3 key"] = "one's own, after a login; root all",
-        ["token"] = "for what is one's own, or has `t`; not with a token",
+        ["s3 key"] = "authenticated users manage their own keys; root manages all",
+        ["token"] = "requires ownership of the path or the `t` flag; not with a token",
         ["who"] = "",
         ["whoami"] = "",
     };
@@ -93,15 +93,15 @@ public sealed class RightsTableTests
 
     private static IEnumerable<string> Lines()
     {
-        yield return "| what | rule in D | in T | owner | group | adm | sudo | token | `--tree` | others |";
+        yield return "| Operation | ACL on D | ACL on T | Owner | Group | adm | sudo | Token | `--tree` | Error |";
         yield return "|---|---|---|---|---|---|---|---|---|---|";
         foreach (var operation in Operations.All)
             yield return operation.Line;
         yield return "";
-        yield return "| command | who |";
+        yield return "| Command | Allowed for |";
         yield return "|---|---|";
         foreach (var (command, who) in ForEverybody)
-            yield return $"| `{command}` | all{(who.Length > 0 ? ": " + who : "")} |";
+            yield return $"| `{command}` | everyone{(who.Length > 0 ? ": " + who : "")} |";
         foreach (var right in new[] { AdminRight.Administrator, AdminRight.Root })
         {
             var who = right == AdminRight.Root ? "root" : "root, adm, sudoers";
