@@ -62,7 +62,7 @@ internal static class ConsoleOpenApi
             ["responses"] = new JsonObject
             {
                 ["2XX"] = SuccessOf(route),
-                ["default"] = Body("It is refused, or has failed.", Json, Named("Refusal")),
+                ["default"] = Body("The request was rejected or failed.", Json, Named("Refusal")),
             },
         };
         if (route.Verb.Length > 0)
@@ -84,8 +84,8 @@ internal static class ConsoleOpenApi
         {
             { Method: ConsoleRoutes.Put } => new JsonObject { ["description"] = "The file is stored." },
             { Name: ConsoleRoutes.Contents } => Bytes(),
-            { Method: ConsoleRoutes.Get } => Body("What was asked for.", Json, Named("Records")),
-            _ => Body("What the command prints.", Json, Named("Message")),
+            { Method: ConsoleRoutes.Get } => Body("The requested records.", Json, Named("Records")),
+            _ => Body("The output of the command.", Json, Named("Message")),
         };
 
     private static JsonObject InQuery(RouteParameter parameter) =>

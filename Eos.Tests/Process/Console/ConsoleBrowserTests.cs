@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 public sealed class ConsoleBrowserTests(ConsoleInstance eos)
 {
     private const string Hostile = "<img src=x onerror=alert(1)>\"'&amp; $(id) *#?%2e";
-    private const string AllIsWell = "All files have their copies, and nothing needs a hand.";
+    private const string AllIsWell = "All files are healthy. No action is needed.";
 
     [ChromiumFact]
     public async Task A_link_logs_in_once_and_a_token_logs_in_too()
@@ -49,7 +49,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await tab.GoAsync(Files(home));
         var bytes = HttpFiles.Bytes(1, 3 << 20);
         await UploadAsync(tab, bytes);
-        await tab.SeesAsync("stored");
+        await tab.SeesAsync("uploaded");
         await tab.ClickAsync("Share", "report.html");
         Assert.Equal($"eos file share {home}/report.html 1h", await tab.SubmitAsync(("lifetime", "1h")));
         var shared = new Uri(await tab.TextOfAsync("dialog textarea"));
@@ -69,7 +69,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await tab.ClickAsync("Rename");
         await tab.SubmitAsync(("to", $"{home}/final"));
         await tab.ClickAsync("Delete", "final");
-        await tab.SeesAsync("gone for good", "dialog");
+        await tab.SeesAsync("deleted permanently", "dialog");
         await tab.SubmitAsync();
         await tab.SeesAsync("This directory is empty");
         await tab.ClickAsync("Recycle bin");
@@ -93,7 +93,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         Assert.DoesNotContain("first/", await tab.TextOfAsync("tbody"));
         await tab.ClickAsync("second");
         await tab.ClickAsync("first");
-        await tab.ClickAsync("1, list them");
+        await tab.ClickAsync("1 (browse)");
         await tab.SeesAsync("inside/");
     }
 
@@ -113,7 +113,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await tab.SeesAsync("drained", "td .badge");
         Assert.DoesNotContain("/eos/dev/drained/", await eos.EosAsync("fs", "dumpmd", fsid, "--path"));
 
-        await tab.ClickAsync("Use again");
+        await tab.ClickAsync("Enable");
         await tab.SubmitAsync();
         await tab.SeesAsync("online", "td .badge");
         Assert.Empty(tab.Faults);
@@ -138,10 +138,10 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await eos.Nodes[2].KillAsync();
         try
         {
-            await tab.SeesAsync("does not answer", "#silence");
+            await tab.SeesAsync("is not responding", "#silence");
             await tab.ClickAsync("node1");
             await tab.SeesAsync("Node node3 is away.");
-            await tab.SeesAsync("short of copies.", ".verdict");
+            await tab.SeesAsync("degraded.", ".verdict");
             await tab.SeesAsync("/eos/dev/", "[data-route='health/files']");
             Assert.StartsWith(eos.Origin(0), tab.Page.Url);
         }

@@ -1,4 +1,4 @@
-// Dialogs of actions: made of the route's description, with the command that does the same.
+// Action dialogs are generated from a route's OpenAPI description and show the equivalent command.
 import { act, commandOf, may, routeOf } from "./api.js";
 import { h, name, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
@@ -11,14 +11,14 @@ export function notify(text) {
     setTimeout(() => notice.remove(), NOTICE_MS);
 }
 
-/** A button that opens the dialog of a route; nothing if the caller may not. */
+/** Returns a button that opens a route's dialog, or false if the user lacks permission. */
 export const action = (label, route, options = {}) =>
     may(route) && h("button", { type: "button", onclick: () => ask(route, options) }, label);
 
 /**
- * about: what it is done to.  given: values that are not asked for.  fields: what to change in the fields, by
- * parameter, with "value" to begin with and "send" to convert what is typed.  keep: the sentence above an answer that
- * stays, to be copied.  done: is called afterwards.
+ * Opens a route's dialog. `about` names the target, and `given` holds values that the user is not asked for.
+ * `fields` overrides inputs by parameter: `value` is the initial value, and `send` converts what was typed.
+ * If `keep` is set, the response is shown for copying under that caption. `done` is called on success.
  */
 export function ask(route, { title, about, given = {}, fields = {}, warning, keep, done }) {
     const description = routeOf(route);
@@ -52,7 +52,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
     dialog.oninput = () => update(command, commandOf(route, values()));
 }
 
-/** Asks, and closes when run() has succeeded. After a warning and without fields, Enter alone cancels. */
+/** Shows a dialog that closes once run() succeeds. If it has a warning and no inputs, Enter cancels. */
 export function confirm({ title, about, warning, content, run }) {
     const problem = h("p.problem", { role: "alert" });
     const submit = h(`button.${warning ? "danger" : "primary"}`, title);
@@ -79,9 +79,9 @@ export function confirm({ title, about, warning, content, run }) {
         try {
             await run();
             dialog.close();
-        } catch (refusal) {
-            if (dialog.open) update(problem, refusal.message);
-            else notify(`${title}: ${refusal.message}`);
+        } catch (error) {
+            if (dialog.open) update(problem, error.message);
+            else notify(`${title}: ${error.message}`);
         }
         submit.disabled = false;
     }

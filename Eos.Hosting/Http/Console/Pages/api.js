@@ -1,15 +1,15 @@
-// The routes below api/, as openapi.json describes them.
+// Client for the routes under api/, which openapi.json describes.
 
 const RIGHTS = ["everybody", "administrator", "root"];
-const READ_PATIENCE_MS = 20_000;
+const READ_TIMEOUT_MS = 20_000;
 
-/** The caller and the nodes, as the route "session" has last said. */
+/** The current user and the nodes, from the latest response of the "session" route. */
 export const session = { caller: { right: "everybody", uid: 99 }, nodes: [] };
 
 let paths = {};
 
-export class Refusal extends Error {
-    /** status 0: the node has not answered. */
+export class ApiError extends Error {
+    /** A status of 0 means that the node did not respond. */
     constructor(status, text) {
         super(text);
         this.status = status;
@@ -22,13 +22,13 @@ export async function loadRoutes() {
 
 export const routeOf = (route) => paths[`/${route}`].get ?? paths[`/${route}`].post;
 
-/** Only chooses what is offered: the node judges each request itself. */
+/** This only decides what the UI shows. The node authorizes every request itself. */
 export const may = (route) => RIGHTS.indexOf(session.caller.right) >= RIGHTS.indexOf(routeOf(route)["x-eos-right"]);
 
 export const urlOf = (route, values = {}) => `api/${route}?${new URLSearchParams(values)}`;
 
-export const read = (route, values, patience = READ_PATIENCE_MS) =>
-    send(urlOf(route, values), { signal: AbortSignal.timeout(patience) });
+export const read = (route, values, timeout = READ_TIMEOUT_MS) =>
+    send(urlOf(route, values), { signal: AbortSignal.timeout(timeout) });
 
 export const act = (route, values = {}) =>
     send(`api/${route}`, {
@@ -37,21 +37,21 @@ export const act = (route, values = {}) =>
         body: JSON.stringify(values),
     });
 
-/** The command of eos that does the same, ready for a shell. */
+/** Returns the equivalent eos command, quoted for a shell. */
 export function commandOf(route, values = {}) {
     const placeholder = /\{(\w+)(\??)\}/g;
-    const isLeftOut = (word) => [...word.matchAll(placeholder)].some(([, key, optional]) => optional && !values[key]);
-    const fill = (word) => word.replace(placeholder, (_, key) => values[key] || key.toUpperCase());
+    const isLeftOut = (arg) => [...arg.matchAll(placeholder)].some(([, key, optional]) => optional && !values[key]);
+    const fill = (arg) => arg.replace(placeholder, (_, key) => values[key] || key.toUpperCase());
     return routeOf(route)
         ["x-eos-command"].split(" ")
-        .filter((word) => !isLeftOut(word))
-        .flatMap((word) => (word.startsWith("-") ? word.split("=") : word))
-        .map((word) => quote(fill(word)))
+        .filter((arg) => !isLeftOut(arg))
+        .flatMap((arg) => (arg.startsWith("-") ? arg.split("=") : arg))
+        .map((arg) => quote(fill(arg)))
         .join(" ");
 }
 
-/** Backslashes stand outside of the quotes, because fish reads them inside too. */
-export const quote = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/['\\]/g, "'\\$&'")}'`);
+/** Backslashes go outside the quotes, because fish also interprets them inside single quotes. */
+export const quote = (arg) => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replace(/['\\]/g, "'\\$&'")}'`);
 
 async function send(url, options) {
     let response, body;
@@ -59,9 +59,9 @@ async function send(url, options) {
         response = await fetch(url, options);
         body = await response.json();
     } catch {
-        const outcome = options.method ? " It is not known whether this was done." : "";
-        throw new Refusal(0, `The node does not answer.${outcome}`);
+        const outcome = options.method ? " The action may or may not have been applied." : "";
+        throw new ApiError(0, `The node is not responding.${outcome}`);
     }
-    if (!response.ok) throw new Refusal(response.status, body.error);
+    if (!response.ok) throw new ApiError(response.status, body.error);
     return body;
 }

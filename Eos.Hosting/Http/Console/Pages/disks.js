@@ -3,18 +3,18 @@ import { action } from "./actions.js";
 import { badge, bar, bytes, count, h, name, number, searchField, sum, table } from "./dom.js";
 import { panel } from "./panels.js";
 
-/** With more disks, tiles are too small for their numbers. */
-const MOST_LARGE_TILES = 96;
-const MOST_MEDIUM_TILES = 1200;
-const MOST_ROWS = 50;
+/** With more disks than this, the tiles are too small to show their ids. */
+const MAX_LARGE_TILES = 96;
+const MAX_MEDIUM_TILES = 1200;
+const MAX_ROWS = 50;
 
-/** The worst first. */
-const LEVELS = { fail: "offline or broken", warning: "to look at", busy: "draining", ok: "in use", off: "not in use" };
+/** Levels are ordered from most to least severe. */
+const LEVELS = { fail: "offline or failed", warning: "to check", busy: "draining", ok: "in use", off: "not in use" };
 const rankOf = (disk) => Object.keys(LEVELS).indexOf(disk.level);
 
 export function disks(query) {
     const choices = ["group", "node", "geotag"].map((key) => h("option", { value: key }, `By ${key}`));
-    const order = h("select", { "aria-label": "Arrange", onchange: () => section.redraw() }, choices);
+    const order = h("select", { "aria-label": "Group by", onchange: () => section.redraw() }, choices);
     const search = searchField("Disk, node, group or state", () => section.redraw());
     const nodes = session.nodes.filter((node) => node.data).map((node) => node.name);
     const add = action("Add a disk", "disks/add", { fields: { node: { enum: nodes } } });
@@ -23,10 +23,10 @@ export function disks(query) {
     return section;
 
     function draw(records) {
-        const cards = new Map(session.nodes.map((node) => [node.data, node]));
+        const nodesByAddress = new Map(session.nodes.map((node) => [node.data, node]));
         const all = records.map((disk) => {
-            const card = cards.get(disk.node);
-            return { ...disk, ...standingOf(disk, card?.state === "away"), node: card?.name ?? disk.node };
+            const node = nodesByAddress.get(disk.node);
+            return { ...disk, ...statusOf(disk, node?.state === "away"), node: node?.name ?? disk.node };
         });
         const wanted = search.value.match(/^#(\d+)$/)?.[1];
         const found = all.filter((disk) =>
@@ -44,15 +44,15 @@ export function disks(query) {
     }
 }
 
-/** The cluster misses a node long before its disks count as offline. */
-function standingOf(disk, isNodeAway) {
+/** The cluster detects an unreachable node long before its disks are marked offline. */
+function statusOf(disk, isNodeOffline) {
     const used = disk.capacity - disk.free;
     const fill = disk.capacity ? used / disk.capacity : 0;
     const as = (level, state) => ({ level, state, used, fill });
     if (["stalling", "failed", "expired"].includes(disk.drain)) return as("warning", `drain ${disk.drain}`);
     if (disk.status === "empty") return as("off", disk.drain === "drained" ? "drained" : "empty");
-    if (disk.error) return as("fail", "broken");
-    if (disk.active === "offline" || isNodeAway) return as("fail", "offline");
+    if (disk.error) return as("fail", "failed");
+    if (disk.active === "offline" || isNodeOffline) return as("fail", "offline");
     if (disk.status.includes("drain")) return as("busy", `draining, ${disk.drained} %`);
     if (disk.active !== "online") return as("warning", disk.active);
     if (disk.bad > 0) return as("warning", `${disk.bad} bad`);
@@ -64,13 +64,13 @@ function standingOf(disk, isNodeAway) {
 function legend(all) {
     const entry = ([level, meaning]) =>
         h("span", h(`i.tile.${level}.f5`), `${number(sum(all, (disk) => disk.level === level))} ${meaning}`);
-    return h("p.legend", Object.entries(LEVELS).map(entry), h("span.quiet", "A tile is as full as its disk."));
+    return h("p.legend", Object.entries(LEVELS).map(entry), h("span.quiet", "Each tile shows how full its disk is."));
 }
 
-/** A box for each group, node or geotag, those with trouble first. The list below has the same for the keyboard. */
+/** Draws a box per group, node or geotag, problems first. The table below is the keyboard-accessible equivalent. */
 function picture(all, found, key, choose) {
-    const isLarge = all.length <= MOST_LARGE_TILES;
-    const size = isLarge ? "large" : all.length <= MOST_MEDIUM_TILES ? "medium" : "small";
+    const isLarge = all.length <= MAX_LARGE_TILES;
+    const size = isLarge ? "large" : all.length <= MAX_MEDIUM_TILES ? "medium" : "small";
     const worst = (some) => some.reduce((rank, disk) => Math.min(rank, rankOf(disk)), 3);
     const boxes = [...Map.groupBy(all, (disk) => disk[key] || `no ${key}`)].sort(
         ([a, ofA], [b, ofB]) => worst(ofA) - worst(ofB) || a.localeCompare(b, "en", { numeric: true }),
@@ -99,21 +99,21 @@ const list = (found) =>
         [
             ["Disk", (disk) => `#${disk.fsid}`],
             ["State", (disk) => [badge(disk.level, disk.state), disk.error && h("small", name(disk.error))]],
-            ["Node and folder", (disk) => [disk.node, h("small.quiet", name(disk.path))], "text"],
+            ["Node and path", (disk) => [disk.node, h("small.quiet", name(disk.path))], "text"],
             ["Group", (disk) => [disk.group, h("small.quiet", name(disk.geotag))]],
             [
-                "Fill",
+                "Usage",
                 (disk) => [
                     bar(disk.used, disk.capacity),
                     h("small.quiet", `${bytes(disk.used)} of ${bytes(disk.capacity)}`),
                 ],
             ],
-            ["Copies", (disk) => number(disk.files), "number"],
+            ["Replicas", (disk) => number(disk.files), "number"],
             ["", actionsOf, "actions"],
         ],
         found.toSorted((a, b) => rankOf(a) - rankOf(b) || a.fsid - b.fsid),
-        "No disk is like that.",
-        MOST_ROWS,
+        "No matching disks.",
+        MAX_ROWS,
     );
 
 function actionsOf(disk) {
@@ -121,7 +121,7 @@ function actionsOf(disk) {
     const isEmpty = disk.status === "empty";
     return [
         !isEmpty && disk.level !== "busy" && action("Drain", "disks/drain", options),
-        disk.status !== "rw" && action("Use again", "disks/use", options),
+        disk.status !== "rw" && action("Enable", "disks/use", options),
         action("Replace", "disks/replace", options),
         isEmpty && action("Remove", "disks/remove", options),
     ];

@@ -1,8 +1,8 @@
-// Elements and formats. Text only ever becomes text nodes, so no name of a user can be markup.
+// DOM and formatting helpers. Strings always become text nodes, so user input is never parsed as markup.
 
 const nodesOf = (children) => children.flat(Infinity).filter((child) => child || child === 0);
 
-/** h("a.quiet", { href }, "text"): the attributes may be left out; "onclick" and the like take functions. */
+/** Creates an element, as in h("a.quiet", { href }, "text"). Attributes are optional; "on…" keys take handlers. */
 export function h(name, ...children) {
     const [tag, ...classes] = name.split(".");
     const element = document.createElement(tag);
@@ -16,7 +16,7 @@ export function h(name, ...children) {
     return element;
 }
 
-/** Gives an element other children in place, so that focus, selection and scrolling stay. */
+/** Updates an element's children in place, preserving focus, selection and scroll position. */
 export function update(element, ...children) {
     updateChildren(element, [...h("div", children).childNodes]);
 }
@@ -45,10 +45,10 @@ export const hashOf = (page, values = {}) => `#${page}?${new URLSearchParams(val
 
 export const link = (text, page, values) => h("a", { href: hashOf(page, values) }, text);
 
-/** A user's text: it keeps its blanks, and can't turn the text around it from right to left. */
+/** Wraps user-supplied text so that it keeps its whitespace and cannot change the direction of nearby text. */
 export const name = (text) => h("bdi", String(text));
 
-/** level: "ok", "busy", "warning", "fail" or "off". */
+/** The level is "ok", "busy", "warning", "fail" or "off". */
 export const badge = (level, text) => h(`span.badge.${level}`, text);
 
 export const quiet = (...children) => h("p.quiet", children);
@@ -56,9 +56,9 @@ export const quiet = (...children) => h("p.quiet", children);
 export const bar = (part, whole) =>
     h("meter", { value: part, max: whole || 1, low: 0.85 * whole, high: 0.95 * whole, optimum: 0 });
 
-/** columns: [title, cell of a row, class]. */
-export function table(columns, rows, none, most = 200) {
-    if (rows.length === 0) return quiet(none);
+/** Each column is [title, function that renders a row's cell, CSS class]. */
+export function table(columns, rows, emptyText, maxRows = 200) {
+    if (rows.length === 0) return quiet(emptyText);
     const head = h(
         "tr",
         columns.map(([title, , kind = ""]) => h(`th.${kind}`, { scope: "col" }, title)),
@@ -69,12 +69,12 @@ export function table(columns, rows, none, most = 200) {
             columns.map(([, cell, kind = ""]) => h(`td.${kind}`, [cell(row)])),
         );
     return [
-        h("div.scroll", h("table", h("thead", head), h("tbody", rows.slice(0, most).map(lineOf)))),
-        rows.length > most && quiet(`The first ${most} of ${number(rows.length)}.`),
+        h("div.scroll", h("table", h("thead", head), h("tbody", rows.slice(0, maxRows).map(lineOf)))),
+        rows.length > maxRows && quiet(`Showing the first ${maxRows} of ${number(rows.length)}.`),
     ];
 }
 
-export const facts = (pairs) =>
+export const properties = (pairs) =>
     h(
         "dl",
         pairs.filter(Boolean).map(([title, value]) => [h("dt", title), h("dd", [value])]),
@@ -83,7 +83,7 @@ export const facts = (pairs) =>
 export const figure = (title, value, level) =>
     h(`div.figure.${level || ""}`, h("span.quiet", title), h("strong", value));
 
-/** A field that narrows a list while one types. */
+/** Creates an input that filters a list as the user types. */
 export function searchField(label, onChange) {
     const input = h("input", { type: "search", placeholder: label, "aria-label": label, oninput: onChange });
     input.finds = (...texts) => texts.join(" ").toLowerCase().includes(input.value.trim().toLowerCase());
@@ -109,6 +109,6 @@ export function duration(seconds) {
     return `${Math.round(seconds / 86400)}\u00a0days`;
 }
 
-/** Local time, as 2026-12-24 18:30. */
+/** Formats a Unix timestamp in local time, such as 2026-12-24 18:30. */
 export const time = (seconds) =>
     new Date(Number(seconds) * 1000).toLocaleString("sv", { dateStyle: "short", timeStyle: "short" });

@@ -1,6 +1,6 @@
 import { may, session, urlOf } from "./api.js";
 import { action } from "./actions.js";
-import { badge, bytes, facts, h, hashOf, link, name, number, table, time } from "./dom.js";
+import { badge, bytes, properties, h, hashOf, link, name, number, table, time } from "./dom.js";
 import { panel } from "./panels.js";
 import { uploader } from "./uploads.js";
 
@@ -10,7 +10,7 @@ const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
 const go = (page, values) => (location.hash = hashOf(page, values));
 
-/** One page of a directory: its size does not matter. */
+/** Shows a directory one page at a time, so that directories of any size load quickly. */
 export function files(query) {
     const path = query.get("path") || `/eos/${session.caller.instance ?? ""}`;
     const after = query.get("after") ?? "";
@@ -20,7 +20,7 @@ export function files(query) {
         jump(path),
         uploads.button,
         action("New directory", "files/mkdir", { about: path, fields: { path: inHere } }),
-        h("a.choice", { href: hashOf("entry", { path }) }, "Rights"),
+        h("a.choice", { href: hashOf("entry", { path }) }, "Permissions"),
         h("a.choice", { href: hashOf("bin") }, "Recycle bin"),
     ];
     const draw = (entries, { next }) => [
@@ -42,7 +42,7 @@ function trail(path) {
     return h("span.trail", names.length > 0 ? names.map(step) : "/");
 }
 
-/** A name goes to the page that begins with it, and a whole path to that directory. */
+/** Entering a name opens the page that starts at that name. An absolute path opens that directory. */
 function jump(path) {
     const input = h("input", {
         type: "search",
@@ -63,19 +63,19 @@ function justBefore(text) {
 }
 
 function listing(directory, entries, none) {
-    const title = (one) => {
-        const path = join(directory, one.name);
-        if (one.type === "directory") return link([name(one.name), "/"], "files", { path });
-        return [link(name(one.name), "entry", { path }), one.target && h("small.quiet", "→ ", name(one.target))];
+    const title = (item) => {
+        const path = join(directory, item.name);
+        if (item.type === "directory") return link([name(item.name), "/"], "files", { path });
+        return [link(name(item.name), "entry", { path }), item.target && h("small.quiet", "→ ", name(item.target))];
     };
     return table(
         [
             ["Name", title, "text"],
-            ["Size", (one) => bytes(one.size), "number"],
-            ["Modified", (one) => time(one.modified), "minor"],
-            ["Owner", (one) => `${one.user}:${one.group}`, "minor"],
-            ["Mode", (one) => h("code", letters(one.mode)), "minor"],
-            ["", (one) => actionsOf(join(directory, one.name), one.type === "directory"), "actions"],
+            ["Size", (item) => bytes(item.size), "number"],
+            ["Modified", (item) => time(item.modified), "minor"],
+            ["Owner", (item) => `${item.user}:${item.group}`, "minor"],
+            ["Mode", (item) => h("code", letters(item.mode)), "minor"],
+            ["", (item) => actionsOf(join(directory, item.name), item.type === "directory"), "actions"],
         ],
         entries,
         none,
@@ -84,7 +84,7 @@ function listing(directory, entries, none) {
 
 function actionsOf(path, isDirectory, done) {
     const options = { about: path, given: { path } };
-    const keep = "Whoever has this link can read the file until it expires:";
+    const keep = "Anyone with this link can read the file until it expires:";
     return [
         !isDirectory && h("a.choice", { href: urlOf("files/contents", { path }), download: true }, "Download"),
         !isDirectory && action("Share", "files/share", { ...options, fields: { lifetime: { value: "7d" } }, keep }),
@@ -93,14 +93,14 @@ function actionsOf(path, isDirectory, done) {
     ];
 }
 
-/** One file or directory: rights, copies, attributes and versions. */
+/** Shows the details of a file or directory: permissions, replicas, attributes and versions. */
 export function entry(query) {
     const path = query.get("path") || "/eos";
-    const ofFile = h("div.contents");
+    const filePanels = h("div.contents");
     const draw = ([info]) => {
         const isFile = "locations" in info;
-        if (isFile && !ofFile.firstChild)
-            ofFile.append(
+        if (isFile && !filePanels.firstChild)
+            filePanels.append(
                 panel({
                     title: "Versions",
                     route: "files/versions",
@@ -115,9 +115,9 @@ export function entry(query) {
                 actionsOf(path, !isFile, () => go("files", { path: parentOf(path) })),
             ),
             summary(info, isFile),
-            h("h3", "Rights"),
-            rights(path, info, isFile),
-            isFile && [h("h3", "Copies"), copies(info.locations)],
+            h("h3", "Permissions"),
+            permissions(path, info, isFile),
+            isFile && [h("h3", "Replicas"), replicas(info.locations)],
             h("h3", "Attributes"),
             table(
                 [
@@ -134,13 +134,13 @@ export function entry(query) {
         parentOf(path) !== "/" && "/",
         name(path.split("/").filter(Boolean).at(-1) ?? ""),
     ];
-    return [panel({ title, route: "files/info", values: { path }, draw, pause: 5000 }), ofFile];
+    return [panel({ title, route: "files/info", values: { path }, draw, pause: 5000 }), filePanels];
 }
 
 const targetOf = ({ path, target }) => (target.startsWith("/") ? target : join(parentOf(path), target));
 
 const summary = (info, isFile) =>
-    facts([
+    properties([
         info.target && ["Link to", link(name(info.target), "entry", { path: targetOf(info) })],
         ["Size", isFile ? `${bytes(info.size)} (${number(info.size)} bytes)` : bytes(info.treesize)],
         ["Modified", time(info.mtime)],
@@ -149,32 +149,32 @@ const summary = (info, isFile) =>
         isFile && ["Checksum", `${info.checksumtype} ${info.checksumvalue}`],
         !isFile && [
             "Entries",
-            link(`${number(info.nfiles + info.ndirectories)}, list them`, "files", { path: info.path }),
+            link(`${number(info.nfiles + info.ndirectories)} (browse)`, "files", { path: info.path }),
         ],
     ]);
 
-function rights(path, info, isFile) {
+function permissions(path, info, isFile) {
     const options = { about: path, given: { path } };
     const rules = ["sys.acl", "user.acl"].flatMap((key) => info.xattr?.[key] ?? []).join(",");
     const change = (route, fields) => [" ", action("Change", route, { ...options, fields })];
-    return facts([
+    return properties([
         ["Owner", [`uid ${info.uid}, gid ${info.gid}`, change("files/chown")]],
         ["Mode", [h("code", letters(info.mode)), change("files/chmod", { mode: { value: octal(info.mode) } })]],
-        ["Access rules", [rules ? name(rules) : isFile ? "those of its directory" : "none", change("files/acl")]],
+        ["ACL", [rules ? name(rules) : isFile ? "same as its directory" : "none", change("files/acl")]],
     ]);
 }
 
-const copies = (locations) =>
+const replicas = (locations) =>
     table(
         [
-            ["Disk", (copy) => link(`#${copy.fsid}`, "disks", { find: `#${copy.fsid}` })],
-            ["State", (copy) => badge(copy.active === "online" ? "ok" : "fail", copy.active ?? "unknown")],
-            ["Host", (copy) => copy.host],
-            ["Group", (copy) => copy.schedgroup],
-            ["Place", (copy) => name(copy.fstpath ?? ""), "text"],
+            ["Disk", (replica) => link(`#${replica.fsid}`, "disks", { find: `#${replica.fsid}` })],
+            ["State", (replica) => badge(replica.active === "online" ? "ok" : "fail", replica.active ?? "unknown")],
+            ["Host", (replica) => replica.host],
+            ["Group", (replica) => replica.schedgroup],
+            ["Path on disk", (replica) => name(replica.fstpath ?? ""), "text"],
         ],
         locations,
-        "It lies on no disk.",
+        "This file has no replicas.",
     );
 
 const versions = (path, all) =>
@@ -191,7 +191,7 @@ const versions = (path, all) =>
             ],
         ],
         all.toReversed(),
-        "It has no earlier versions.",
+        "This file has no previous versions.",
     );
 
 export function bin(query) {
@@ -201,27 +201,27 @@ export function bin(query) {
         type: "search",
         value: date,
         placeholder: "Year/month/day",
-        "aria-label": "Date of removal",
+        "aria-label": "Deletion date",
     });
     function onsubmit(event) {
         event.preventDefault();
         go("bin", { date: input.value });
     }
-    const steps = (one) => {
-        const options = { about: one["restore-path"], given: { key: one["restore-key"] } };
-        return [action("Restore", "bin/restore", options), action("Delete for good", `${route}/purge`, options)];
+    const rowActions = (item) => {
+        const options = { about: item["restore-path"], given: { key: item["restore-key"] } };
+        return [action("Restore", "bin/restore", options), action("Delete permanently", `${route}/purge`, options)];
     };
     const draw = (all) =>
         table(
             [
-                ["Path", (one) => [name(one["restore-path"]), one.type !== "file" && "/"], "text"],
-                ["Size", (one) => bytes(one.size), "number"],
-                ["Owner", (one) => `uid ${one.uid}`, "minor"],
-                ["Removed", (one) => time(one["deletion-time"])],
-                ["", steps, "actions"],
+                ["Path", (item) => [name(item["restore-path"]), item.type !== "file" && "/"], "text"],
+                ["Size", (item) => bytes(item.size), "number"],
+                ["Owner", (item) => `uid ${item.uid}`, "minor"],
+                ["Deleted", (item) => time(item["deletion-time"])],
+                ["", rowActions, "actions"],
             ],
             all.toSorted((a, b) => b["deletion-time"] - a["deletion-time"]),
-            "Nothing is in the bin.",
+            "The recycle bin is empty.",
         );
     return panel({
         title: "Recycle bin",

@@ -3,12 +3,12 @@ import { bytes, h, number } from "./dom.js";
 
 const TICK_SECONDS = [60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200];
 const HEIGHT = 120;
-const LEAST_POINTS = 30;
+const MIN_POINTS = 30;
 
-/** series: [key in a record of "io history", label, colour]. */
+/** Each series is [key in an "io history" record, label, color]. */
 const GRAPHS = [
     {
-        title: "Bytes",
+        title: "Throughput",
         format: (value) => `${bytes(value)}/s`,
         series: [
             ["read_bps", "read", "--accent"],
@@ -27,17 +27,17 @@ const GRAPHS = [
     },
 ];
 
-const colour = (variable) => () => getComputedStyle(document.documentElement).getPropertyValue(variable);
+const color = (variable) => () => getComputedStyle(document.documentElement).getPropertyValue(variable);
 
-/** An element with all graphs; show(records) gives them their values. */
+/** Returns an element that contains all graphs. Call its show(records) to set the data. */
 export function graphs() {
     const boxes = GRAPHS.map(({ title }) => h("figure", h("figcaption", title)));
     const element = h("div.graphs", boxes);
     const plots = [];
     element.show = (all) => {
-        // a young instance fills the width with what it has
+        // Skip leading empty records, so that a new instance's short history fills the width.
         const first = all.findIndex((record) => record["requests/s"] + record.read_bps + record.write_bps > 0);
-        const records = all.slice(Math.max(0, Math.min(first, all.length - LEAST_POINTS)));
+        const records = all.slice(Math.max(0, Math.min(first, all.length - MIN_POINTS)));
         GRAPHS.forEach((graph, index) => {
             const data = ["time", ...graph.series.map(([key]) => key)].map((key) =>
                 records.map((record) => record[key]),
@@ -49,13 +49,13 @@ export function graphs() {
 }
 
 function plot({ format, series }, box) {
-    const axis = { stroke: colour("--quiet"), grid: { stroke: colour("--line"), width: 1 }, ticks: { show: false } };
+    const axis = { stroke: color("--quiet"), grid: { stroke: color("--line"), width: 1 }, ticks: { show: false } };
     const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString("sv", { timeStyle: "short" });
     const options = {
         width: box.clientWidth,
         height: HEIGHT,
         cursor: { drag: { x: false, y: false } },
-        scales: { y: { range: (_, least, most) => [0, most > 0 ? most * 1.1 : 1] } },
+        scales: { y: { range: (_, min, max) => [0, max > 0 ? max * 1.1 : 1] } },
         axes: [
             { ...axis, size: 24, space: 60, incrs: TICK_SECONDS, values: (_, ticks) => ticks.map(clock) },
             { ...axis, size: 72, values: (_, ticks) => ticks.map(format) },
@@ -64,7 +64,7 @@ function plot({ format, series }, box) {
             { label: " ", value: (_, seconds) => (seconds ? clock(seconds) : "now") },
             ...series.map(([, label, variable]) => ({
                 label,
-                stroke: colour(variable),
+                stroke: color(variable),
                 width: 1.5,
                 points: { show: false },
                 value: (chart, value, index) => format(value ?? chart.data[index]?.at(-1) ?? 0),

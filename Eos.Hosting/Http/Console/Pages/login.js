@@ -1,9 +1,9 @@
 import { act } from "./api.js";
 import { h, link, quiet, update } from "./dom.js";
 
-/** why: what has gone wrong before, if anything.  enter: is called after a login. */
-export function login(why, enter) {
-    const problem = h("p.problem", { role: "alert" }, why);
+/** Shows the login page with the previous error, if any, and calls `enter` after a successful login. */
+export function login(previousError, enter) {
+    const problem = h("p.problem", { role: "alert" }, previousError);
     const token = h("input", { name: "token", type: "password", required: true, autocomplete: "off" });
 
     async function logIn(event, values) {
@@ -11,8 +11,8 @@ export function login(why, enter) {
         try {
             await act("session/login", values);
             await enter();
-        } catch (refusal) {
-            update(problem, refusal.message);
+        } catch (error) {
+            update(problem, error.message);
         }
     }
 
@@ -20,18 +20,18 @@ export function login(why, enter) {
         "section.login.wide",
         h("h2", "Log in"),
         problem,
-        h("p", "Run this where you use eos, and open the link that it prints:"),
+        h("p", "Run this command in a terminal, then open the link that it prints:"),
         h("code.command", "eos console"),
         h(
             "form",
             { onsubmit: (event) => logIn(event, { token: token.value }) },
-            h("label", "Or with a token", token),
+            h("label", "Or enter a token", token),
             h(
                 "div.buttons",
                 h("button", { type: "button", onclick: (event) => logIn(event, {}) }, "Use certificate or Kerberos"),
-                h("button.primary", "Log in with the token"),
+                h("button.primary", "Log in with token"),
             ),
         ),
-        quiet("Without a login you see the ", link("files", "files"), " that everybody may read."),
+        quiet("Without logging in, you can browse the ", link("files", "files"), " that are public."),
     );
 }

@@ -1,4 +1,4 @@
-// Chooses the page by the address, and watches the login and the node.
+// Selects the page from the URL, and monitors the session and the node.
 import { act, loadRoutes, may, read, session } from "./api.js";
 import { confirm, notify } from "./actions.js";
 import { h, hashOf, link, name, quiet, update } from "./dom.js";
@@ -13,12 +13,12 @@ import { services } from "./services.js";
 
 const NOBODY = { user: "nobody", uid: 99, right: "everybody" };
 const HEARTBEAT_MS = 2000;
-const HEARTBEAT_PATIENCE_MS = 8000;
+const HEARTBEAT_TIMEOUT_MS = 8000;
 
-/** A link counts for ten minutes. */
+/** How often the failover login link is renewed. A link is valid for ten minutes. */
 const SPARE_LINK_MS = 240_000;
 
-/** needs: the route without which the page is of no use.  below: the entry of the menu that it belongs to. */
+/** `needs` is the route that a page depends on. `below` is the menu entry that it belongs to. */
 const PAGES = {
     overview: { title: "Overview", draw: overview, needs: "health" },
     disks: { title: "Disks", draw: disks },
@@ -34,14 +34,14 @@ const PAGES = {
 const main = document.querySelector("main");
 const isOffered = (page) => !page.needs || may(page.needs);
 let loginProblem = "";
-let spare = { code: "", made: 0 };
+let spare = { code: "", createdAt: 0 };
 
 function show() {
     const [wanted, query] = location.hash.slice(1).split(/\?(.*)/s);
-    const usual = session.caller.uid === NOBODY.uid ? "login" : may("health") ? "overview" : "files";
-    const key = Object.hasOwn(PAGES, wanted) && isOffered(PAGES[wanted]) && !loginProblem ? wanted : usual;
+    const home = session.caller.uid === NOBODY.uid ? "login" : may("health") ? "overview" : "files";
+    const key = Object.hasOwn(PAGES, wanted) && isOffered(PAGES[wanted]) && !loginProblem ? wanted : home;
     const page = PAGES[key];
-    const menu = Object.entries(PAGES).filter(([, one]) => !one.below && isOffered(one));
+    const menu = Object.entries(PAGES).filter(([, item]) => !item.below && isOffered(item));
     const current = (other) => (other === (page.below ?? key) ? "page" : undefined);
 
     document.title = `${page.title} · Eos ${session.caller.instance ?? ""}`;
@@ -63,104 +63,104 @@ function callerLine() {
 async function logOut() {
     try {
         await act("session/logout");
-        spare = { code: "", made: 0 };
+        spare = { code: "", createdAt: 0 };
         await enter("#login");
-    } catch (refusal) {
-        notify(refusal.message);
+    } catch (error) {
+        notify(error.message);
     }
 }
 
-/** After the login has changed. */
+/** Reloads the session and the page after a login or logout. */
 async function enter(hash = "") {
     await readSession();
     history.replaceState(null, "", location.pathname + hash);
     show();
 }
 
-/** True: the caller is another one than before. */
+/** Refreshes the session, and returns true if the user has changed. */
 async function readSession() {
     const before = JSON.stringify(session.caller);
     try {
-        [session.caller, ...session.nodes] = (await read("session", {}, HEARTBEAT_PATIENCE_MS)).records;
+        [session.caller, ...session.nodes] = (await read("session", {}, HEARTBEAT_TIMEOUT_MS)).records;
         update(document.querySelector("#silence"));
-    } catch (refusal) {
-        if (refusal.status === 0 || refusal.status >= 500) {
-            offerOtherNodes(await explain(refusal));
+    } catch (error) {
+        if (error.status === 0 || error.status >= 500) {
+            offerOtherNodes(await explain(error));
             return false;
         }
-        if (session.caller !== NOBODY) loginProblem ||= refusal.message;
+        if (session.caller !== NOBODY) loginProblem ||= error.message;
         session.caller = NOBODY;
-        spare = { code: "", made: 0 };
+        spare = { code: "", createdAt: 0 };
     }
     return before !== JSON.stringify(session.caller);
 }
 
-/** A node that can't serve still says at /health what it waits for. */
-async function explain(refusal) {
+/** A node that cannot serve requests still reports the reason at /health. */
+async function explain(error) {
     const options = { signal: AbortSignal.timeout(HEARTBEAT_MS) };
     const health =
-        refusal.status > 0 &&
+        error.status > 0 &&
         (await fetch("/health", options)
-            .then((answer) => answer.json())
+            .then((response) => response.json())
             .catch(() => null));
-    if (!health) return `${location.host} does not answer.`;
+    if (!health) return `${location.host} is not responding.`;
     if (health.state === "trouble") return `${health.node} can't store metadata: ${health.parts.qdb}.`;
-    if (health.state !== "waiting-for-group") return `${health.node} does not serve: ${refusal.message}.`;
-    return `${health.node} waits for the metadata store, which needs most of its voters: start those that are down.`;
+    if (health.state !== "waiting-for-group") return `${health.node} is unavailable: ${error.message}.`;
+    return `${health.node} is waiting for a quorum of the metadata store. Start the voters that are down.`;
 }
 
-/** Under another name the browser has no cookie, so the links carry a code that was fetched in time. */
-function offerOtherNodes(why) {
+/** The cookie is not sent to other host names, so the links carry a login code that was fetched in advance. */
+function offerOtherNodes(reason) {
     const hash = spare.code ? `#login=${spare.code}` : location.hash;
     const others = session.nodes.filter(
         (node) => node.state === "up" && /^https?:/.test(node.console) && !location.href.startsWith(node.console),
     );
     update(
         document.querySelector("#silence"),
-        h("strong", why),
-        " What you see may be old; the page goes on by itself.",
-        others.length > 0 && " Or try ",
+        h("strong", reason),
+        " This page may be out of date and will reconnect automatically.",
+        others.length > 0 && " You can also try ",
         others.slice(0, 5).map((node, index) => [index > 0 && ", ", h("a", { href: node.console + hash }, node.name)]),
     );
 }
 
 async function renewSpareLink() {
-    if (session.caller.proof !== "console" || session.nodes.length < 2 || Date.now() - spare.made < SPARE_LINK_MS)
+    if (session.caller.proof !== "console" || session.nodes.length < 2 || Date.now() - spare.createdAt < SPARE_LINK_MS)
         return;
-    const answer = await act("session/link").catch(() => null);
-    if (answer) spare = { code: answer.message.split("#login=")[1], made: Date.now() };
+    const response = await act("session/link").catch(() => null);
+    if (response) spare = { code: response.message.split("#login=")[1], createdAt: Date.now() };
 }
 
-/** The code stands behind the #, so that it reaches no log. A link that was used leaves the login as it is. */
+/** The code is in the URL fragment to keep it out of logs. An already used link leaves the session unchanged. */
 async function followAddress() {
     const code = location.hash.match(/^#login=(.+)/)?.[1];
     if (!code) return show();
     const uid = Number(code.split(".")[1]);
     if (session.caller.uid === NOBODY.uid || Number(session.caller.uid) === uid) return redeem(code);
-    // anybody can send a link of his own, and would get what is then uploaded
+    // Confirm first: an attacker could send a link to their own account and receive whatever is then uploaded.
     history.replaceState(null, "", location.pathname);
     show();
-    const warning = `You are ${session.caller.user}. This link logs you in as the user ${uid} instead.`;
-    confirm({ title: "Change the user", warning, run: () => redeem(code) });
+    const warning = `You are ${session.caller.user}. This link logs you in as uid ${uid} instead.`;
+    confirm({ title: "Switch user", warning, run: () => redeem(code) });
 }
 
 async function redeem(code) {
-    spare = { code: "", made: 0 };
-    const refusal = await act("session/login", { code }).then(
+    spare = { code: "", createdAt: 0 };
+    const error = await act("session/login", { code }).then(
         () => null,
         (problem) => problem,
     );
     await readSession();
-    loginProblem = refusal && session.caller.uid === NOBODY.uid ? refusal.message : "";
-    if (refusal && !loginProblem) notify(refusal.message);
+    loginProblem = error && session.caller.uid === NOBODY.uid ? error.message : "";
+    if (error && !loginProblem) notify(error.message);
     history.replaceState(null, "", location.pathname);
     show();
 }
 
-async function beat() {
+async function heartbeat() {
     if (await readSession()) show();
     renewSpareLink();
-    setTimeout(beat, HEARTBEAT_MS);
+    setTimeout(heartbeat, HEARTBEAT_MS);
 }
 
 try {
@@ -168,7 +168,7 @@ try {
     await readSession();
     await followAddress();
     window.onhashchange = () => followAddress().then(() => main.focus({ preventScroll: true }));
-    beat();
+    heartbeat();
 } catch (problem) {
-    update(main, quiet(`${problem.message} Load the page again.`));
+    update(main, quiet(`${problem.message} Reload the page.`));
 }

@@ -3,14 +3,14 @@ import { badge, duration, h, name, number, table } from "./dom.js";
 import { panel } from "./panels.js";
 
 const UPGRADE = {
-    finished: "All nodes have the same version. To upgrade one: drain it, install and restart it, and resume it.",
-    mixed: "The nodes have different versions, and each can still go back.",
-    ready: "All nodes have the new version. Until you finish the upgrade, each can still go back.",
+    finished: "All nodes run the same version. To upgrade a node, drain it, install, restart, then resume it.",
+    mixed: "The nodes run different versions. You can still roll back any node.",
+    ready: "All nodes run the new version. You can roll back until you finish the upgrade.",
 };
 
 export function metadata() {
     const invite = action("Add a node", "members/invite", {
-        keep: "The token for one more node. There, run: eos server --data DIR --join TOKEN",
+        keep: "This token lets one node join. On that node, run: eos server --data DIR --join TOKEN",
     });
     return [
         panel({ title: "Members", route: "members", tools: invite, draw: members }),
@@ -29,7 +29,7 @@ function members(all) {
         action("Make leader", "members/lead", { about: member.name, given: { member: member.member } });
     const levels = { "up-to-date": "ok", offline: "fail" };
     return [
-        h("p", `${present} of ${voters.length} voters answer. `, spare > 0 ? `${spare} may fail.` : "None may fail."),
+        h("p", `${present} of ${voters.length} voters are online. Failures tolerated: ${Math.max(spare, 0)}.`),
         table(
             [
                 ["Node", (member) => [member.name, h("small.quiet", member.member)]],
@@ -48,16 +48,16 @@ const backups = (all) =>
     table(
         [
             ["Node", (backup) => backup.node],
-            ["Last good backup", (backup) => (backup.folder ? `${duration(backup.age)} ago` : "never")],
-            ["Folder", (backup) => name(backup.folder), "text"],
+            ["Last successful backup", (backup) => (backup.folder ? `${duration(backup.age)} ago` : "never")],
+            ["Directory", (backup) => name(backup.folder), "text"],
             [
                 "Last attempt",
-                (backup) => (backup.failure ? [badge("fail", "failed"), name(backup.failure)] : badge("ok", "good")),
+                (backup) => (backup.failure ? [badge("fail", "failed"), name(backup.failure)] : badge("ok", "ok")),
                 "text",
             ],
         ],
         all,
-        "The metadata have never been backed up.",
+        "The metadata has never been backed up.",
     );
 
 function versions([summary, ...nodes]) {

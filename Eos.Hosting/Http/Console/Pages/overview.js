@@ -13,20 +13,20 @@ export function overview(query) {
         panel({ title: "Capacity", route: "spaces", draw: capacity, pause: 5000 }),
         load(span),
         atRisk,
-        panel({ title: "Warnings of the last hour", route: "health/log", draw: log, pause: 15_000 }),
+        panel({ title: "Warnings in the last hour", route: "health/log", draw: log, pause: 15_000 }),
     ];
 }
 
 function health([summary, ...findings], atRisk) {
-    const away = session.nodes.filter((node) => node.state === "away");
+    const offline = session.nodes.filter((node) => node.state === "away");
     const problems = findings.filter((finding) => finding.status !== "OK");
     const endangered = ["lost", "offline", "degraded", "crowded"].some((state) => summary[`files.${state}`] > 0);
     const level = summary.status.toLowerCase();
 
-    const ofFiles = (title, state, alarm) =>
+    const fileCount = (title, state, alarm) =>
         figure(title, number(summary[`files.${state}`]), summary[`files.${state}`] > 0 && alarm);
 
-    // the list goes through an index, so it is asked for only once files are at risk
+    // Listing these files scans an index, so request the list only when files are at risk.
     if (endangered && !atRisk.firstChild)
         atRisk.append(panel({ title: "Files at risk", route: "health/files", draw: filesAtRisk, pause: 10_000 }));
     atRisk.hidden = !endangered;
@@ -38,14 +38,14 @@ function health([summary, ...findings], atRisk) {
             "div.figures",
             figure(
                 "Nodes up",
-                `${session.nodes.length - away.length} of ${session.nodes.length}`,
-                away.length > 0 && "warning",
+                `${session.nodes.length - offline.length} of ${session.nodes.length}`,
+                offline.length > 0 && "warning",
             ),
-            figure("Nodes that may fail", number(summary["tolerance.nodes"])),
-            figure("Disks that may fail", number(summary["tolerance.disks"])),
-            ofFiles("Files lost", "lost", "fail"),
-            ofFiles("Unreadable now", "offline", "fail"),
-            ofFiles("Short of copies", "degraded", "warning"),
+            figure("Node failures tolerated", number(summary["tolerance.nodes"])),
+            figure("Disk failures tolerated", number(summary["tolerance.disks"])),
+            fileCount("Files lost", "lost", "fail"),
+            fileCount("Files offline", "offline", "fail"),
+            fileCount("Files degraded", "degraded", "warning"),
         ),
     ];
 }
@@ -53,17 +53,17 @@ function health([summary, ...findings], atRisk) {
 function sentenceOf(summary, problems) {
     const are = (files) => `${count(files, "file")} ${files === 1 ? "is" : "are"}`;
     if (summary["files.lost"] > 0) return `${are(summary["files.lost"])} lost.`;
-    if (summary["files.offline"] > 0) return `${are(summary["files.offline"])} unreadable until disks return.`;
+    if (summary["files.offline"] > 0) return `${are(summary["files.offline"])} unreadable while disks are offline.`;
     if (summary.status === "FAIL") return sentence(problems.find((problem) => problem.status === "FAIL").text);
     if (summary["files.degraded"] > 0)
-        return `All files can be read, but ${are(summary["files.degraded"])} short of copies.`;
-    if (problems.length > 0) return `No file is known to lack a copy, but ${problems[0].text}.`;
-    return "All files have their copies, and nothing needs a hand.";
+        return `All files are readable, but ${are(summary["files.degraded"])} degraded.`;
+    if (problems.length > 0) return `No files are known to be degraded, but ${problems[0].text}.`;
+    return "All files are healthy. No action is needed.";
 }
 
 const sentence = (text) => `${text[0].toUpperCase()}${text.slice(1)}.`;
 
-/** Advice has its commands in single quotes. */
+/** Commands in the advice are enclosed in single quotes, and are rendered as code. */
 const lineOf = (problem) =>
     h(
         "li",
@@ -84,11 +84,11 @@ const filesAtRisk = (files) =>
                 "State",
                 (file) => badge(file.state === "lost" || file.state === "offline" ? "fail" : "warning", file.state),
             ],
-            ["Good copies", (file) => `${file.good} of ${file.nstripes}`, "number"],
-            ["Faults by disk", (file) => file.faults, "minor"],
+            ["Healthy replicas", (file) => `${file.good} of ${file.nstripes}`, "number"],
+            ["Errors by disk", (file) => file.faults, "minor"],
         ],
         files,
-        "None any more.",
+        "No files are at risk.",
         10,
     );
 
@@ -98,15 +98,15 @@ function capacity(spaces) {
     return table(
         [
             ["Space", (space) => space.name],
-            ["Fill", (space) => bar(used(space), size(space)), "fill"],
+            ["Usage", (space) => bar(used(space), size(space)), "fill"],
             ["Used", (space) => bytes(used(space)), "number"],
-            ["Of", (space) => bytes(size(space)), "number"],
+            ["Capacity", (space) => bytes(size(space)), "number"],
             ["Writable", (space) => bytes(space["sum.stat.statfs.freebytes?configstatus@rw"]), "number"],
             ["Disks", (space) => number(space.nofs), "number.minor"],
-            ["Copies", (space) => number(space["sum.stat.usedfiles"]), "number.minor"],
+            ["Replicas", (space) => number(space["sum.stat.usedfiles"]), "number.minor"],
         ],
         spaces,
-        "There is no space yet.",
+        "No spaces are defined.",
     );
 }
 
@@ -134,10 +134,10 @@ function log(lines) {
     const kinds = [...Map.groupBy(newest, (line) => line.text.replace(/\d+/g, "")).values()];
     return table(
         [
-            ["Last", ([line]) => time(line.time)],
+            ["Last seen", ([line]) => time(line.time)],
             ["Node", ([line]) => session.nodes.find((node) => node.node === line.node)?.name ?? line.node, "minor"],
-            ["Times", (alike) => number(alike.length), "number.minor"],
-            ["Text", ([line]) => h("small", name(line.text.split("\n")[0].slice(0, 300))), "text"],
+            ["Count", (alike) => number(alike.length), "number.minor"],
+            ["Message", ([line]) => h("small", name(line.text.split("\n")[0].slice(0, 300))), "text"],
         ],
         kinds,
         "None.",

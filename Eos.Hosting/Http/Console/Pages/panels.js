@@ -1,27 +1,27 @@
-// Parts of a page that keep themselves up to date.
+// Panels are page sections that refresh themselves by polling a route.
 import { commandOf, may, read } from "./api.js";
 import { h, quiet, update } from "./dom.js";
 
 const PAUSE_MS = 2000;
 
-/** A slow answer is asked for less often: at most a fifth of the time is spent waiting. */
-const PAUSE_BY_WAIT = 4;
+/** Slow routes are polled less often, so that at most a fifth of the time is spent waiting. */
+const BACKOFF_FACTOR = 4;
 
 const shown = new Set();
 
-/** Ends the panels of the page before. */
+/** Stops polling for the panels of the previous page. */
 export function closePanels() {
     shown.clear();
 }
 
-/** After an action. */
+/** Refreshes all panels immediately, for example after an action. */
 export function refreshPanels() {
     shown.forEach((refresh) => refresh());
 }
 
 /**
- * A section with the records of a route; nothing if the caller may not ask it.
- * draw(records, answer) gives its content, and section.redraw() calls that again without asking.
+ * Returns a section that shows a route's records, or null if the user lacks permission.
+ * draw(records, response) renders the content. section.redraw() renders it again without a new request.
  */
 export function panel({ title, route, values, tools, draw, fixed, pause = PAUSE_MS, wide = true }) {
     if (!may(route)) return null;
@@ -30,26 +30,26 @@ export function panel({ title, route, values, tools, draw, fixed, pause = PAUSE_
     const head = title && h("div.head", h("h2", title), h("div.tools", [tools]));
     const command = h("code.command", commandOf(route, values));
     const section = h(`section.${wide ? "wide" : ""}`, { "data-route": route }, head, problem, body, fixed, command);
-    let answer, timer;
+    let response, timer;
     let turn = 0;
 
-    section.redraw = () => answer && update(body, draw(answer.records, answer));
+    section.redraw = () => response && update(body, draw(response.records, response));
 
     async function refresh() {
         const own = ++turn;
         const began = performance.now();
         clearTimeout(timer);
         if (!shown.has(refresh)) return;
-        const outcome = document.hidden && answer ? answer : await read(route, values).catch((refusal) => refusal);
+        const outcome = document.hidden && response ? response : await read(route, values).catch((error) => error);
         if (own !== turn || !shown.has(refresh)) return;
 
         const hasFailed = outcome instanceof Error;
-        timer = setTimeout(refresh, Math.max(pause, hasFailed ? 0 : PAUSE_BY_WAIT * (performance.now() - began)));
+        timer = setTimeout(refresh, Math.max(pause, hasFailed ? 0 : BACKOFF_FACTOR * (performance.now() - began)));
         section.classList.toggle("stale", hasFailed);
         update(problem, hasFailed && outcome.message);
-        if (!hasFailed) answer = outcome;
-        else if (outcome.status >= 400 && outcome.status < 500) answer = undefined;
-        if (answer) section.redraw();
+        if (!hasFailed) response = outcome;
+        else if (outcome.status >= 400 && outcome.status < 500) response = undefined;
+        if (response) section.redraw();
         else update(body);
     }
 

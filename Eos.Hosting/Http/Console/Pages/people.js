@@ -3,7 +3,7 @@ import { badge, bar, bytes, h, name, number, searchField, table } from "./dom.js
 import { panel } from "./panels.js";
 
 const PAUSE_MS = 10_000;
-const KEY_FOR = "Give this to the program that uses S3:";
+const KEY_CAPTION = "Use these credentials in your S3 client:";
 
 export function people() {
     const search = searchField("User, group or path", () => quotas.redraw());
@@ -16,7 +16,7 @@ export function people() {
     });
     const half = { pause: PAUSE_MS, wide: false };
     return [
-        panel({ title: "Busiest in the last minute", route: "busiest", draw: busiest }),
+        panel({ title: "Most active in the last minute", route: "busiest", draw: busiest }),
         quotas,
         panel({
             ...half,
@@ -28,9 +28,9 @@ export function people() {
         panel({ ...half, title: "Bans", route: "bans", tools: action("Ban", "bans/add"), draw: bans }),
         panel({
             ...half,
-            title: "Keys of S3",
+            title: "S3 access keys",
             route: "s3",
-            tools: action("Make a key", "s3/add", { keep: KEY_FOR }),
+            tools: action("Create a key", "s3/add", { keep: KEY_CAPTION }),
             draw: keys,
         }),
         tokens(),
@@ -40,29 +40,29 @@ export function people() {
 const busiest = (rates) =>
     table(
         [
-            ["Who", (rate) => name(rate.id), "text"],
-            ["Kind", (rate) => (rate.type === "uid" ? "user" : "application")],
+            ["Name", (rate) => name(rate.id), "text"],
+            ["Type", (rate) => (rate.type === "uid" ? "user" : "application")],
             ["Reads", (rate) => `${bytes(rate.read_rate_bps)}/s`, "number"],
             ["Writes", (rate) => `${bytes(rate.write_rate_bps)}/s`, "number"],
-            ["Calls", (rate) => `${number(rate.read_iops + rate.write_iops)}/s`, "number"],
+            ["Operations", (rate) => `${number(rate.read_iops + rate.write_iops)}/s`, "number"],
         ],
         rates.toSorted((a, b) => b.read_rate_bps + b.write_rate_bps - a.read_rate_bps - a.write_rate_bps),
-        "Nobody has read or written.",
+        "No recent reads or writes.",
         10,
     );
 
-/** The fullest first. The rows "ALL" are sums. */
+/** Lists quotas by usage, highest first. The "ALL" rows are totals and are omitted. */
 function quota(all) {
     const fill = (row) =>
         Math.max(row.maxbytes && row.usedbytes / row.maxbytes, row.maxfiles && row.usedfiles / row.maxfiles);
-    const of = (used, most, format) => [format(used), most > 0 && h("small.quiet", `of ${format(most)}`)];
-    const steps = (row) => {
+    const of = (used, max, format) => [format(used), max > 0 && h("small.quiet", `of ${format(max)}`)];
+    const rowActions = (row) => {
         const given = {
             path: row.space,
             user: `${row.uid ?? ""}`,
             group: row.gid === "project" ? "99" : `${row.gid ?? ""}`,
         };
-        const about = `${whoOf(row)} in ${row.space}`;
+        const about = `${ownerOf(row)} in ${row.space}`;
         const fields = { bytes: { value: row.maxbytes || "" }, files: { value: row.maxfiles || "" } };
         return [
             action("Change", "quota/set", { about, given, fields }),
@@ -71,30 +71,30 @@ function quota(all) {
     };
     return table(
         [
-            ["Who", (row) => name(whoOf(row))],
-            ["Below", (row) => name(row.space), "text"],
+            ["User or group", (row) => name(ownerOf(row))],
+            ["Path", (row) => name(row.space), "text"],
             [
-                "Fill",
+                "Usage",
                 (row) =>
                     fill(row) >= 1 ? badge("fail", "full") : row.maxbytes + row.maxfiles > 0 && bar(fill(row), 1),
             ],
             ["Bytes", (row) => of(row.usedbytes, row.maxbytes, bytes), "number"],
             ["Files", (row) => of(row.usedfiles, row.maxfiles, number), "number"],
-            ["", steps, "actions"],
+            ["", rowActions, "actions"],
         ],
         all.filter((row) => (row.uid ?? row.gid) !== "ALL").sort((a, b) => fill(b) - fill(a)),
-        "There is no quota.",
+        "No quotas found.",
         50,
     );
 }
 
-const whoOf = (row) => ("uid" in row ? `user ${row.uid}` : `group ${row.gid}`);
+const ownerOf = (row) => ("uid" in row ? `user ${row.uid}` : `group ${row.gid}`);
 
 const mappings = (rules) =>
     table(
         [
-            ["Rule", (one) => name(one.rule), "text"],
-            ["Value", (one) => name(one.value), "text"],
+            ["Rule", (item) => name(item.rule), "text"],
+            ["Value", (item) => name(item.value), "text"],
             [
                 "",
                 ({ rule }) =>
@@ -110,27 +110,27 @@ const mappings = (rules) =>
 const bans = (rules) =>
     table(
         [
-            ["Kind", (ban) => ban.kind],
+            ["Type", (ban) => ban.kind],
             ["Name", (ban) => name(ban.name), "text"],
-            ["", (ban) => action("Lift", "bans/remove", { about: ban.name, given: ban }), "actions"],
+            ["", (ban) => action("Unban", "bans/remove", { about: ban.name, given: ban }), "actions"],
         ],
         rules
             .flatMap(Object.entries)
             .filter(([key]) => key.endsWith(".banned"))
             .map(([key, value]) => ({ kind: key.split(".")[0], name: `${value}` })),
-        "Nobody is banned.",
+        "There are no bans.",
     );
 
 function keys(all) {
-    const steps = ({ id }) => {
+    const rowActions = ({ id }) => {
         const options = { about: id, given: { id } };
-        return [action("Show", "s3/show", { ...options, keep: KEY_FOR }), action("Remove", "s3/remove", options)];
+        return [action("Show", "s3/show", { ...options, keep: KEY_CAPTION }), action("Remove", "s3/remove", options)];
     };
     return table(
         [
             ["Key", (key) => h("code", name(key.id)), "text"],
             ["User", (key) => name(key.user)],
-            ["", steps, "actions"],
+            ["", rowActions, "actions"],
         ],
         all,
         "There are no keys.",
@@ -140,13 +140,13 @@ function keys(all) {
 function tokens() {
     const now = () => Math.floor(Date.now() / 1000);
     const issue = action("Issue a token", "tokens/issue", {
-        keep: "Whoever has this token has its rights until it expires:",
+        keep: "Anyone with this token has its permissions until it expires:",
         fields: {
             path: { title: "Directory", send: (typed) => typed.replace(/\/?$/, "/") },
             flags: { value: "rx" },
             expires: {
                 title: "Days",
-                description: "How long it counts.",
+                description: "How long the token is valid.",
                 value: "7",
                 send: (days) => `${now() + Math.round(days * 86400)}`,
             },
@@ -158,7 +158,7 @@ function tokens() {
         h("div.head", h("h2", "Tokens"), h("div.tools", [issue, revoke])),
         h(
             "p.quiet",
-            "A token gives rights in a directory for some time. Tokens are signed and not stored, so there is no list.",
+            "A token grants temporary access to a directory. Tokens are signed, not stored, and cannot be listed.",
         ),
     );
 }

@@ -1,24 +1,24 @@
 import { action } from "./actions.js";
-import { badge, duration, facts, h, link, name, number, table, time } from "./dom.js";
+import { badge, duration, properties, h, link, name, number, table, time } from "./dom.js";
 import { panel } from "./panels.js";
 
-/** key: its own key that switches it.  ofSpace: the key of a space that does.  paced: it has the key "rate". */
+/** `key` or `spaceKey` is the service or space setting that enables a service. `hasRate` means it has a rate limit. */
 const KNOWN = {
-    repair: { does: "makes lost and bad copies again", key: "status", paced: true },
-    health: { does: "counts the files that lack copies" },
-    drain: { does: "empties disks", paced: true },
-    groupdrain: { does: "empties groups", ofSpace: "groupdrainer", paced: true },
-    balancer: { does: "evens out the disks of a group", ofSpace: "balancer", paced: true },
-    groupbalancer: { does: "evens out the groups of a space", ofSpace: "groupbalancer", paced: true },
-    geobalancer: { does: "evens out the geotags of a space", ofSpace: "geobalancer", paced: true },
-    converter: { does: "changes layouts and spaces", key: "status", paced: true },
-    fsck: { does: "compares disks and namespace", key: "collect" },
-    lru: { does: "removes and converts files by age", ofSpace: "lru", paced: true },
-    inspector: { does: "counts all files", ofSpace: "inspector" },
-    tracker: { does: "removes what uploads leave", key: "status" },
-    workflow: { does: "runs the actions of events", ofSpace: "wfe" },
-    clone: { does: "copies for fs clone and file move", paced: true },
-    recycle: { does: "empties the recycle bin" },
+    repair: { purpose: "rebuilds lost and corrupt replicas", key: "status", hasRate: true },
+    health: { purpose: "counts files with missing replicas" },
+    drain: { purpose: "empties disks", hasRate: true },
+    groupdrain: { purpose: "empties groups", spaceKey: "groupdrainer", hasRate: true },
+    balancer: { purpose: "balances the disks of a group", spaceKey: "balancer", hasRate: true },
+    groupbalancer: { purpose: "balances the groups of a space", spaceKey: "groupbalancer", hasRate: true },
+    geobalancer: { purpose: "balances the geotags of a space", spaceKey: "geobalancer", hasRate: true },
+    converter: { purpose: "changes layouts and spaces", key: "status", hasRate: true },
+    fsck: { purpose: "checks disks against the namespace", key: "collect" },
+    lru: { purpose: "removes and converts files by age", spaceKey: "lru", hasRate: true },
+    inspector: { purpose: "collects file statistics", spaceKey: "inspector" },
+    tracker: { purpose: "cleans up abandoned uploads", key: "status" },
+    workflow: { purpose: "runs actions on file events", spaceKey: "wfe" },
+    clone: { purpose: "copies data for fs clone and file move", hasRate: true },
+    recycle: { purpose: "empties the recycle bin" },
 };
 
 const STATES = ["running", "paused", "idle", "off"];
@@ -37,49 +37,49 @@ const list = (all) =>
         [
             [
                 "Service",
-                ({ service }) => [link(service, "services", { service }), h("small.quiet", KNOWN[service]?.does)],
+                ({ service }) => [link(service, "services", { service }), h("small.quiet", KNOWN[service]?.purpose)],
             ],
-            ["State", (one) => badge(LEVELS[one.state] ?? "warning", one.state)],
-            ["Queue", (one) => number(one.queued), "number"],
-            ["Running", (one) => number(one.running), "number"],
+            ["State", (row) => badge(LEVELS[row.state] ?? "warning", row.state)],
+            ["Queue", (row) => number(row.queued), "number"],
+            ["Running", (row) => number(row.running), "number"],
             [
                 "Rate",
-                (one) => one["files/s"] > 0 && [`${one["files/s"]} files/s`, h("small.quiet", `${one["MB/s"]} MB/s`)],
+                (row) => row["files/s"] > 0 && [`${row["files/s"]} files/s`, h("small.quiet", `${row["MB/s"]} MB/s`)],
                 "number",
             ],
-            ["Time left", (one) => one.timeleft > 0 && duration(one.timeleft), "number"],
-            ["Done", (one) => number(one.done), "number"],
-            ["Failed", (one) => number(one.failed), "number"],
-            ["Last failure", (one) => h("small", name(one.lastfailure)), "text"],
-            ["", (one) => [switchOf(one), KNOWN[one.service]?.paced && paceOf(one.service)], "actions"],
+            ["Time left", (row) => row.timeleft > 0 && duration(row.timeleft), "number"],
+            ["Done", (row) => number(row.done), "number"],
+            ["Failed", (row) => number(row.failed), "number"],
+            ["Last failure", (row) => h("small", name(row.lastfailure)), "text"],
+            ["", (row) => [switchOf(row), KNOWN[row.service]?.hasRate && rateLimitOf(row.service)], "actions"],
         ],
         all.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state)),
         "The master has not reported yet.",
     );
 
 function switchOf({ service, state }) {
-    const { key, ofSpace, does } = KNOWN[service] ?? {};
+    const { key, spaceKey, purpose } = KNOWN[service] ?? {};
     const wanted = state === "off" ? "on" : "off";
     const options = {
-        title: `Switch ${wanted}`,
-        about: `${service}: ${does}`,
+        title: wanted === "on" ? "Enable" : "Disable",
+        about: `${service}: ${purpose}`,
         warning:
-            wanted === "off" ? "It gives up its running jobs, and begins none until it is switched on." : undefined,
+            wanted === "off" ? "Running jobs are canceled, and none start until the service is enabled." : undefined,
     };
     if (key) return action(options.title, "services/configure", { ...options, given: { service, key, value: wanted } });
-    const given = { switch: ofSpace, state: wanted };
+    const given = { switch: spaceKey, state: wanted };
     return (
-        ofSpace &&
+        spaceKey &&
         action(options.title, "services/switch", { ...options, given, fields: { space: { value: "default" } } })
     );
 }
 
-const paceOf = (service) =>
-    action("Pace", "services/configure", {
-        title: "Set the pace",
+const rateLimitOf = (service) =>
+    action("Rate limit", "services/configure", {
+        title: "Set the rate limit",
         about: service,
         given: { service, key: "rate" },
-        fields: { value: { title: "MB/s for each copy", description: "0: as fast as users leave room for." } },
+        fields: { value: { title: "MB/s per transfer", description: "0 means as fast as user traffic allows." } },
     });
 
 function details([status, ...notes]) {
@@ -87,7 +87,7 @@ function details([status, ...notes]) {
         .filter((key) => key.startsWith("cfg."))
         .map((key) => key.slice(4));
     const setting = (key) => [
-        status[`cfg.${key}`] || "as the node's settings say",
+        status[`cfg.${key}`] || "from the node's configuration",
         " ",
         action("Change", "services/configure", {
             title: `Change ${key}`,
@@ -96,16 +96,16 @@ function details([status, ...notes]) {
         }),
     ];
     return [
-        facts(keys.map((key) => [key, setting(key)])),
+        properties(keys.map((key) => [key, setting(key)])),
         table(
             [
                 ["Job", (note) => (note.type === "job" ? badge("busy", "running") : badge("fail", "failed"))],
                 ["Time", (note) => time(note.time)],
                 ["File", (note) => `fxid:${note.fxid}`],
-                ["Text", (note) => name(note.text), "text"],
+                ["Message", (note) => name(note.text), "text"],
             ],
             notes,
-            "No job runs, and none has failed.",
+            "No running or failed jobs.",
         ),
     ];
 }

@@ -1,5 +1,5 @@
-// Uploads, one after the other. They go on while another page is shown.
-import { Refusal, quote, read, urlOf } from "./api.js";
+// Uploads run one at a time, and continue when the user switches to another page of the console.
+import { ApiError, quote, read, urlOf } from "./api.js";
 import { confirm } from "./actions.js";
 import { badge, bytes, h, name, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
@@ -51,15 +51,15 @@ function enqueue(file, path) {
             if (replaces && !(await mayReplace(path))) stop.abort();
             stop.signal.throwIfAborted();
             await put(file, path, replaces, progress, stop.signal);
-            update(state, badge("ok", "stored"));
+            update(state, badge("ok", "uploaded"));
             refreshPanels();
-        } catch (refusal) {
-            update(state, stop.signal.aborted ? badge("off", "cancelled") : [badge("fail", "failed"), refusal.message]);
+        } catch (error) {
+            update(state, stop.signal.aborted ? badge("off", "canceled") : [badge("fail", "failed"), error.message]);
         }
     });
 }
 
-/** Asked first, because a browser reads no refusal before it has sent all bytes. */
+/** This is checked first, because a browser reads an error response only after sending the whole body. */
 const exists = (path) =>
     read("files/info", { path }).then(
         () => true,
@@ -70,7 +70,7 @@ function mayReplace(path) {
     return new Promise((resolve) => {
         const dialog = confirm({
             title: "Replace the file",
-            warning: "A file has this name. Its contents are gone afterwards, unless its directory keeps versions.",
+            warning: "This file already exists. Its contents will be lost unless its directory keeps versions.",
             about: path,
             run: () => resolve(true),
         });
@@ -78,7 +78,7 @@ function mayReplace(path) {
     });
 }
 
-/** fetch() tells nothing of its progress. */
+/** Uses XMLHttpRequest, because fetch() does not report upload progress. */
 function put(file, path, replaces, progress, signal) {
     return new Promise((resolve, reject) => {
         const request = new XMLHttpRequest();
@@ -86,15 +86,15 @@ function put(file, path, replaces, progress, signal) {
         if (!replaces) request.setRequestHeader("If-None-Match", "*");
         request.upload.onprogress = (event) => (progress.value = event.loaded);
         request.onloadend = () =>
-            request.status >= 200 && request.status < 300 ? resolve() : reject(refusalOf(request));
+            request.status >= 200 && request.status < 300 ? resolve() : reject(errorOf(request));
         signal.onabort = () => request.abort();
         request.send(file);
     });
 }
 
-/** The data port refuses with plain text. */
-function refusalOf(request) {
+/** The data port returns errors as plain text. */
+function errorOf(request) {
     const isJson = request.getResponseHeader("Content-Type")?.includes("json");
     const text = isJson ? JSON.parse(request.responseText).error : request.responseText;
-    return new Refusal(request.status, text || "The connection has broken.");
+    return new ApiError(request.status, text || "The connection was lost.");
 }
