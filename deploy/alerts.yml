@@ -1,5 +1,5 @@
 # Alert rules for Prometheus (docs/reference/monitoring.md), for one instance whose nodes are all scraped.
-# Each node reports the whole instance, so the rules take max or min, and not the sum.
+# Every node reports instance-wide values, so the rules aggregate them with max or min instead of sum.
 groups:
   - name: eos
     rules:
@@ -9,23 +9,23 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} files are lost"
-          description: "Run eos health files lost, and restore them from a backup."
+          description: "List them with eos health files lost, and upload them again. Eos backups hold only metadata."
       - alert: EosFilesUnreadable
         expr: max(eos_files_unhealthy{state="offline"}) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} files cannot be read until disks return"
-          description: "Run eos health, and start the nodes that are away."
+          summary: "{{ $value }} files are unreadable because disks are offline"
+          description: "Run eos health, and start the nodes that are offline."
       - alert: EosFilesDegraded
         expr: max(eos_files_unhealthy{state="degraded"}) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} files are short of copies"
+          summary: "{{ $value }} files are missing replicas or stripes"
           description: "Run eos service status repair."
       - alert: EosNoLeader
-        expr: (max(eos_qdb_has_leader) or vector(0)) == 0 # a node that begins anew reports none
+        expr: (max(eos_qdb_has_leader) or vector(0)) == 0 # a restarting node does not report this metric
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -44,21 +44,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The metadata store on {{ $labels.instance }} cannot write"
-          description: "Read /health of the node, and look at its disk."
+          description: "Check the node's /health endpoint and its metadata disk."
       - alert: EosNodeAway
         expr: min by (node) (eos_node_up) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Node {{ $labels.node }} is away"
-          description: "Start it. If it is gone for good, run eos node forget."
+          summary: "Node {{ $labels.node }} is offline"
+          description: "Start the node. If it is permanently lost, run eos node forget."
       - alert: EosNoMetrics
         expr: absent(eos_health)
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "No node of Eos answers"
-          description: "Start the nodes, or mend the scrape configuration."
+          summary: "No Eos node is reporting metrics"
+          description: "Start the nodes, or fix the scrape configuration."
       - alert: EosDeletionPaused
         expr: max(eos_deletion_paused) > 0
         for: 30m
@@ -79,7 +79,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A filesystem is {{ $value | humanizePercentage }} full"
-          description: "Add disks, or switch the balancer on."
+          description: "Add disks, or enable the balancer."
       - alert: EosSpaceLow
         expr: max by (space) (eos_space_writable_bytes) / max by (space) (eos_space_capacity_bytes) < 0.1
         for: 30m
@@ -99,7 +99,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The repair is switched off"
+          summary: "The repair service is disabled"
           description: "Run eos service config repair status=on."
       - alert: EosServiceFailing
         expr: max by (service) (increase(eos_service_failed_total[30m])) > 10
@@ -113,26 +113,26 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the requests fail"
+          summary: "{{ $value | humanizePercentage }} of requests are failing"
           description: "Run eos health, and eos rtlog '*' 600 warning."
       - alert: EosBackupOld
         expr: time() - max(eos_backup_time_seconds) > 2 * 86400
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The metadata have no backup of the last two days"
+          summary: "The metadata has not been backed up for two days"
           description: "Run eos backup, and set eos.backup.interval."
       - alert: EosBackupFailing
         expr: max(eos_backups_failing) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The last backup has failed"
+          summary: "The last backup failed"
           description: "Run eos backup ls."
       - alert: EosCertificateExpires
         expr: eos_certificate_expiry_seconds - time() < 14 * 86400
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} ends within 14 days"
-          description: "Replace its file, and restart the node."
+          summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} expires within 14 days"
+          description: "Replace the certificate file and restart the node."

@@ -1,8 +1,8 @@
-# Three nodes on one machine. In the root of the sources:
+# Three nodes on one machine. Run from the repository root:
 #   ./eos package
 #   docker compose -f deploy/compose.yaml up -d
 #   docker compose -f deploy/compose.yaml exec node1 eos qdb ls
-# Nodes send clients to each other by these names, so clients belong in the same network.
+# Redirects use these host names, so clients must be on the same network.
 name: eos
 
 x-node: &node
@@ -14,7 +14,7 @@ x-node: &node
   ulimits:
     nofile: 1048576
 
-# At its first start a node asks node1 for a token, through the socket of node1.
+# On its first start, a node requests a join token through node1's Unix socket.
 x-joining: &joining
   <<: *node
   depends_on:
