@@ -55,7 +55,22 @@ public sealed record HostOptions(
 
     private static readonly string[] KnownRoles = [EosNode.Qdb, EosNode.Mgm, EosNode.Fst];
 
-    private static readonly string[] KnownOptions = ["--data=", "--host=", "--disk=", "--join=", "--rejoin=", "--name=", "--roles=", "--member=", "--config=", "--set=", "--init", "--check", "--no-token"];
+    private static readonly string[] KnownOptions =
+    [
+        "--data=",
+        "--host=",
+        "--disk=",
+        "--join=",
+        "--rejoin=",
+        "--name=",
+        "--roles=",
+        "--member=",
+        "--config=",
+        "--set=",
+        "--init",
+        "--check",
+        "--no-token",
+    ];
 
     internal string? Host { get; init; }
 

@@ -28,7 +28,8 @@ internal sealed class ParsedOptions
         _result = command.Parse([command.Name, .. args], Literal);
         Operands = _result.GetValue(operands) ?? [];
         // The parser would read `--flag=false` as the flag and an operand.
-        Unknown = args.FirstOrDefault(IsFlagWithValue) ?? Operands.Where((operand, i) => i >= maxOperands || operand.StartsWith('-')).FirstOrDefault();
+        Unknown = args.FirstOrDefault(IsFlagWithValue)
+            ?? Operands.Where((operand, i) => i >= maxOperands || operand.StartsWith('-')).FirstOrDefault();
     }
 
     public IReadOnlyList<string> Operands { get; }

@@ -100,7 +100,8 @@ public sealed partial class DocumentTests
             .ToHashSet();
         string[] ofAkka = ["AsyncWriteJournal", "DeadlineFailureDetector"];
         var missing =
-            from page in (string[])["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
+            from page in (string[])
+                ["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
             from code in CodeOf(Pages[page])
             where TypeName().IsMatch(code) && !ofAkka.Contains(code) && !EndingOfFiles().IsMatch(code)
             where !words.Contains(code)

@@ -37,10 +37,18 @@ public sealed class RenamedSettingsTests : IDisposable
     public void The_command_line_overrides_the_file_under_either_name(string inFile, string onCommandLine)
     {
         File.WriteAllText(_folder.Of("eos.conf"), $"eos.node.{inFile} = 1m");
-        var options = HostOptions.Parse(
-            ["--data", _folder.Path, "--config", _folder.Of("eos.conf"), "--set", $"eos.node.{onCommandLine}=2 m"]
-        );
+        var options = HostOptions.Parse([
+            "--data",
+            _folder.Path,
+            "--config",
+            _folder.Of("eos.conf"),
+            "--set",
+            $"eos.node.{onCommandLine}=2 m",
+        ]);
         Assert.Empty(SettingsCheck.Mistakes(options));
-        Assert.Equal(TimeSpan.FromMinutes(2), new Settings(NodeConfig.Given(options), "eos.node").Duration("token-ttl"));
+        Assert.Equal(
+            TimeSpan.FromMinutes(2),
+            new Settings(NodeConfig.Given(options), "eos.node").Duration("token-ttl")
+        );
     }
 }
