@@ -30,8 +30,8 @@ internal static class FilesystemStart
     {
         var meter = new FilesystemMeter { Throttle = ThrottleOf(system, disk) };
         var config = system.Settings.Config;
-        var doors = new Settings(config, "eos.http");
-        identity = identity with { IsEncrypted = doors.Flag("encrypt-contents") };
+        var endpoints = new Settings(config, "eos.http");
+        identity = identity with { IsEncrypted = endpoints.Flag("encrypt-contents") };
         var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
         var packed = disk is FolderDisk folder ? WithPacks(folder, handles, identity.Id, settings) : null;
         disk = packed ?? disk;
@@ -67,7 +67,7 @@ internal static class FilesystemStart
                     Gate(self),
                     Peers(),
                     RestoreSettings.From(new Settings(config, "eos.fst.restore")),
-                    Transfers.TransferSettings.From(doors)
+                    Transfers.TransferSettings.From(endpoints)
                 ),
         };
         var actor = system.ActorOf(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
@@ -76,7 +76,7 @@ internal static class FilesystemStart
             _ = CloseAfterAsync(actor, system, packed);
         return new EosFilesystem(actor, Gate(actor));
 
-        PeerPort Peers() => new(doors.Duration("peer-timeout")) { Ring = KeyRing.Find(system) };
+        PeerPort Peers() => new(endpoints.Duration("peer-timeout")) { Ring = KeyRing.Find(system) };
 
         ScanParts ScanPartsOf(KvClient rows) =>
             new(
@@ -95,8 +95,8 @@ internal static class FilesystemStart
                 disk,
                 meter,
                 filesystem,
-                doors.Duration("gateway-timeout"),
-                doors.Duration("commit-timeout")
+                endpoints.Duration("gateway-timeout"),
+                endpoints.Duration("commit-timeout")
             )
             {
                 Traffic = handles.Traffic,
@@ -110,7 +110,7 @@ internal static class FilesystemStart
         return new PackedDisk(
             folder,
             () => handles.Format() >= Levels.OfPacks ? settings.ItemBytes : 0,
-            PackLimits.Usual
+            PackLimits.Default
         )
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
@@ -155,7 +155,7 @@ internal static class FilesystemStart
     /// A node that is stopped says so first: nobody is sent to its filesystems any more, and whoever was may end before
     /// directories go elsewhere.
     /// </summary>
-    private static void LeaveInOrder(ActorSystem system, FsId id, IActorRef filesystem, TimeSpan patience)
+    private static void LeaveInOrder(ActorSystem system, FsId id, IActorRef filesystem, TimeSpan timeout)
     {
         var name = $"filesystem {id}: transfers end";
         CoordinatedShutdown
@@ -165,7 +165,7 @@ internal static class FilesystemStart
                 try
                 {
                     var leave = new FilesystemProtocol.Leave();
-                    await filesystem.Ask<FilesystemProtocol.Left>(leave, patience).ConfigureAwait(false);
+                    await filesystem.Ask<FilesystemProtocol.Left>(leave, timeout).ConfigureAwait(false);
                 }
                 catch (AskTimeoutException)
                 {

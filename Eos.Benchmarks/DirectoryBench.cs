@@ -29,13 +29,13 @@ public sealed class DirectoryBench : IBenchmark
 
     public Task Run(string[] args)
     {
-        var most = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : 1_000_000;
+        var max = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : 1_000_000;
         var facts = new Facts(
             new Instant(1_700_000_000_000_000_000),
             DirectorySettings.From(new Settings(Settings.Reference, "eos.namespace"))
         );
         var state = Full(Creates, facts); // warm
-        foreach (var size in new[] { Creates, 100_000, most }.Where(s => s <= most).Distinct())
+        foreach (var size in new[] { Creates, 100_000, max }.Where(s => s <= max).Distinct())
         {
             if (state.Entries.Count < size)
                 state = Create(state, state.Entries.Count, size - state.Entries.Count, facts);

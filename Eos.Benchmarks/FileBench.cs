@@ -59,7 +59,7 @@ public sealed class FileBench : IBenchmark
                 "eos.http"
             )
         );
-        await using var doors = await HttpDoors.StartAsync(
+        await using var endpoints = await HttpDoors.StartAsync(
             settings,
             null,
             parts,
@@ -68,16 +68,16 @@ public sealed class FileBench : IBenchmark
             CancellationToken.None
         );
         var file = 0ul;
-        await PutAsync(doors.FstPort, Url(key, ++file, CapabilityOperation.Write), source);
+        await PutAsync(endpoints.FstPort, Url(key, ++file, CapabilityOperation.Write), source);
         gate.Disk.Delete([new FileId(file)]);
         var before = Resident();
         var put = await MedianAsync(
-            () => PutAsync(doors.FstPort, Url(key, ++file, CapabilityOperation.Write), source),
+            () => PutAsync(endpoints.FstPort, Url(key, ++file, CapabilityOperation.Write), source),
             () => gate.Disk.Delete([new FileId(file)])
         );
-        await PutAsync(doors.FstPort, Url(key, ++file, CapabilityOperation.Write), source);
+        await PutAsync(endpoints.FstPort, Url(key, ++file, CapabilityOperation.Write), source);
         var get = await MedianAsync(
-            () => GetAsync(doors.FstPort, Url(key, file, CapabilityOperation.Read), size),
+            () => GetAsync(endpoints.FstPort, Url(key, file, CapabilityOperation.Read), size),
             () => { }
         );
         var growth = Resident() - before;

@@ -46,19 +46,19 @@ public sealed class FindBench : IBenchmark
                     .. args.Skip(3),
                 ]
             );
-            var doors = nodes
+            var clients = nodes
                 .Places.Select(place => new EosClient(
                     ClusterLink.To([place], nodes.Keytab),
                     new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench")
                 ))
                 .ToList();
-            await MakeAsync(doors, count, files);
+            await MakeAsync(clients, count, files);
             await nodes.RestartAsync();
-            foreach (var door in doors)
-                await door.StatAsync("/eos/dev");
-            await MeasureAsync(nodes, doors, count, files, time);
-            foreach (var door in doors)
-                await door.DisposeAsync();
+            foreach (var endpoint in clients)
+                await endpoint.StatAsync("/eos/dev");
+            await MeasureAsync(nodes, clients, count, files, time);
+            foreach (var endpoint in clients)
+                await endpoint.DisposeAsync();
         }
         finally
         {
@@ -66,37 +66,55 @@ public sealed class FindBench : IBenchmark
         }
     }
 
-    private static async Task MakeAsync(List<EosClient> doors, int count, int files)
+    private static async Task MakeAsync(List<EosClient> clients, int count, int files)
     {
         var clock = Stopwatch.StartNew();
         var parents = (count + InOne - 1) / InOne;
-        await EachAsync(parents, i => doors[i % Nodes].MakeDirectoryAsync($"{Root}/p{i}", parents: true));
-        await EachAsync(Hot, i => doors[i % Nodes].MakeDirectoryAsync($"{HotRoot}/d{i}", parents: true));
-        await EachAsync(Hot * FilesInHot, i => doors[i % Nodes].TouchAsync(HotFile(i), placed: false));
-        await EachAsync(count, i => doors[i % Nodes].MakeDirectoryAsync($"{Root}/p{i % parents}/d{i}"));
+        await EachAsync(parents, i => clients[i % Nodes].MakeDirectoryAsync($"{Root}/p{i}", parents: true));
+        await EachAsync(Hot, i => clients[i % Nodes].MakeDirectoryAsync($"{HotRoot}/d{i}", parents: true));
+        await EachAsync(Hot * FilesInHot, i => clients[i % Nodes].TouchAsync(HotFile(i), placed: false));
+        await EachAsync(count, i => clients[i % Nodes].MakeDirectoryAsync($"{Root}/p{i % parents}/d{i}"));
         if (files > 0)
-            await EachAsync(count, i => doors[i % Nodes].TouchAsync($"{Root}/p{i % parents}/d{i}/file", placed: false));
+            await EachAsync(count, i =>
+                clients[i % Nodes].TouchAsync($"{Root}/p{i % parents}/d{i}/file", placed: false)
+            );
         Console.WriteLine(
             FormattableString.Invariant(
-                $"{count:N0} directories{(files > 0 ? " with a file in each" : "")} made in {clock.Elapsed.TotalSeconds:F0} s, {await AwakeAsync(doors):N0} awake"
+                $"{count:N0} directories{(files > 0 ? " with a file in each" : "")} made in {clock.Elapsed.TotalSeconds:F0} s, {await AwakeAsync(clients):N0} awake"
             )
         );
 
         // they tell their parents what they have; then there is nothing for which they would be woken
-        await QuietAsync(doors[0], (ulong)(files > 0 ? count : 0));
+        await QuietAsync(clients[0], (ulong)(files > 0 ? count : 0));
     }
 
-    private static async Task MeasureAsync(HostNodes nodes, List<EosClient> doors, int count, int files, TimeSpan time)
+    private static async Task MeasureAsync(
+        HostNodes nodes,
+        List<EosClient> gateways,
+        int count,
+        int files,
+        TimeSpan time
+    )
     {
-        await LoadAsync(doors, TimeSpan.FromSeconds(5), null);
-        var before = await AwakeAsync(doors);
-        await CompareAsync(FormattableString.Invariant($"{Askers / Easy.TotalSeconds:N0} a second"), doors, time, Easy);
-        await CompareAsync(FormattableString.Invariant($"{Askers} clients that ask again at once"), doors, time, null);
+        await LoadAsync(gateways, TimeSpan.FromSeconds(5), null);
+        var before = await AwakeAsync(gateways);
+        await CompareAsync(
+            FormattableString.Invariant($"{Askers / Easy.TotalSeconds:N0} a second"),
+            gateways,
+            time,
+            Easy
+        );
+        await CompareAsync(
+            FormattableString.Invariant($"{Askers} clients that ask again at once"),
+            gateways,
+            time,
+            null
+        );
         var clock = Stopwatch.StartNew();
         var spent = nodes.All.Sum(n => n.Spent.TotalMicroseconds);
-        var found = await FindAsync(doors, CancellationToken.None);
+        var found = await FindAsync(gateways, CancellationToken.None);
         var cpu = (nodes.All.Sum(n => n.Spent.TotalMicroseconds) - spent) / found.Directories;
-        var after = await AwakeAsync(doors);
+        var after = await AwakeAsync(gateways);
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
@@ -110,16 +128,16 @@ public sealed class FindBench : IBenchmark
     }
 
     /// <summary>Without a find and beside one in turn, so that what else the machine does harms both alike.</summary>
-    private static async Task CompareAsync(string load, List<EosClient> doors, TimeSpan time, TimeSpan? every)
+    private static async Task CompareAsync(string load, List<EosClient> clients, TimeSpan time, TimeSpan? every)
     {
         var alone = new List<Latencies>();
         var beside = new List<Latencies>();
         for (var round = 0; round < Rounds; round++)
         {
-            alone.Add(await LoadAsync(doors, time, every));
+            alone.Add(await LoadAsync(clients, time, every));
             using var enough = new CancellationTokenSource();
-            var finding = FindAgainAsync(doors, enough.Token);
-            beside.Add(await LoadAsync(doors, time, every));
+            var finding = FindAgainAsync(clients, enough.Token);
+            beside.Add(await LoadAsync(clients, time, every));
             await enough.CancelAsync();
             await finding;
         }
@@ -141,12 +159,12 @@ public sealed class FindBench : IBenchmark
         );
     }
 
-    private static async Task FindAgainAsync(List<EosClient> doors, CancellationToken enough)
+    private static async Task FindAgainAsync(List<EosClient> clients, CancellationToken enough)
     {
         try
         {
             while (true)
-                await FindAsync(doors, enough);
+                await FindAsync(clients, enough);
         }
         catch (OperationCanceledException) when (enough.IsCancellationRequested)
         {
@@ -154,12 +172,12 @@ public sealed class FindBench : IBenchmark
         }
     }
 
-    private static Task<GatewayProtocol.TreeDone> FindAsync(List<EosClient> doors, CancellationToken enough) =>
-        doors[0].FindAsync(Root, GatewayProtocol.FindQuery.Everything, _ => ValueTask.CompletedTask, enough);
+    private static Task<GatewayProtocol.TreeDone> FindAsync(List<EosClient> clients, CancellationToken enough) =>
+        clients[0].FindAsync(Root, GatewayProtocol.FindQuery.Everything, _ => ValueTask.CompletedTask, enough);
 
     /// <summary>Stats of files in directories that are awake.</summary>
     /// <param name="every">Each of the clients asks once in this time; null: again at once.</param>
-    private static async Task<Latencies> LoadAsync(List<EosClient> doors, TimeSpan time, TimeSpan? every)
+    private static async Task<Latencies> LoadAsync(List<EosClient> clients, TimeSpan time, TimeSpan? every)
     {
         var clock = Stopwatch.StartNew();
         var taken = await Task.WhenAll(
@@ -168,7 +186,7 @@ public sealed class FindBench : IBenchmark
                 .Select(async asker =>
                 {
                     var own = new List<double>();
-                    var door = doors[asker % Nodes];
+                    var endpoint = clients[asker % Nodes];
                     for (var n = 0; clock.Elapsed < time; n++)
                     {
                         var due = every is { } pause
@@ -177,7 +195,7 @@ public sealed class FindBench : IBenchmark
                         if (due > TimeSpan.Zero)
                             await Task.Delay(due);
                         var begun = clock.Elapsed;
-                        await door.StatAsync(HotFile(asker + n));
+                        await endpoint.StatAsync(HotFile(asker + n));
                         own.Add((clock.Elapsed - begun).TotalMilliseconds);
                     }
                     return own;
@@ -188,16 +206,16 @@ public sealed class FindBench : IBenchmark
     }
 
     /// <summary>Directories that are awake on all nodes, as `ns stat` says.</summary>
-    private static async Task<int> AwakeAsync(List<EosClient> doors)
+    private static async Task<int> AwakeAsync(List<EosClient> clients)
     {
-        var all = await Task.WhenAll(doors.Select(d => d.StatisticsAsync()));
+        var all = await Task.WhenAll(clients.Select(d => d.StatisticsAsync()));
         return all.Sum(s => int.Parse(s.Figures["ns.directories.awake"], CultureInfo.InvariantCulture));
     }
 
-    private static async Task QuietAsync(EosClient door, ulong files)
+    private static async Task QuietAsync(EosClient endpoint, ulong files)
     {
         await ServerProcess.UntilAsync(
-            async () => ((GatewayProtocol.DirectoryInformation)await door.InfoAsync(Root)).Tree.Files >= files,
+            async () => ((GatewayProtocol.DirectoryInformation)await endpoint.InfoAsync(Root)).Tree.Files >= files,
             "the totals"
         );
         await Task.Delay(TimeSpan.FromSeconds(5)); // longer than settle-after

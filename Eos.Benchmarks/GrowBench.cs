@@ -32,8 +32,8 @@ public sealed class GrowBench : IBenchmark
 
     public async Task Run(string[] args)
     {
-        var most = 10_000_000;
-        if (args.Length > 0 && !(int.TryParse(args[0], out most) && most is >= FirstSize and <= 1_000_000_000))
+        var max = 10_000_000;
+        if (args.Length > 0 && !(int.TryParse(args[0], out max) && max is >= FirstSize and <= 1_000_000_000))
             throw new Kernel.EosException(Kernel.Errno.Invalid, $"'{args[0]}': 10^5 to 10^9 files can be made");
 
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
@@ -50,7 +50,7 @@ public sealed class GrowBench : IBenchmark
                 ]
             );
             Console.WriteLine($"the node has a heap of {Memory >> 20} MiB; times are its processor's / the clock's");
-            for (long size = FirstSize; size <= most; size *= 10)
+            for (long size = FirstSize; size <= max; size *= 10)
                 await MeasureAsync(nodes, folder, (int)size);
         }
         finally

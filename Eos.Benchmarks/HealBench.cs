@@ -68,10 +68,11 @@ public sealed class HealBench : IBenchmark
 
     private static void Print(Load load, List<Result> results)
     {
-        var against = load.Size == SmallFile ? "" : $", {Median(r => r.CopySeconds / r.Seconds):0.00} x cp with sync";
+        var comparison =
+            load.Size == SmallFile ? "" : $", {Median(r => r.CopySeconds / r.Seconds):0.00} x cp with sync";
         Console.WriteLine(
             $"{load.Layout}, {load.Count} files of {load.Size >> 10} KiB: {Median(r => load.Count / r.Seconds):0} files/s, "
-                + $"{Median(r => r.Bytes / r.Seconds / 1e6):0} MB/s{against}, {Median(r => r.Spent / r.Seconds):0.0} cores"
+                + $"{Median(r => r.Bytes / r.Seconds / 1e6):0} MB/s{comparison}, {Median(r => r.Spent / r.Seconds):0.0} cores"
         );
         if (load.HasUser)
             Console.WriteLine(

@@ -113,11 +113,11 @@ public sealed class JournalBench : IBenchmark
                 )
             )
             .ToArray();
-        var card = new RaftNodeProtocol.PeerCard(RaftNodeProtocol.MemberEndpoints.None, "bench");
+        var info = new RaftNodeProtocol.PeerCard(RaftNodeProtocol.MemberEndpoints.None, "bench");
         await Task.WhenAll(
             systems.Select(
                 (s, i) =>
-                    (Task)QdbMember.StartAsync(s, Path.Combine(folder, $"{i}"), card, e => Console.Error.WriteLine(e))
+                    (Task)QdbMember.StartAsync(s, Path.Combine(folder, $"{i}"), info, e => Console.Error.WriteLine(e))
             )
         );
         return systems;

@@ -37,7 +37,7 @@ internal sealed class MadeUpNode : IAsyncDisposable
         _system = ActorSystem.Create("eos", config);
         var address = ((ExtendedActorSystem)_system).Provider.DefaultAddress;
         var self = new Incarnation($"{address.Host}:{address.Port}", AddressUidExtension.Uid(_system));
-        Card = new NodeCard(self, $"made-up{number}", "", Levels.OfThisBuild) { HasUplink = true };
+        Info = new NodeInfo(self, $"made-up{number}", "", Levels.OfThisBuild) { HasUplink = true };
         var settings = UplinkSettings.From(Section("eos.uplink"), Section("eos.formation"));
         var parts = new UplinkParts(self, settings, ReportInterval, FindGateways, () => { }, SystemClock.Instance);
         _uplink = new Uplink(_system, parts, gateways);
@@ -46,7 +46,7 @@ internal sealed class MadeUpNode : IAsyncDisposable
         Task<GatewayList> FindGateways() => Task.FromResult(gateways);
     }
 
-    public NodeCard Card { get; }
+    public NodeInfo Info { get; }
 
     /// <summary>Ends when a gateway has answered.</summary>
     public Task Ready => _uplink.Ready;

@@ -13,7 +13,7 @@ public sealed class MountBench : IBenchmark
 
     public async Task Run(string[] args)
     {
-        var numbers = args.Select(word => int.Parse(word, CultureInfo.InvariantCulture)).ToList();
+        var numbers = args.Select(arg => int.Parse(arg, CultureInfo.InvariantCulture)).ToList();
         var mebibytes = numbers is [var size, ..] ? size : 1024;
         var files = numbers is [_, var count, ..] ? count : 10_000;
         var rounds = numbers is [_, _, var times] ? times : 5;

@@ -59,8 +59,8 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         var roles = ((string[])["master", "volume", "filer"]).SelectMany(
             (role, i) => (string[])[$"-{role}.port={ports[2 * i]}", $"-{role}.port.grpc={ports[(2 * i) + 1]}"]
         );
-        string[] words = ["server", "-filer", "-ip=127.0.0.1", "-master.telemetry=false", $"-dir={Data}", .. roles];
-        _processes.Push(ServerProcess.Start("weed", Data, "server.log", words));
+        string[] args = ["server", "-filer", "-ip=127.0.0.1", "-master.telemetry=false", $"-dir={Data}", .. roles];
+        _processes.Push(ServerProcess.Start("weed", Data, "server.log", args));
         await AnswersAsync("fid", $"http://127.0.0.1:{ports[0]}/dir/assign");
         await AnswersAsync("size", "-F", "f=1;filename=first", $"http://127.0.0.1:{ports[4]}/");
         await MountWeedAsync(Point, ports[4], ports[5], "direct");
@@ -114,20 +114,20 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         return link.Port;
     }
 
-    private Task AnswersAsync(string field, params string[] words) =>
+    private Task AnswersAsync(string field, params string[] args) =>
         ServerProcess.UntilAsync(
             async () =>
-                (await ServerProcess.RunAsync("curl", ["-s", "--noproxy", "*", .. words])).Contains(
+                (await ServerProcess.RunAsync("curl", ["-s", "--noproxy", "*", .. args])).Contains(
                     $"\"{field}\"",
                     StringComparison.Ordinal
                 ),
             name
         );
 
-    private Task MountAsync(string point, string program, params string[] words)
+    private Task MountAsync(string point, string program, params string[] args)
     {
         _processes.Push(
-            ServerProcess.Start(program, Path.Combine(folder, name), $"{Path.GetFileName(point)}.log", words)
+            ServerProcess.Start(program, Path.Combine(folder, name), $"{Path.GetFileName(point)}.log", args)
         );
         return ServerProcess.UntilAsync(() => Task.FromResult(IsMounted(point)), $"the mount of {name}");
     }

@@ -39,16 +39,16 @@ public sealed class NamespaceBench : IBenchmark
                 ["eos.resp.port=0", "eos.http.mgm-port=0", "eos.http.fst-port=0"]
             );
             var links = nodes.Places.Select(place => ClusterLink.To([place], nodes.Keytab)).ToList();
-            var doors = links
+            var gateways = links
                 .Select(link => new EosClient(link, new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench")))
                 .ToList();
-            foreach (var door in doors)
-                await door.MakeDirectoryAsync(Root, parents: true);
-            await MeasureAsync(nodes, doors, WarmDirectories, clients, Warm, 1);
+            foreach (var endpoint in gateways)
+                await endpoint.MakeDirectoryAsync(Root, parents: true);
+            await MeasureAsync(nodes, gateways, WarmDirectories, clients, Warm, 1);
             foreach (var count in counts)
-                await MeasureAsync(nodes, doors, count, clients, TimeSpan.FromSeconds(seconds), Rounds);
-            foreach (var door in doors)
-                await door.DisposeAsync();
+                await MeasureAsync(nodes, gateways, count, clients, TimeSpan.FromSeconds(seconds), Rounds);
+            foreach (var endpoint in gateways)
+                await endpoint.DisposeAsync();
         }
         finally
         {
@@ -58,7 +58,7 @@ public sealed class NamespaceBench : IBenchmark
 
     private async Task MeasureAsync(
         HostNodes nodes,
-        List<EosClient> doors,
+        List<EosClient> gateways,
         int directories,
         int clients,
         TimeSpan time,
@@ -66,20 +66,24 @@ public sealed class NamespaceBench : IBenchmark
     )
     {
         var root = $"{Root}/r{++_run}";
-        await doors[0].MakeDirectoryAsync(root, parents: true);
+        await gateways[0].MakeDirectoryAsync(root, parents: true);
         await Task.WhenAll(
-            Enumerable.Range(0, directories).Select(d => doors[d % doors.Count].MakeDirectoryAsync($"{root}/d{d}"))
+            Enumerable
+                .Range(0, directories)
+                .Select(d => gateways[d % gateways.Count].MakeDirectoryAsync($"{root}/d{d}"))
         );
         var created = new int[clients];
         string Path(int client, int file) => $"{root}/d{(client * 31 + file) % directories}/c{client}f{file}";
 
-        await PrintAsync("create", async (client, door, _) =>
-            await door.TouchAsync(Path(client, created[client]++), placed: false)
+        await PrintAsync("create", async (client, endpoint, _) =>
+            await endpoint.TouchAsync(Path(client, created[client]++), placed: false)
         );
-        await PrintAsync("stat", async (client, door, n) => await door.StatAsync(Path(client, n % created[client])));
-        await PrintAsync("list a page", async (client, door, n) =>
+        await PrintAsync("stat", async (client, endpoint, n) =>
+            await endpoint.StatAsync(Path(client, n % created[client]))
+        );
+        await PrintAsync("list a page", async (client, endpoint, n) =>
         {
-            await foreach (var entry in door.ListAsync($"{root}/d{(client + n) % directories}"))
+            await foreach (var entry in endpoint.ListAsync($"{root}/d{(client + n) % directories}"))
             {
                 GC.KeepAlive(entry);
                 break;
@@ -87,15 +91,15 @@ public sealed class NamespaceBench : IBenchmark
         });
         var renamed = new int[clients];
         var removed = new int[clients];
-        await PrintAsync("rename", async (client, door, _) =>
+        await PrintAsync("rename", async (client, endpoint, _) =>
         {
             var file = renamed[client] < created[client] ? renamed[client]++ : throw new NothingLeftException();
-            await door.RenameAsync(Path(client, file), Path(client, file) + "r");
+            await endpoint.RenameAsync(Path(client, file), Path(client, file) + "r");
         });
-        await PrintAsync("delete", async (client, door, _) =>
+        await PrintAsync("delete", async (client, endpoint, _) =>
         {
             var file = removed[client] < created[client] ? removed[client]++ : throw new NothingLeftException();
-            await door.RemoveAsync(Path(client, file) + (file < renamed[client] ? "r" : ""));
+            await endpoint.RemoveAsync(Path(client, file) + (file < renamed[client] ? "r" : ""));
         });
 
         async Task PrintAsync(string what, Func<int, EosClient, int, Task> one)
@@ -108,7 +112,7 @@ public sealed class NamespaceBench : IBenchmark
                 var spent = nodes.All.Select(n => n.Spent.TotalMicroseconds).ToList();
                 var mine = Process.GetCurrentProcess().TotalProcessorTime;
                 var clock = Stopwatch.StartNew();
-                var done = await LoadAsync(doors, clients, time, one);
+                var done = await LoadAsync(gateways, clients, time, one);
                 if (done == 0)
                     break;
                 rates.Add(done / clock.Elapsed.TotalSeconds);
@@ -133,7 +137,7 @@ public sealed class NamespaceBench : IBenchmark
 
     /// <summary>How many were answered in the time.</summary>
     private static async Task<long> LoadAsync(
-        List<EosClient> doors,
+        List<EosClient> gateways,
         int clients,
         TimeSpan time,
         Func<int, EosClient, int, Task> one
@@ -150,7 +154,7 @@ public sealed class NamespaceBench : IBenchmark
                     {
                         for (var n = 0; clock.Elapsed < time; n++)
                         {
-                            await one(client, doors[client % doors.Count], n);
+                            await one(client, gateways[client % gateways.Count], n);
                             Interlocked.Increment(ref done);
                         }
                     }

@@ -39,8 +39,8 @@ public sealed class NodesBench : IBenchmark
 
     public async Task Run(string[] args)
     {
-        var count = Number(args, 0, usual: 1000, most: 5000);
-        var disks = Number(args, 1, usual: 10, most: 1000);
+        var count = Number(args, 0, defaultValue: 1000, max: 5000);
+        var disks = Number(args, 1, defaultValue: 10, max: 1000);
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         List<MadeUpNode> nodes = [];
         try
@@ -58,7 +58,7 @@ public sealed class NodesBench : IBenchmark
                 if (number % 20 == 0)
                     await Task.WhenAll(nodes.Select(node => node.Ready)).WaitAsync(TimeSpan.FromMinutes(1));
             }
-            await WriteCardsAsync(gateways, nodes);
+            await WriteNodeInfosAsync(gateways, nodes);
 
             foreach (var busy in (int[])[0, disks])
             {
@@ -82,13 +82,13 @@ public sealed class NodesBench : IBenchmark
         }
     }
 
-    private static int Number(string[] args, int index, int usual, int most)
+    private static int Number(string[] args, int index, int defaultValue, int max)
     {
         if (index >= args.Length)
-            return usual;
-        return int.TryParse(args[index], out var number) && number >= 1 && number <= most
+            return defaultValue;
+        return int.TryParse(args[index], out var number) && number >= 1 && number <= max
             ? number
-            : throw new EosException(Errno.Invalid, $"'{args[index]}': a number from 1 to {most} is wanted");
+            : throw new EosException(Errno.Invalid, $"'{args[index]}': a number from 1 to {max} is wanted");
     }
 
     /// <summary>Prints the medians after one round to warm up.</summary>
@@ -115,13 +115,13 @@ public sealed class NodesBench : IBenchmark
     }
 
     /// <summary>Gateways read the roster each second, so the nodes are in it as real ones are.</summary>
-    private static async Task WriteCardsAsync(HostNodes gateways, List<MadeUpNode> nodes)
+    private static async Task WriteNodeInfosAsync(HostNodes gateways, List<MadeUpNode> nodes)
     {
         using var system = MadeUpNode.ToGroup(gateways.Keytab, gateways.Places);
         var group = KvGroup.Get(system);
         foreach (var some in nodes.Chunk(100))
         {
-            var rows = some.SelectMany(node => RosterState.Write(node.Card))
+            var rows = some.SelectMany(node => RosterState.Write(node.Info))
                 .ToImmutableSortedDictionary(StringComparer.Ordinal);
             var answer = await group.Client.DoAsync(new SetConfiguration(null, rows, null), TimeSpan.FromMinutes(1));
             if (answer is not ConfigurationSet)

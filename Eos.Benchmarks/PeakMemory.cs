@@ -8,7 +8,7 @@ internal sealed class PeakMemory : IDisposable
 {
     private readonly long _before = GC.GetTotalMemory(forceFullCollection: true);
     private readonly Timer _timer;
-    private long _most;
+    private long _max;
 
     public PeakMemory() => _timer = new Timer(_ => Look(), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(20));
 
@@ -18,7 +18,7 @@ internal sealed class PeakMemory : IDisposable
         get
         {
             Look();
-            return Interlocked.Read(ref _most) - _before;
+            return Interlocked.Read(ref _max) - _before;
         }
     }
 
@@ -28,9 +28,9 @@ internal sealed class PeakMemory : IDisposable
     {
         var now = GC.GetTotalMemory(forceFullCollection: false);
         for (
-            var most = Interlocked.Read(ref _most);
-            now > most && Interlocked.CompareExchange(ref _most, now, most) != most;
-            most = Interlocked.Read(ref _most)
+            var max = Interlocked.Read(ref _max);
+            now > max && Interlocked.CompareExchange(ref _max, now, max) != max;
+            max = Interlocked.Read(ref _max)
         ) { }
     }
 }

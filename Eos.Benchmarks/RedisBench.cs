@@ -103,9 +103,9 @@ public sealed class RedisBench : IBenchmark
     /// <summary>Null: no other checkout is named.</summary>
     private static string? FindOtherProgram(string[] args)
     {
-        if (args.FirstOrDefault(a => a.StartsWith(Beside, StringComparison.Ordinal)) is not { } word)
+        if (args.FirstOrDefault(a => a.StartsWith(Beside, StringComparison.Ordinal)) is not { } arg)
             return null;
-        var program = Path.GetFullPath(Path.Combine(word[Beside.Length..], "artifacts", "host", "Eos.Host.dll"));
+        var program = Path.GetFullPath(Path.Combine(arg[Beside.Length..], "artifacts", "host", "Eos.Host.dll"));
         return File.Exists(program)
             ? program
             : throw new EosException(Errno.NoEntry, $"there is no {program}: run ./eos build in that checkout");

@@ -128,9 +128,9 @@ public sealed class RootBench : IBenchmark
             _ => $"stat %/small/f{number}",
         };
 
-    private static async Task<double> TimeAsync(string folder, string words, Target target, int round)
+    private static async Task<double> TimeAsync(string folder, string args, Target target, int round)
     {
-        var start = new ProcessStartInfo("sh", ["-c", words]) { WorkingDirectory = folder };
+        var start = new ProcessStartInfo("sh", ["-c", args]) { WorkingDirectory = folder };
         start.Environment["SERVER"] = $"127.0.0.1:{target.Port}";
         start.Environment["DIR"] = target.Path;
         start.Environment["URL"] = $"root://127.0.0.1:{target.Port}/{target.Path}";
@@ -141,7 +141,7 @@ public sealed class RootBench : IBenchmark
         await process.WaitForExitAsync();
         return process.ExitCode == 0
             ? clock.Elapsed.TotalSeconds
-            : throw new InvalidOperationException($"{words}: exit code {process.ExitCode}");
+            : throw new InvalidOperationException($"{args}: exit code {process.ExitCode}");
     }
 
     private static async Task<bool> IsUpAsync(Target target) =>

@@ -15,7 +15,7 @@ public sealed class S3Bench : IBenchmark
 
     public async Task Run(string[] args)
     {
-        var numbers = args.Select(word => int.Parse(word, CultureInfo.InvariantCulture)).ToList();
+        var numbers = args.Select(arg => int.Parse(arg, CultureInfo.InvariantCulture)).ToList();
         var (mebibytes, keys) = (numbers is [var size, ..] ? size : 512, numbers is [_, var count] ? count : 100_000);
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try

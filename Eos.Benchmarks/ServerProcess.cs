@@ -30,8 +30,8 @@ internal sealed class ServerProcess : IAsyncDisposable
     public static ServerProcess Start(string program, string folder, string log, params string[] arguments)
     {
         Directory.CreateDirectory(folder);
-        var words = string.Join(' ', new[] { program }.Concat(arguments).Select(a => $"'{a}'"));
-        var start = new ProcessStartInfo("sh", ["-c", $"exec {words} > '{Path.Combine(folder, log)}' 2>&1"])
+        var args = string.Join(' ', new[] { program }.Concat(arguments).Select(a => $"'{a}'"));
+        var start = new ProcessStartInfo("sh", ["-c", $"exec {args} > '{Path.Combine(folder, log)}' 2>&1"])
         {
             WorkingDirectory = folder,
         };

@@ -17,7 +17,7 @@ public sealed class SmallBench : IBenchmark
 
     public async Task Run(string[] args)
     {
-        var time = TimeSpan.FromSeconds(args is [var word] ? double.Parse(word, CultureInfo.InvariantCulture) : 2);
+        var time = TimeSpan.FromSeconds(args is [var arg] ? double.Parse(arg, CultureInfo.InvariantCulture) : 2);
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try
         {

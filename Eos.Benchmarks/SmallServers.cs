@@ -85,9 +85,9 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
         var roles = ((string[])["master", "volume", "filer"]).SelectMany(
             (role, i) => (string[])[$"-{role}.port={ports[2 * i]}", $"-{role}.port.grpc={ports[(2 * i) + 1]}"]
         );
-        string[] words = ["server", "-filer", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false"];
+        string[] args = ["server", "-filer", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false"];
         string[] room = [$"-dir={folder}", "-master.volumeSizeLimitMB=1024", "-volume.max=16"];
-        var weed = ServerProcess.Start("weed", folder, "weed.log", [.. words, .. room, .. roles]);
+        var weed = ServerProcess.Start("weed", folder, "weed.log", [.. args, .. room, .. roles]);
         return await ReadyAsync(
             new("seaweedfs", new(ports[4], "/bench") { PutQuery = "?fsync=true" }, null, [weed, redis]),
             () => Task.CompletedTask

@@ -83,7 +83,7 @@ public sealed class StateBench : IBenchmark
         await bench.Fill(100_000);
         var questions = Enumerable
             .Range(0, 300_000)
-            .Select(i => new UserReads([new Request([Word("get"), Key(Scatter(i, 100_000))])]))
+            .Select(i => new UserReads([new Request([Ascii("get"), Key(Scatter(i, 100_000))])]))
             .Chunk(64)
             .ToList();
         var runs = 0;
@@ -127,14 +127,14 @@ public sealed class StateBench : IBenchmark
         bench.Dispose();
     }
 
-    private static Request Set(int key) => new([Word("set"), Key(key), Value]);
+    private static Request Set(int key) => new([Ascii("set"), Key(key), Value]);
 
     private static Request HashSet(int field) =>
-        new([Word("hset"), Word($"hash{field % Hashes}"), Word($"field{field / Hashes}"), Value]);
+        new([Ascii("hset"), Ascii($"hash{field % Hashes}"), Ascii($"field{field / Hashes}"), Value]);
 
-    private static ReadOnlyMemory<byte> Word(string word) => Encoding.ASCII.GetBytes(word);
+    private static ReadOnlyMemory<byte> Ascii(string arg) => Encoding.ASCII.GetBytes(arg);
 
-    private static ReadOnlyMemory<byte> Key(int key) => Word($"key:{key:D12}");
+    private static ReadOnlyMemory<byte> Key(int key) => Ascii($"key:{key:D12}");
 
     /// <summary>A number below a bound that looks drawn by chance.</summary>
     private static int Scatter(int i, int below) => (int)(i * 2654435761L % below);
@@ -216,7 +216,7 @@ public sealed class StateBench : IBenchmark
         public async Task Found(ReadOnlyMemory<byte> key)
         {
             var answer = new TaskCompletionSource<KvFate>(TaskCreationOptions.RunContinuationsAsynchronously);
-            Ask([new KvReading(new UserReads([new Request([Word("get"), key])]), answer.SetResult)]);
+            Ask([new KvReading(new UserReads([new Request([Ascii("get"), key])]), answer.SetResult)]);
             if (((Replies)(await answer.Task).Outcome!).Values[0] is not Reply.BulkString)
                 throw new InvalidOperationException("the key is gone");
         }

@@ -23,7 +23,7 @@ public sealed class StoredDirectoryBench : IBenchmark
 {
     private const int Creates = 5_000;
     private const int OnTheirWay = 64;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private readonly Dictionary<string, double> _first = [];
     private bool _isWarm;
 
@@ -82,7 +82,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                         persistence.SnapshotStoreFor(""),
                         new RaftEventReader((ExtendedActorSystem)system, KvGroup.Get(system), journal),
                         pages,
-                        Patience
+                        Timeout
                     )
                 )
             );
@@ -102,7 +102,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                 after,
                 EntryPages.MaxEntries
             ));
-            await directory.GracefulStop(Patience, new Stop());
+            await directory.GracefulStop(Timeout, new Stop());
 
             before = GC.GetTotalMemory(forceFullCollection: true);
             directory = await WakeAsync(" again", parts with { MostClean = 1 << 30 });
@@ -124,7 +124,7 @@ public sealed class StoredDirectoryBench : IBenchmark
             await RatesAsync("in any order", i =>
                 $"file.{unchecked((uint)i * 2654435761) % (uint)(size > 0 ? size : 1_000_000):d9}.{i}"
             );
-            await directory.GracefulStop(Patience, new Stop());
+            await directory.GracefulStop(Timeout, new Stop());
             await WakeAsync(" after creates of names in any order", parts);
 
             async Task<IActorRef> WakeAsync(string when, DirectoryParts with)
@@ -133,7 +133,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                 var woken = system.ActorOf(DirectoryActor.Props(DirectoryBench.Id.ToString(), with));
                 await woken.Ask<Found>(
                     new Lookup(DirectoryBench.Id, new OpId(Guid.Empty, 2), $"file.{size / 2:d9}", null),
-                    Patience
+                    Timeout
                 );
                 Line(size, $"waking{when} to the first answer", clock.Elapsed.TotalMilliseconds, "ms");
                 return woken;
@@ -148,7 +148,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                 var names = 0;
                 for (var (after, more) = ("", true); more; )
                 {
-                    var page = await whom.Ask<Page>(question(after), Patience);
+                    var page = await whom.Ask<Page>(question(after), Timeout);
                     names = names + page.Entries.Length;
                     after = page.Entries[^1].Name;
                     more = page.More;
@@ -206,7 +206,7 @@ public sealed class StoredDirectoryBench : IBenchmark
     {
         await persistence
             .JournalFor("")
-            .Ask<RecoverySuccess>(asker => new ReplayMessages(0, 0, 0, id, asker), Patience, CancellationToken.None);
+            .Ask<RecoverySuccess>(asker => new ReplayMessages(0, 0, 0, id, asker), Timeout, CancellationToken.None);
         var key = 0ul;
         foreach (var some in state.Entries.Pages.Chunk(64))
         {
@@ -216,7 +216,7 @@ public sealed class StoredDirectoryBench : IBenchmark
         }
         await persistence
             .SnapshotStoreFor("")
-            .Ask<SaveSnapshotSuccess>(new SaveSnapshot(new SnapshotMetadata(id, 0, DateTime.UtcNow), state), Patience);
+            .Ask<SaveSnapshotSuccess>(new SaveSnapshot(new SnapshotMetadata(id, 0, DateTime.UtcNow), state), Timeout);
     }
 
     private static async Task<double> Rate(IActorRef directory, int first, Func<int, string> name)
@@ -251,7 +251,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                                 Overwrite: true,
                                 plan
                             ),
-                            Patience
+                            Timeout
                         );
                         await directory.Ask<FstProtocol.Committed>(
                             new FstProtocol.CommitFile(
@@ -264,7 +264,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                                 plan.Locations,
                                 SystemClock.Instance.Now
                             ),
-                            Patience
+                            Timeout
                         );
                     }
                 })

@@ -47,7 +47,7 @@ internal static class ClientProgram
         // the session is not disposed: an orderly end of its actor system would cost more than most commands. One that
         // was cut
         // off is: the gateway is told that nobody waits any more
-        if (Posix.WordsAreUnicode(args) is { } wrong)
+        if (Posix.ArgumentsAreUnicode(args) is { } wrong)
             return Failure.Report(terminal, Form.Human, wrong);
         var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(args, inShell: false, stopping.Token);
         if (code == CommandLine.Interrupted)

@@ -22,9 +22,9 @@ public static class CommandService
     )
     {
         var terminal = new Terminal(output, errors, Stream.Null, Stream.Null, false, false) { IsForProgram = true };
-        var patient = caller.WithoutTimeout();
+        var longTimeoutClient = caller.WithoutTimeout();
         // not disposed: the connection is the node's
-        var session = new Session(terminal, _ => patient, Names.OfThisMachine)
+        var session = new Session(terminal, _ => longTimeoutClient, Names.OfThisMachine)
         {
             Standing = new GlobalOptions
             {

@@ -17,9 +17,9 @@ internal static class DrainedStop
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(Phase, "requests are answered", async () =>
         {
-            using var patience = new CancellationTokenSource(shutdown.Timeout(Phase));
+            using var timeout = new CancellationTokenSource(shutdown.Timeout(Phase));
             if (shutdown.ShutdownReason is CoordinatedShutdown.ClrExitReason && isDrained())
-                while (client.Link is GatewayLink { IsAsking: true } && !patience.IsCancellationRequested)
+                while (client.Link is GatewayLink { IsAsking: true } && !timeout.IsCancellationRequested)
                     await Task.Delay(Look).ConfigureAwait(false);
             return Akka.Done.Instance;
         });

@@ -42,7 +42,7 @@ internal sealed class Incarnation(
         Trouble = "trouble",
         WaitingForGroup = "waiting-for-group";
     private static readonly TimeSpan Watch = TimeSpan.FromMilliseconds(500),
-        Patience = TimeSpan.FromSeconds(5);
+        Timeout = TimeSpan.FromSeconds(5);
     private readonly Cluster _cluster = Cluster.Get(system);
     private readonly KvGroup _group = KvGroup.Get(system);
     private readonly ImmutableHashSet<string> _roles = [.. options.Roles];
@@ -50,7 +50,7 @@ internal sealed class Incarnation(
     private readonly object _becoming = new();
     private readonly ActorMeter _actors = new((ExtendedActorSystem)system);
     private RespDoor? _redis;
-    private HttpDoors? _doors;
+    private HttpDoors? _endpoints;
     private volatile SocketDoor? _socket;
     private volatile NodeDisks? _disks;
     private volatile NodeAdmin? _admin;
@@ -87,7 +87,7 @@ internal sealed class Incarnation(
                 store.CheckMember();
             if (_roles.Contains(EosNode.Fst))
                 OwnJournal.WarmUp(system);
-            await OpenDoorsAsync();
+            await OpenEndpointsAsync();
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
             await store.CheckGroupAsync(_ended.Token);
@@ -99,7 +99,7 @@ internal sealed class Incarnation(
                 options.Name,
                 settings,
                 folder,
-                _doors!,
+                _endpoints!,
                 _uplink,
                 _ended.Token
             );
@@ -125,8 +125,8 @@ internal sealed class Incarnation(
                 DrainedStop.AnswerFirst(system, _client, () => _roster.IsDrained);
                 var socket = SocketSettings.From(new Settings(system.Settings.Config, "eos.socket"));
                 var tickets = TicketKeys.Of(_roster.Signing);
-                _doors!.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
-                _socket = SocketDoor.Open(system, _doors.Clients, socket, folder.Socket);
+                _endpoints!.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
+                _socket = SocketDoor.Open(system, _endpoints.Clients, socket, folder.Socket);
             }
             var root = _forFiles = DataServerLink.Connect(system, eos, Http.GatewayTimeout, _uplink);
             if (_roles.Contains(EosNode.Fst))
@@ -138,7 +138,7 @@ internal sealed class Incarnation(
             }
             _mayCommit = true;
             if (Filesystems.Count > 0)
-                await _doors!.WaitForRecoveryAsync(_ended.Token);
+                await _endpoints!.WaitForRecoveryAsync(_ended.Token);
             await StartAdminAsync(root);
             admin.SetResult(_admin!);
             _ended.Token.ThrowIfCancellationRequested();
@@ -158,8 +158,8 @@ internal sealed class Incarnation(
         _actors.Dispose();
         if (_socket is not null)
             await _socket.DisposeAsync();
-        if (_doors is not null)
-            await _doors.DisposeAsync();
+        if (_endpoints is not null)
+            await _endpoints.DisposeAsync();
         if (_redis is not null)
             await _redis.DisposeAsync();
     }
@@ -199,7 +199,7 @@ internal sealed class Incarnation(
 
     private static EosException Starting() => new(Errno.TryAgain, "the node is starting");
 
-    private async Task OpenDoorsAsync()
+    private async Task OpenEndpointsAsync()
     {
         if (_roles.Contains(EosNode.Qdb))
             _redis = await RespDoor.OpenAsync(system);
@@ -216,7 +216,7 @@ internal sealed class Incarnation(
         {
             Host = HostSettings.IsLoopback(settings.Host) ? null : settings.Host,
         };
-        _doors = await HttpDoors.StartAsync(
+        _endpoints = await HttpDoors.StartAsync(
             Http with
             {
                 Dav = DavSettings.From(new Settings(system.Settings.Config, "eos.dav")),
@@ -236,17 +236,17 @@ internal sealed class Incarnation(
             root,
             CommandService.RunAsync
         );
-        _doors.Join = http => JoinPage.AnswerAsync(http, _admin?.Invitations);
-        if (_doors.TlsPort != 0)
-            system.Log.Info("the namespace is served by HTTPS at port {0}", _doors.TlsPort);
-        Ports = new NodePorts(_cluster.SelfAddress.Port ?? 0, _doors.MgmPort, _doors.FstPort, _redis?.Port ?? 0)
+        _endpoints.Join = http => JoinPage.AnswerAsync(http, _admin?.Invitations);
+        if (_endpoints.TlsPort != 0)
+            system.Log.Info("the namespace is served by HTTPS at port {0}", _endpoints.TlsPort);
+        Ports = new NodePorts(_cluster.SelfAddress.Port ?? 0, _endpoints.MgmPort, _endpoints.FstPort, _redis?.Port ?? 0)
         {
-            Root = _doors.RootPort,
-            RootFst = _doors.RootFstPort,
-            Dav = _doors.DavPorts.Plain,
-            SecureDav = _doors.DavPorts.Secure,
-            S3 = _doors.S3Ports.Plain,
-            SecureS3 = _doors.S3Ports.Secure,
+            Root = _endpoints.RootPort,
+            RootFst = _endpoints.RootFstPort,
+            Dav = _endpoints.DavPorts.Plain,
+            SecureDav = _endpoints.DavPorts.Secure,
+            S3 = _endpoints.S3Ports.Plain,
+            SecureS3 = _endpoints.S3Ports.Secure,
             HasRootTls = Http.Tls is not null,
         };
         SayIfMoved(root.Port, Ports.Root);
@@ -271,11 +271,11 @@ internal sealed class Incarnation(
             _group.Serve(null, members.Union(NodeRecord.Read(folder.Path).Members.Select(m => new MemberId(m))));
             return new EosGroup(ActorRefs.Nobody, [.. members.Select(m => m.Value)]);
         }
-        var card = new RaftNodeProtocol.PeerCard(
+        var info = new RaftNodeProtocol.PeerCard(
             new RaftNodeProtocol.MemberEndpoints(Place(Ports.Redis), Place(Ports.Mgm)),
             NodeVersion.Server
         );
-        var started = _started = await new MemberStart(system, folder, card).RunAsync(_ended.Token);
+        var started = _started = await new MemberStart(system, folder, info).RunAsync(_ended.Token);
         _redis!.Serve(started.Member, started.Machine, started.Folder);
         return new EosGroup(started.Member, started.Members) { Compact = started.Compact };
     }
@@ -315,7 +315,7 @@ internal sealed class Incarnation(
                 if (_redis is not null)
                     _member = await member.Ask<RaftNodeProtocol.MemberStatus>(
                         new RaftNodeProtocol.DescribeMember(),
-                        Patience
+                        Timeout
                     );
             }
             catch (AskTimeoutException)

@@ -71,7 +71,7 @@ internal sealed class NodeAdmin
 
     public Invitations Invitations { get; }
 
-    private NodeCard Self => _names.Self;
+    private NodeInfo Self => _names.Self;
 
     /// <summary>Takes orders before the node's gateway serves; they wait for the rest of the start.</summary>
     public static void Listen(ActorSystem system, string place, Task<NodeAdmin> admin) =>
@@ -141,12 +141,10 @@ internal sealed class NodeAdmin
         (order.Noun, order.Verb) switch
         {
             ("qdb", _) => await _memberOrders.RunAsync(order),
-            ("fs", "add") when _parts.Disks is { } disks && await _names.IsSelfAsync(order.Word(0)) => await AddAsync(
-                disks,
-                DiskPaths.Normalize(order.Word(1))
-            ),
+            ("fs", "add") when _parts.Disks is { } disks && await _names.IsSelfAsync(order.Argument(0)) =>
+                await AddAsync(disks, DiskPaths.Normalize(order.Argument(1))),
             ("node", "token") when order.IsFirst => await TokenAsync([]),
-            ("node", "replace") when order.IsFirst => await TokenAsync(await GiveUpAsync(order.Word(0))),
+            ("node", "replace") when order.IsFirst => await TokenAsync(await GiveUpAsync(order.Argument(0))),
             ("backup", BackupReceiver.Verb) => await Task.Run(() => _backupReceiver?.Receive(order)),
             ("backup", _) when _backups is not null && await IsForBackupAsync(order) => await _backups.RunAsync(order),
             _ => null,
@@ -176,11 +174,11 @@ internal sealed class NodeAdmin
     }
 
     /// <summary>Takes a lost node out of the instance. Each step can be repeated.</summary>
-    private async Task<List<string>> GiveUpAsync(string word)
+    private async Task<List<string>> GiveUpAsync(string arg)
     {
         var root = _parts.Root;
-        var node = NodeNames.Find(await _names.ReadAsync(), word)
-            ?? throw new EosException(Errno.NoEntry, $"there is no node '{word}'");
+        var node = NodeNames.Find(await _names.ReadAsync(), arg)
+            ?? throw new EosException(Errno.NoEntry, $"there is no node '{arg}'");
         if (await _names.KeepsRunningAsync(node))
             throw new EosException(Errno.Busy, $"{node.Name} runs: only a node that is stopped or lost is replaced");
 
@@ -200,14 +198,14 @@ internal sealed class NodeAdmin
     private sealed class Receiver : ReceiveActor
     {
         /// <summary>Less than the gateway waits for an answer.</summary>
-        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+        private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
         public Receiver(string place, Task<NodeAdmin> admin) =>
             Receive<Order>(order => AnswerAsync(place, admin, order).PipeTo(Sender));
 
         private static async Task<INodeReply> AnswerAsync(string place, Task<NodeAdmin> starting, Order order)
         {
-            await ((Task)starting.WaitAsync(Patience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)starting.WaitAsync(Timeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (starting.IsCompletedSuccessfully)
                 return await (await starting).AnswerAsync(order);
             return order.IsFirst

@@ -15,7 +15,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         EnoughMemory = 1L << 30,
         EnoughSpace = 1L << 30;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3),
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3),
         ClockTolerance = TimeSpan.FromSeconds(2);
 
     private static readonly (string Role, string Key, string Bind)[] Ports =
@@ -166,8 +166,8 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         var members = options.Members.Union(new Settings(config, "eos.qdb").Texts("members"));
         var port = config.GetInt("eos.http.mgm-port");
         var others = options.Token is { } token ? [token.Place] : members.Select(m => $"{NodeNames.HostOf(m)}:{port}");
-        using var http = DirectHttp.Client(Patience);
-        http.Timeout = Patience;
+        using var http = DirectHttp.Client(Timeout);
+        http.Timeout = Timeout;
         foreach (var other in others.Distinct().Where(_ => options.Token is not null || port != 0))
         {
             try

@@ -5,10 +5,10 @@ switch (args)
     case ["--help"] or ["-h"]:
         Console.WriteLine(HostOptions.Usage);
         return 0;
-    case [RestoreCommand.Word, .. var words]:
+    case [RestoreCommand.Word, .. var arguments]:
         return await ServerCommand.ReportAsync(async () =>
         {
-            Console.WriteLine(await RestoreCommand.RunAsync(words));
+            Console.WriteLine(await RestoreCommand.RunAsync(arguments));
             return 0;
         });
     default:

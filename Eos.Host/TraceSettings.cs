@@ -13,7 +13,7 @@ namespace Eos.Host;
 /// <param name="Ratio">Of the requests that do not say themselves whether they are traced.</param>
 internal sealed record TraceSettings(Uri? Endpoint, double Ratio)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     public static TraceSettings From(Settings s)
     {
@@ -43,8 +43,8 @@ internal sealed record TraceSettings(Uri? Endpoint, double Ratio)
                 options.Protocol = OtlpExportProtocol.HttpProtobuf;
                 options.HttpClientFactory = () =>
                 {
-                    var client = DirectHttp.Client(Patience);
-                    client.Timeout = Patience;
+                    var client = DirectHttp.Client(Timeout);
+                    client.Timeout = Timeout;
                     return client;
                 };
             })

@@ -83,7 +83,7 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
             Gateway = () => _forFiles ?? throw new EosException(Errno.TryAgain, "the node is starting"),
             Ring = KeyRing.Find(system),
         };
-        var doors = await HttpDoors.StartAsync(
+        var endpoints = await HttpDoors.StartAsync(
             settings,
             null,
             data,
@@ -95,10 +95,10 @@ internal sealed class ApplicationNode(ActorSystem system, EosSetup setup)
             .Get(system)
             .AddTask(CoordinatedShutdown.PhaseServiceUnbind, "eos-data-port", async () =>
             {
-                await doors.DisposeAsync();
+                await endpoints.DisposeAsync();
                 return Done.Instance;
             });
-        return doors.FstPort;
+        return endpoints.FstPort;
     }
 
     private Health HealthNow() => new(_name, [.. Roles], _state, []);

@@ -28,7 +28,7 @@ public sealed record HostSettings(
     TimeSpan KeysInterval
 )
 {
-    private const int MostFilesystems = 65534;
+    private const int MaxFilesystems = 65534;
 
     /// <summary>After so long without work, unused memory goes back to the system; 0: never.</summary>
     public TimeSpan TrimAfter { get; init; }
@@ -52,11 +52,11 @@ public sealed record HostSettings(
         };
         if (settings.Host.Length == 0)
             throw new ConfigurationException("eos.node.host is empty");
-        if (settings.Filesystem is < 0 or > MostFilesystems)
-            throw new ConfigurationException($"eos.node.filesystem is {settings.Filesystem}: 0 .. {MostFilesystems}");
-        if (settings.FilesystemStep is < 1 or > MostFilesystems)
+        if (settings.Filesystem is < 0 or > MaxFilesystems)
+            throw new ConfigurationException($"eos.node.filesystem is {settings.Filesystem}: 0 .. {MaxFilesystems}");
+        if (settings.FilesystemStep is < 1 or > MaxFilesystems)
             throw new ConfigurationException(
-                $"eos.node.filesystem-step is {settings.FilesystemStep}: 1 .. {MostFilesystems}"
+                $"eos.node.filesystem-step is {settings.FilesystemStep}: 1 .. {MaxFilesystems}"
             );
         if (settings.Group < 0)
             throw new ConfigurationException($"eos.node.group is {settings.Group}: 0 ..");
@@ -82,9 +82,9 @@ public sealed record HostSettings(
                 $"eos.node.filesystem-step is {FilesystemStep}: smaller than the number {first} of the node's "
                     + "first filesystem"
             );
-        if (first + (long)FilesystemStep * (count - 1) > MostFilesystems)
+        if (first + (long)FilesystemStep * (count - 1) > MaxFilesystems)
             throw new ConfigurationException(
-                $"eos.fst.filesystems is {count}: their numbers go beyond {MostFilesystems}"
+                $"eos.fst.filesystems is {count}: their numbers go beyond {MaxFilesystems}"
             );
         return [.. Enumerable.Range(0, count).Select(n => first + (uint)(n * FilesystemStep))];
     }
@@ -98,6 +98,6 @@ public sealed record HostSettings(
         if (Filesystem > 0)
             return (uint)Filesystem;
         var digits = node.AsSpan(node.AsSpan().TrimEnd("0123456789").Length);
-        return uint.TryParse(digits, out var number) && number is > 0 and <= MostFilesystems ? number : 1;
+        return uint.TryParse(digits, out var number) && number is > 0 and <= MaxFilesystems ? number : 1;
     }
 }

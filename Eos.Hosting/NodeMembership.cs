@@ -21,25 +21,25 @@ internal static class NodeMembership
         string name,
         HostSettings settings,
         DataFolder folder,
-        HttpDoors doors,
+        HttpDoors endpoints,
         Uplink? uplink,
         CancellationToken ended
     )
     {
         var cluster = Cluster.Get(system);
         var node = Master.Incarnation.FromAddress(cluster.SelfUniqueAddress);
-        var card = new NodeCard(node, name, NodeVersion.Server, Levels.OfThisBuild)
+        var info = new NodeInfo(node, name, NodeVersion.Server, Levels.OfThisBuild)
         {
-            DataPlace = doors.FstPort == 0 ? "" : $"{settings.Host}:{doors.FstPort}",
-            ConsoleUrl = ConsoleUrlOf(settings.Host, doors),
-            RootAddresses = RootAddressesOf(system, settings.Host, doors.RootPort),
+            DataPlace = endpoints.FstPort == 0 ? "" : $"{settings.Host}:{endpoints.FstPort}",
+            ConsoleUrl = ConsoleUrlOf(settings.Host, endpoints),
+            RootAddresses = RootAddressesOf(system, settings.Host, endpoints.RootPort),
             IsRedisOpen = cluster.SelfRoles.Contains(EosNode.Qdb) && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
             IsFolderOpen = !folder.IsPrivate,
             HasUplink = uplink is not null,
         };
         var roster = new NodeRoster(
             KvGroup.Get(system).Client,
-            card,
+            info,
             KeyRing.Find(system)!,
             new FormatFile(folder.Path),
             Logging.GetLogger(system, "roster")
@@ -53,10 +53,10 @@ internal static class NodeMembership
         return roster;
     }
 
-    private static string ConsoleUrlOf(string host, HttpDoors doors)
+    private static string ConsoleUrlOf(string host, HttpDoors endpoints)
     {
-        var (scheme, port) = doors.TlsPort == 0 ? ("http", doors.MgmPort) : ("https", doors.TlsPort);
-        return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleDoor.Path}/").Uri.AbsoluteUri;
+        var (scheme, port) = endpoints.TlsPort == 0 ? ("http", endpoints.MgmPort) : ("https", endpoints.TlsPort);
+        return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleEndpoint.Path}/").Uri.AbsoluteUri;
     }
 
     private static string RootAddressesOf(ActorSystem system, string host, int port)

@@ -94,10 +94,10 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
                 sums.Aggregate(0ul, (all, one) => all + one.Free)
             );
         var answer = new FuseAnswer()
-            .U64(bytes.Most / BlockSize)
+            .U64(bytes.Max / BlockSize)
             .U64(bytes.Left / BlockSize)
             .U64(Math.Min(bytes.Left, writable) / BlockSize)
-            .U64(room?.Files?.Most ?? 0)
+            .U64(room?.Files?.Max ?? 0)
             .U64(room?.Files?.Left ?? 0);
         request.Answer(answer.U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
     }
@@ -205,7 +205,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     )
     {
         /// <summary>The years 1678 to 2262 fit into nanoseconds.</summary>
-        private const long MostSeconds = (long.MaxValue / 1_000_000_000) - 1;
+        private const long MaxSeconds = (long.MaxValue / 1_000_000_000) - 1;
 
         public static Wanted Read(FuseRequest request)
         {
@@ -247,6 +247,6 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         }
 
         private static Instant TimeOf(long seconds, uint nanoseconds) =>
-            new((Math.Clamp(seconds, -MostSeconds, MostSeconds) * 1_000_000_000) + nanoseconds);
+            new((Math.Clamp(seconds, -MaxSeconds, MaxSeconds) * 1_000_000_000) + nanoseconds);
     }
 }

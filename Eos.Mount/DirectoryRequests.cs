@@ -14,7 +14,7 @@ internal sealed class DirectoryRequests(MountParts parts)
     private const int RowSize = 24;
 
     private readonly Dictionary<ulong, OpenListing> _listings = parts
-        .Journal.Inherited(Table.Listings, Progress.Shape)
+        .Journal.Inherited(Table.Listings, Progress.Codec)
         .ToDictionary(
             row => row.Key,
             row => new OpenListing(parts.Callers.ClientOf(row.Value.Login)) { Inherited = row.Value }
@@ -84,7 +84,7 @@ internal sealed class DirectoryRequests(MountParts parts)
         parts.Journal.Put(
             Table.Listings,
             id,
-            Progress.Shape,
+            Progress.Codec,
             new Progress(parts.Callers.LoginOf(client), first, names)
         );
 
@@ -186,16 +186,16 @@ internal sealed class DirectoryRequests(MountParts parts)
     /// <summary>A listing in the journal: the names of its last answer, and how many lie before them.</summary>
     private sealed record Progress(Login Login, ulong First, ImmutableArray<string> Names)
     {
-        public static readonly Shape<Progress> Shape = new(
+        public static readonly Shape<Progress> Codec = new(
             "mount-listing",
             (v, w) =>
             {
-                w.Part(1, Login.Shape, v.Login);
+                w.Part(1, Login.Codec, v.Login);
                 w.UInt(2, v.First);
                 w.Text(3, string.Join('/', v.Names));
             },
             r => new Progress(
-                r.Part(1, Login.Shape),
+                r.Part(1, Login.Codec),
                 r.UInt(2),
                 [.. r.Text(3).Split('/', StringSplitOptions.RemoveEmptyEntries)]
             )

@@ -16,7 +16,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         NoLock = 2;
 
     /// <summary>How often an open begins again because others replace the file just then.</summary>
-    private const int MostReplacements = 10;
+    private const int MaxReplacements = 10;
 
     private static readonly TimeSpan LongestLockPause = TimeSpan.FromMilliseconds(250);
 
@@ -105,7 +105,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     public async Task GetLockAsync(FuseRequest request)
     {
         var (handle, wanted, _) = ReadLockOf(request);
-        var held = await handle.File.Locks.FindAgainstAsync(handle.Client, wanted);
+        var held = await handle.File.Locks.FindConflictAsync(handle.Client, wanted);
         var type = held?.Range.Kind switch
         {
             null => NoLock,
@@ -179,7 +179,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             {
                 return await RefreshAsync(handle);
             }
-            catch (EosException replaced) when (replaced.Why == Errno.Stale && tries < MostReplacements)
+            catch (EosException replaced) when (replaced.Why == Errno.Stale && tries < MaxReplacements)
             {
                 // the name is yet another file's
             }

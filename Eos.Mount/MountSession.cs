@@ -17,12 +17,12 @@ internal sealed class MountSession(
 )
 {
     /// <summary>How long the beginning waits for a node, and the end for commits.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a worker that leaves waits for its requests. The next one takes the rest.</summary>
     private static readonly TimeSpan LongestLeaving = TimeSpan.FromSeconds(2);
 
-    private static readonly Shape<(ulong Id, bool IsTrusted)> MountShape = new(
+    private static readonly Shape<(ulong Id, bool IsTrusted)> MountCodec = new(
         "mount",
         (v, w) =>
         {
@@ -45,18 +45,18 @@ internal sealed class MountSession(
             return;
 
         var toldToLeave = AwaitLeaveAsync();
-        var journal = new Journal(inherited.GetValueOrDefault(Word.Journal), file =>
-            supervisor.Send(Word.Journal, file)
+        var journal = new Journal(inherited.GetValueOrDefault(MessageKind.Journal), file =>
+            supervisor.Send(MessageKind.Journal, file)
         );
-        var parts = inherited.TryGetValue(Word.Device, out var device)
-            ? Assemble(journal.Inherited(Table.Mount, MountShape)[0], new FuseChannel(device), NodeRow.Inherit(journal))
+        var parts = inherited.TryGetValue(MessageKind.Device, out var device)
+            ? Assemble(journal.Inherited(Table.Mount, MountCodec)[0], new FuseChannel(device), NodeRow.Inherit(journal))
             : await MountAsync(journal, Assemble);
         var system = new FileSystem(parts);
         if (device is not null)
             await _loop.Tasks.StartNew(system.TakeOver);
         journal.ForgetInherited();
         serving();
-        supervisor.Send(Word.Serving);
+        supervisor.Send(MessageKind.Serving);
         await ServeAsync(parts, system, toldToLeave);
 
         MountParts Assemble((ulong Id, bool IsTrusted) mount, FuseChannel channel, NodeTable nodes)
@@ -86,9 +86,9 @@ internal sealed class MountSession(
         channel.Initialize();
         var mount = (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), distrust is null);
         var parts = assemble(mount, channel, new NodeTable(top));
-        journal.Put(Table.Mount, 0, MountShape, mount);
+        journal.Put(Table.Mount, 0, MountCodec, mount);
         parts.Save();
-        supervisor.Send(Word.Device, device);
+        supervisor.Send(MessageKind.Device, device);
         return parts;
     }
 
@@ -110,8 +110,8 @@ internal sealed class MountSession(
             log($"an administrator has evicted it: {await evicted.Task}");
         if (end != receiving)
             await Fusermount.LeaveAsync(options.Folder, log);
-        var isStored = await EndsWithinAsync(_loop.Tasks.StartNew(system.EndAsync).Unwrap(), Patience);
-        supervisor.Send(Word.Ended);
+        var isStored = await EndsWithinAsync(_loop.Tasks.StartNew(system.EndAsync).Unwrap(), WaitTimeout);
+        supervisor.Send(MessageKind.Ended);
         if (!isStored)
             throw new EosException(Errno.TimedOut, "the instance does not answer: changes of open files may be lost");
 
@@ -140,10 +140,10 @@ internal sealed class MountSession(
         var isToLeave = false;
         await OnOwnThread(() =>
         {
-            while (!isToLeave && supervisor.Receive() is var (word, _))
+            while (!isToLeave && supervisor.Receive() is var (kind, _))
             {
-                isToLeave = word == Word.Leave;
-                if (word == Word.Stop)
+                isToLeave = kind == MessageKind.Leave;
+                if (kind == MessageKind.Stop)
                     Stop();
             }
         });
@@ -190,8 +190,8 @@ internal sealed class MountSession(
 
     private async Task<T> InTimeAsync<T>(Task<T> answer)
     {
-        if (!await EndsWithinAsync(Task.WhenAny(answer, _toldToStop.Task), Patience))
-            throw new EosException(Errno.NoNetwork, $"no node has answered within {Patience.TotalSeconds} s");
+        if (!await EndsWithinAsync(Task.WhenAny(answer, _toldToStop.Task), WaitTimeout))
+            throw new EosException(Errno.NoNetwork, $"no node has answered within {WaitTimeout.TotalSeconds} s");
         return answer.IsCompleted ? await answer : throw new EosException(Errno.Interrupted, "mount: interrupted");
     }
 

@@ -61,8 +61,8 @@ internal static class OwnCommands
     /// <summary>What `eos --help` says before the commands of the client.</summary>
     public static string Usage => string.Concat(Explained.Select(command => UsageOf(command) + "\n"));
 
-    public static bool Has(string word) =>
-        word
+    public static bool Has(string arg) =>
+        arg
             is "mount"
                 or "umount"
                 or "server"
@@ -75,26 +75,26 @@ internal static class OwnCommands
                 or "--man-page";
 
     /// <returns>An errno.</returns>
-    public static async Task<int> RunAsync(string command, string[] words)
+    public static async Task<int> RunAsync(string command, string[] args)
     {
         var home = Home.OfThisUser;
         var own = Array.Find(Explained, explained => NameOf(explained) == command);
-        if (own != default && words.Any(word => word is "--help" or "-h"))
+        if (own != default && args.Any(arg => arg is "--help" or "-h"))
             return Print([UsageOf(own)]);
         var instances = new InstanceCommands(home, Console.Out);
         try
         {
             return command switch
             {
-                "server" => await ServeAsync(home, words),
-                "up" => await instances.UpAsync(words),
-                "status" => await instances.StatusAsync(words),
-                "down" => await instances.DownAsync(words),
-                "restore" => await instances.RestoreAsync(words),
-                "mount" => await MountCommands.MountAsync(home, words),
-                "umount" => await MountCommands.UnmountAsync(home, words),
-                "demo" => await Demo.RunAsync(home, words),
-                "--complete" => Print(Completion.Of(words.FirstOrDefault() ?? "", ClientCommands(), Options())),
+                "server" => await ServeAsync(home, args),
+                "up" => await instances.UpAsync(args),
+                "status" => await instances.StatusAsync(args),
+                "down" => await instances.DownAsync(args),
+                "restore" => await instances.RestoreAsync(args),
+                "mount" => await MountCommands.MountAsync(home, args),
+                "umount" => await MountCommands.UnmountAsync(home, args),
+                "demo" => await Demo.RunAsync(home, args),
+                "--complete" => Print(Completion.Of(args.FirstOrDefault() ?? "", ClientCommands(), Options())),
                 _ => Print(ManPage.Write(Explained, ClientCommands())),
             };
         }
@@ -106,13 +106,13 @@ internal static class OwnCommands
     }
 
     /// <summary>A node that somebody starts by hand is the one that their next commands mean.</summary>
-    private static Task<int> ServeAsync(Home home, string[] words) =>
+    private static Task<int> ServeAsync(Home home, string[] args) =>
         ServerCommand.RunAsync(
-            home.ServerData is { } data ? ["--data", data, .. words] : words,
+            home.ServerData is { } data ? ["--data", data, .. args] : args,
             $"see {home.Command} server --help",
             options =>
             {
-                if (!words.Contains("--no-token") && Home.Variable("EOS_QUIET") is null)
+                if (!args.Contains("--no-token") && Home.Variable("EOS_QUIET") is null)
                     home.MakeCurrent(options.Data);
             }
         );
@@ -121,9 +121,8 @@ internal static class OwnCommands
         Explained.ToDictionary(NameOf, command =>
             $"{command.Line} {command.Text}"
                 .Split(' ', '[', ']', ',')
-                .Where(word =>
-                    word.StartsWith("--", StringComparison.Ordinal)
-                    && word.Skip(2).All(c => char.IsLetter(c) || c == '-')
+                .Where(arg =>
+                    arg.StartsWith("--", StringComparison.Ordinal) && arg.Skip(2).All(c => char.IsLetter(c) || c == '-')
                 )
                 .Distinct()
                 .ToArray()

@@ -14,7 +14,7 @@ namespace Eos.Admin;
 /// </summary>
 internal static class AccessKeyVerbs
 {
-    public const int MostOfUser = 100;
+    public const int MaxPerUser = 100;
 
     public const string Rows = "s3-key/";
 
@@ -25,9 +25,9 @@ internal static class AccessKeyVerbs
 
         public static AccessKey Parse(KeyValuePair<string, string> row)
         {
-            var words = row.Value.Split(' ');
-            var numbers = words[..3].Select(word => long.Parse(word, CultureInfo.InvariantCulture)).ToList();
-            return new(row.Key[Rows.Length..], (uint)numbers[0], (uint)numbers[1], numbers[2], words[3]);
+            var args = row.Value.Split(' ');
+            var numbers = args[..3].Select(arg => long.Parse(arg, CultureInfo.InvariantCulture)).ToList();
+            return new(row.Key[Rows.Length..], (uint)numbers[0], (uint)numbers[1], numbers[2], args[3]);
         }
     }
 
@@ -55,8 +55,9 @@ internal static class AccessKeyVerbs
             return Refuse(Errno.Invalid, "a secret has 16 to 128 characters of ASCII, without blanks");
         if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
             return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
-        var usualGid = uid == f.Who.Uid ? f.Who.Gid : f.Users.Find(f.Users.User(uid))?.Gid ?? VirtualIdentity.NobodyId;
-        if ((f.Has("group") ? f.Users.Gid(f.Option("group")) : usualGid) is not { } gid)
+        var defaultGid =
+            uid == f.Who.Uid ? f.Who.Gid : f.Users.Find(f.Users.User(uid))?.Gid ?? VirtualIdentity.NobodyId;
+        if ((f.Has("group") ? f.Users.Gid(f.Option("group")) : defaultGid) is not { } gid)
             return Refuse(Errno.Invalid, $"no such group: '{f.Option("group")}'");
         if (!f.Who.IsRoot && (uid != f.Who.Uid || !f.Who.Caller.IsIn(gid)))
             return Refuse(Errno.NotPermitted, "only root makes keys for other users and groups");
@@ -64,8 +65,8 @@ internal static class AccessKeyVerbs
         var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret);
         if (known.FirstOrDefault(other => other.Id == id) is { } there)
             return there with { Made = key.Made } == key ? Show(f, there) : Refuse(Errno.Exists, $"key {id} exists");
-        if (known.Count(other => other.Uid == uid) >= MostOfUser)
-            return Refuse(Errno.QuotaExceeded, $"a user has at most {MostOfUser} keys");
+        if (known.Count(other => other.Uid == uid) >= MaxPerUser)
+            return Refuse(Errno.QuotaExceeded, $"a user has at most {MaxPerUser} keys");
         var note = $"add s3 key {id} of uid {uid}";
         return Change(_ => Revision.None.AndRow(Rows + id, key.Text) with { Note = note }, Lines(key));
     }

@@ -169,16 +169,16 @@ internal static class ConfigVerbs
 
     private static AdminVerdict ChangeLog(AdminFacts f)
     {
-        const int Usual = 10;
+        const int DefaultLines = 10;
         if (
-            f.Word(0) is { Length: > 0 } word
-            && !uint.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+            f.Word(0) is { Length: > 0 } arg
+            && !uint.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out _)
         )
-            return Refuse(Errno.Invalid, $"'{word}' is no number of lines");
+            return Refuse(Errno.Invalid, $"'{arg}' is no number of lines");
         var count =
             f.Word(0).Length > 0
                 ? (int)Math.Min(uint.Parse(f.Word(0), CultureInfo.InvariantCulture), int.MaxValue)
-                : Usual;
+                : DefaultLines;
         return Look(InstanceRows.Log, rows =>
             AdminVerdict.Say(rows.Values.SelectMany(text => text.Split('\n')).TakeLast(count))
         );

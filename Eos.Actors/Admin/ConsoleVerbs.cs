@@ -10,7 +10,7 @@ namespace Eos.Admin;
 /// <summary>`console link|login|logout|status`: sessions of browsers.</summary>
 internal static class ConsoleVerbs
 {
-    private const int MostOfUser = 100;
+    private const int MaxPerUser = 100;
     private const string UsedLink = "this link was used, or is older than ten minutes: run 'eos console' for a new one";
 
     public static readonly AdminVerb[] All =
@@ -26,7 +26,7 @@ internal static class ConsoleVerbs
         Run(facts => new AdminOperation(f.Request, decide(f, facts), f.Who, facts));
 
     /// <summary>A token or password that has leaked must not lead to a full login.</summary>
-    private static AdminVerdict? AgainstCaller(AdminFacts f) =>
+    private static AdminVerdict? ValidateCaller(AdminFacts f) =>
         f.Who.Uid == VirtualIdentity.NobodyId
         || f.Who.Caller.Token is not null
         || f.Who.Proof is Proof.Password or Proof.AccessKey
@@ -36,7 +36,7 @@ internal static class ConsoleVerbs
     /// <summary>The link of a session leads to one that ends no later.</summary>
     private static AdminVerdict Link(AdminFacts f, OperationFacts facts)
     {
-        if (AgainstCaller(f) is { } refusal)
+        if (ValidateCaller(f) is { } refusal)
             return refusal;
         if (facts.SigningKeys() is not { } keys)
             return Refuse(Errno.NotSupported, "this instance has no keys to sign a link with");
@@ -77,10 +77,10 @@ internal static class ConsoleVerbs
 
         // nodes whose clocks are behind still take the link of a session that has just ended
         var isOver = RowsOf(instance).ToLookup(row => row.Session.Ends + ConsoleLink.LifeSeconds <= now.Seconds);
-        if (isOver[false].Count(row => row.Session.Uid == session.Uid) >= MostOfUser)
+        if (isOver[false].Count(row => row.Session.Uid == session.Uid) >= MaxPerUser)
             return Revision.Refuse(
                 Errno.QuotaExceeded,
-                $"a user has {MostOfUser} logins at most: run 'eos console logout', and wait twenty minutes"
+                $"a user has {MaxPerUser} logins at most: run 'eos console logout', and wait twenty minutes"
             );
         return isOver[true]
             .Aggregate(Revision.Set(ConsoleSession.Section, id, session.Write()), (revision, row) =>
@@ -91,7 +91,7 @@ internal static class ConsoleVerbs
     /// <summary>Ends the family that asks; from elsewhere all of the caller, or with `all` of everybody.</summary>
     private static AdminVerdict LogOut(AdminFacts f)
     {
-        if (AgainstCaller(f) is { } refusal)
+        if (ValidateCaller(f) is { } refusal)
             return refusal;
         if (f.Has("all") && !f.Who.IsRoot)
             return Refuse(Errno.NotPermitted, "only root ends the logins of others");
@@ -126,12 +126,12 @@ internal static class ConsoleVerbs
 
     private static IEnumerable<AdminRecord> NodesOf(OperationFacts facts) =>
         facts.Roster() is { } roster
-            ? roster.Cards.Select(card =>
+            ? roster.NodeInfos.Select(info =>
                 RosterAnswers
-                    .RecordOf(roster, card)
-                    .Add("data", card.DataPlace)
-                    .Add("console", card.ConsoleUrl)
-                    .Add("root", card.RootAddresses)
+                    .RecordOf(roster, info)
+                    .Add("data", info.DataPlace)
+                    .Add("console", info.ConsoleUrl)
+                    .Add("root", info.RootAddresses)
             )
             : [];
 

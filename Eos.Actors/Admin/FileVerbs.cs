@@ -9,7 +9,7 @@ namespace Eos.Admin;
 /// <summary>Commands about versions and locks of single files. Directories decide who may.</summary>
 internal static class FileVerbs
 {
-    private const int UsualLock = 86_400;
+    private const int DefaultLock = 86_400;
 
     public static readonly AdminVerb[] All =
     [
@@ -43,7 +43,7 @@ internal static class FileVerbs
         var wanted = f.Word(2);
         if (
             !uint.TryParse(
-                life.Length == 0 ? $"{UsualLock}" : life,
+                life.Length == 0 ? $"{DefaultLock}" : life,
                 NumberStyles.None,
                 CultureInfo.InvariantCulture,
                 out var seconds

@@ -181,14 +181,11 @@ internal sealed class FsResyncOperation(
             if (file.Record is not { } record || EosPath.Parse(file.Path).Path is not { } path)
                 continue;
             var capability = Capability(path, file.Parent, record, [Fs, .. Serving(record).Remove(Fs)]);
-            looks.Add((record, new ReplicaOrder(Fs, Op, OrderKind.Look, record.Id, capability) { Mends = true }));
+            looks.Add((record, new ReplicaOrder(Fs, Op, OrderKind.Look, record.Id, capability) { IsRepair = true }));
         }
 
         var serves = looks.Count > 0 && Serving(looks[0].File).Contains(Fs);
-        var results = await Context.OrderAsync(
-            [.. looks.Select(look => look.Order)],
-            serves ? Patience : TimeSpan.Zero
-        );
+        var results = await Context.OrderAsync([.. looks.Select(look => look.Order)], serves ? Timeout : TimeSpan.Zero);
         var bad = looks.Where((_, i) => results[i].Fault != CopyFault.None).Select(look => look.File).ToList();
         if (bad.Count > 0)
             Lines.Add($"info: missing or wrong on fs={Fs}: {bad.Count}; {await QueueRepairsAsync(bad)}");

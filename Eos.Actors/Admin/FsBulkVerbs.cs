@@ -32,13 +32,13 @@ internal static class FsBulkVerbs
         if (FsVerbs.Find(f) is not { } fs)
             return FsVerbs.Unknown(f);
         var only = ImmutableHashSet.CreateBuilder<FileId>();
-        foreach (var word in f.Request.Arguments.Skip(1))
+        foreach (var arg in f.Request.Arguments.Skip(1))
         {
             if (
-                !ulong.TryParse(word, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
+                !ulong.TryParse(arg, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
                 || id == 0
             )
-                return Refuse(Errno.Invalid, $"'{word}' is no fxid");
+                return Refuse(Errno.Invalid, $"'{arg}' is no fxid");
             only.Add(new FileId(id));
         }
         return Run(facts => new FsDropGhostsOperation(

@@ -31,7 +31,7 @@ internal static class FsVerbs
         new("fs", "dropdeletion", AdminRight.Root, DropDeletions),
     ];
 
-    public const uint MostFilesystems = 65534;
+    public const uint MaxFilesystems = 65534;
 
     /// <summary>
     /// `fs add [-m id] uuid host[:port] mount [space|group] [status]`. A number belongs to its uuid for ever.
@@ -47,7 +47,7 @@ internal static class FsVerbs
         var host = f.Word(1);
         var mount = f.Word(2);
         var target = f.Word(3) is { Length: > 0 } space ? space : Scheduling.LayoutPolicy.DefaultSpace;
-        var status = f.Word(4) is { Length: > 0 } word ? word : "off";
+        var status = f.Word(4) is { Length: > 0 } arg ? arg : "off";
         if (!ConfiguredThings.IsName(uuid) || !ConfiguredThings.IsName(host) || !mount.StartsWith('/'))
             return Refuse(Errno.Invalid, "fs add takes a uuid, a host and an absolute path");
         if (FsConfiguration.Parse(status) is null)
@@ -92,14 +92,11 @@ internal static class FsVerbs
         {
             if (
                 !uint.TryParse(f.Option("m"), NumberStyles.None, CultureInfo.InvariantCulture, out var wanted)
-                || wanted is 0 or > MostFilesystems
+                || wanted is 0 or > MaxFilesystems
             )
                 return (
                     default,
-                    new Refusal(
-                        Errno.Invalid,
-                        $"'{f.Option("m")}' is no number of a filesystem: 1 to {MostFilesystems}"
-                    )
+                    new Refusal(Errno.Invalid, $"'{f.Option("m")}' is no number of a filesystem: 1 to {MaxFilesystems}")
                 );
             var id = new FsId(wanted);
             if (had is { } other && other != id)
@@ -110,7 +107,7 @@ internal static class FsVerbs
         }
         if (had is { } own)
             return (own, null);
-        for (var n = 1u; n <= MostFilesystems; n++)
+        for (var n = 1u; n <= MaxFilesystems; n++)
             if (!configured.ContainsKey(new FsId(n)) && !reported.ContainsKey(new FsId(n)))
                 return (new FsId(n), null);
         return (default, new Refusal(Errno.NoSpace, "all numbers of filesystems are taken"));
@@ -260,11 +257,11 @@ internal static class FsVerbs
     /// <summary>By number, uuid, `host:port/path`, or EOS's queue path.</summary>
     internal static ViewState.Heard? Find(AdminFacts f, int index = 0)
     {
-        var word = f.Word(index);
-        if (uint.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        var arg = f.Word(index);
+        if (uint.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             return f.View.Filesystems.GetValueOrDefault(new FsId(number));
         return f.View.Filesystems.Values.FirstOrDefault(h =>
-            h.Report.Identity is var i && (i.Uuid == word || $"{i.Node}{i.Path}" == word || QueuePath(i) == word)
+            h.Report.Identity is var i && (i.Uuid == arg || $"{i.Node}{i.Path}" == arg || QueuePath(i) == arg)
         );
     }
 

@@ -105,8 +105,8 @@ internal static class IoStatistics
         : kind == TrafficKey.Group ? f.Users.Group(number)
         : id;
 
-    private static ulong? Seconds(AdminFacts f, string option, ulong usual) =>
-        !f.Has(option) ? usual
+    private static ulong? Seconds(AdminFacts f, string option, ulong defaultValue) =>
+        !f.Has(option) ? defaultValue
         : uint.TryParse(f.Option(option), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds
         : null;
 
@@ -140,7 +140,7 @@ internal static class IoStatistics
         var all = answers.SelectMany(answer => answer.Rows).ToLookup(row => row.Keys[0], row => row.Values);
         foreach (var isWrite in (bool[])[false, true])
         {
-            var transfers = all[WordOf(isWrite)].OrderBy(values => values[0]).ToList();
+            var transfers = all[DirectionName(isWrite)].OrderBy(values => values[0]).ToList();
             yield return AdminRecord
                 .Empty.Add("uid", "all")
                 .Add("gid", "all")

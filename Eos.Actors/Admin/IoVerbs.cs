@@ -13,7 +13,7 @@ namespace Eos.Admin;
 /// <summary>`io`: what clients read and write.</summary>
 internal static class IoVerbs
 {
-    private const int UsualRanks = 10;
+    private const int DefaultRanks = 10;
 
     private static readonly (string Option, string Key, string What)[] Switches =
     [
@@ -89,11 +89,11 @@ internal static class IoVerbs
     /// <summary>Without a choice, both rankings.</summary>
     private static AdminVerdict Popular(AdminFacts f)
     {
-        var most = f.Has("a")
+        var max = f.Has("a")
             ? int.MaxValue
             : ((int[])[10_000, 1000, 100]).FirstOrDefault(
                 count => f.Has(count.ToString(CultureInfo.InvariantCulture)),
-                UsualRanks
+                DefaultRanks
             );
         return f.Has("b") == f.Has("n")
             ? Rank(byBytes: false, first => Rank(byBytes: true, second => Rows(first.Concat(second))))
@@ -107,7 +107,7 @@ internal static class IoVerbs
                         IoStatistics
                             .Sum(answers)
                             .OrderByDescending(sum => sum.Value[byBytes ? 1 : 0])
-                            .Take(most)
+                            .Take(max)
                             .Select(
                                 (sum, rank) =>
                                     AdminRecord

@@ -11,7 +11,7 @@ namespace Eos.Admin;
 /// <summary>`debug` and `rtlog`: how much the nodes log, and what they logged last.</summary>
 internal static class LogVerbs
 {
-    private const string Usual = "3600";
+    private const string DefaultSeconds = "3600";
 
     public static readonly AdminVerb[] All =
     [
@@ -47,7 +47,7 @@ internal static class LogVerbs
     /// <summary>`rtlog queue|*|. [seconds [level [word]]]`.</summary>
     private static AdminVerdict Read(AdminFacts f)
     {
-        var age = f.Word(1).Length > 0 ? f.Word(1) : Usual;
+        var age = f.Word(1).Length > 0 ? f.Word(1) : DefaultSeconds;
         var level = f.Word(2).Length > 0 ? f.Word(2) : Severity.Error.Word();
         if (!uint.TryParse(age, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
             return Refuse(Errno.Invalid, $"'{age}' is no number of seconds");
@@ -78,5 +78,5 @@ internal static class LogVerbs
         });
     }
 
-    private static string Target(string word) => word.Length == 0 ? "*" : word;
+    private static string Target(string arg) => arg.Length == 0 ? "*" : arg;
 }

@@ -13,7 +13,7 @@ namespace Eos.Admin;
 internal sealed class MacaroonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
-    private const ulong MostSeconds = 7 * 86_400;
+    private const ulong MaxSeconds = 7 * 86_400;
 
     public static readonly AdminVerb[] Verbs =
     [
@@ -37,7 +37,7 @@ internal sealed class MacaroonOperation(Administer request, VirtualIdentity who,
         if (refused is not null)
             return refused;
 
-        var seconds = Math.Min(wanted, MostSeconds);
+        var seconds = Math.Min(wanted, MaxSeconds);
         var traced = await new PathTracer(request.Head, Who, Facts, Context).TraceAsync(path);
         var real = traced.ForeignLink is null ? traced.Real : path;
         var origin = new MacaroonOrigin(generation, Who.Uid, Who.Gid, $"{path}", $"{real}");

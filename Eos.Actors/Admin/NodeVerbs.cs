@@ -53,8 +53,8 @@ internal static class NodeVerbs
     private static AdminVerdict Configure(AdminFacts f)
     {
         var name = NameOf(f);
-        var words = f.Word(1).Split('=', 2);
-        if (words is not [{ Length: > 0 } key, var value])
+        var args = f.Word(1).Split('=', 2);
+        if (args is not [{ Length: > 0 } key, var value])
             return Refuse(Errno.Invalid, "node config takes a node and KEY=VALUE");
         var members = Members(f, name);
         if (!IsKnown(f, name))

@@ -67,13 +67,13 @@ internal static class NsVerbs
                 "files are kept by their directories: there is no cache of files to size"
             );
         if (
-            !uint.TryParse(f.Option("directories"), NumberStyles.None, CultureInfo.InvariantCulture, out var most)
-            || most is < 16 or > 100_000_000
+            !uint.TryParse(f.Option("directories"), NumberStyles.None, CultureInfo.InvariantCulture, out var max)
+            || max is < 16 or > 100_000_000
         )
             return Refuse(Errno.Invalid, "ns cache set -d takes a number from 16 to 100000000");
         return Broadcast(
-            new UpkeepProtocol.Remember(most),
-            $"success: gateways remember at most {most} directories, until they end,"
+            new UpkeepProtocol.Remember(max),
+            $"success: gateways remember at most {max} directories, until they end,"
         );
     }
 
@@ -124,12 +124,12 @@ internal static class NsVerbs
     private static string StatusOf(IEnumerable<INodeReply> answers) =>
         answers.OfType<UpkeepProtocol.Status>().FirstOrDefault()?.Text ?? CompactionState.Start.Text(TimeSpan.Zero);
 
-    private static ulong? Number(string word) =>
-        ulong.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    private static ulong? Number(string arg) =>
+        ulong.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private static TimeSpan? Seconds(string word) =>
-        word.Length == 0 ? TimeSpan.Zero
-        : uint.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+    private static TimeSpan? Seconds(string arg) =>
+        arg.Length == 0 ? TimeSpan.Zero
+        : uint.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             ? TimeSpan.FromSeconds(seconds)
         : null;
 }

@@ -10,19 +10,19 @@ namespace Eos.Admin;
 /// <summary>`password new|ls|rm`: passwords for HTTPS. Users keep their own, and root those of everybody.</summary>
 internal static class PasswordVerbs
 {
-    private const int MostOfUser = 16;
+    private const int MaxPerUser = 16;
     private const int LongestLabel = 64;
     private const int DigestLength = 64;
 
     public static readonly AdminVerb[] All =
     [
-        new("password", "new", AdminRight.Everybody, f => AgainstCaller(f) ?? Create(f)),
-        new("password", "ls", AdminRight.Everybody, f => AgainstCaller(f) ?? List(f)),
-        new("password", "rm", AdminRight.Everybody, f => AgainstCaller(f) ?? Remove(f)),
+        new("password", "new", AdminRight.Everybody, f => ValidateCaller(f) ?? Create(f)),
+        new("password", "ls", AdminRight.Everybody, f => ValidateCaller(f) ?? List(f)),
+        new("password", "rm", AdminRight.Everybody, f => ValidateCaller(f) ?? Remove(f)),
     ];
 
     /// <summary>A token or password that has leaked must not lead to a lasting login.</summary>
-    private static AdminVerdict? AgainstCaller(AdminFacts f) =>
+    private static AdminVerdict? ValidateCaller(AdminFacts f) =>
         f.Who.Uid == VirtualIdentity.NobodyId || f.Who.Caller.Token is not null || f.Who.Proof == Proof.Password
             ? Refuse(Errno.NotPermitted, "passwords are managed after a login, and not with a token or a password")
             : null;
@@ -58,8 +58,8 @@ internal static class PasswordVerbs
     {
         if (now[PasswordRow.Section, id] is not null)
             return Revision.Refuse(Errno.Exists, $"there is a password with the id {id}");
-        return RowsOf(now).Count(other => other.Row.Uid == row.Uid) >= MostOfUser
-            ? Revision.Refuse(Errno.QuotaExceeded, $"a user has {MostOfUser} passwords at most: remove one")
+        return RowsOf(now).Count(other => other.Row.Uid == row.Uid) >= MaxPerUser
+            ? Revision.Refuse(Errno.QuotaExceeded, $"a user has {MaxPerUser} passwords at most: remove one")
             : Revision.Set(PasswordRow.Section, id, row.Write());
     }
 

@@ -70,7 +70,7 @@ internal static class QuotaVerbs
         }
         if (volume.Value is null && inodes.Value is null)
             return Refuse(Errno.Invalid, "neither a volume (-v) nor inodes (-i) are given");
-        string[] words =
+        string[] args =
         [
             .. volume.Value is null ? [] : new[] { "volume" },
             .. inodes.Value is null ? [] : new[] { "inode" },
@@ -80,7 +80,7 @@ internal static class QuotaVerbs
             path,
             (d, call) => new QuotaProtocol.SetQuota(d, call, subject, volume.Value, inodes.Value, isRemoval),
             named =>
-                words.Select(w =>
+                args.Select(w =>
                     isRemoval
                         ? $"success: removed {w} quota for {subject} from node {named}"
                         : $"success: updated {w} quota for {subject} for node {named}"
@@ -92,10 +92,10 @@ internal static class QuotaVerbs
     {
         var subject = default(QuotaSubject?);
         var values = new Dictionary<string, ulong>(StringComparer.Ordinal);
-        foreach (var word in f.Request.Arguments.Skip(1))
+        foreach (var arg in f.Request.Arguments.Skip(1))
         {
-            if (word.Split(':', 2) is not [var key, var text] || !ulong.TryParse(text, out var value))
-                return Refuse(Errno.Invalid, $"'{word}' is not of the form key:number");
+            if (arg.Split(':', 2) is not [var key, var text] || !ulong.TryParse(text, out var value))
+                return Refuse(Errno.Invalid, $"'{arg}' is not of the form key:number");
             if (key is "uid" or "gid" && value <= uint.MaxValue)
                 subject = new QuotaSubject(key == "uid" ? QuotaKind.User : QuotaKind.Group, (uint)value);
             else if (key is "bytes" or "physicalbytes" or "inodes" && value <= long.MaxValue)
@@ -103,7 +103,7 @@ internal static class QuotaVerbs
             else
                 return Refuse(
                     Errno.Invalid,
-                    $"'{word}' says nothing: uid, gid, bytes, physicalbytes and inodes are known"
+                    $"'{arg}' says nothing: uid, gid, bytes, physicalbytes and inodes are known"
                 );
         }
         if (subject is not { } whose || values.Count == 0)

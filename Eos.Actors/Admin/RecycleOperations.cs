@@ -203,18 +203,18 @@ internal sealed class RecycleCleanOperation(AdminFacts asked, OperationFacts fac
         var policy = Policy;
         var oldest = Facts.ExpiryTime - policy.Lifetime;
         var day = DateOnly.FromDateTime(oldest.ToDateTimeOffset().UtcDateTime);
-        var most = RecycleBin.TooMuch(policy, used);
+        var max = RecycleBin.TooMuch(policy, used);
         var isDry = policy.DryRun || asked.Has("count");
         var purge = new RecyclePurge(
             _ => true,
             [],
             item => item.Folder.Day < day || (item.Folder.Day == day && item.Deleted < oldest.Seconds),
-            most,
+            max,
             isDry,
             Facts,
             Context
         );
-        if (most is not 0)
+        if (max is not 0)
             await purge.RunAsync();
         return new Report(
             Op,

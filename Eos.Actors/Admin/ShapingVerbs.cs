@@ -40,8 +40,8 @@ internal static class ShapingVerbs
         new(Noun, "shaping config set", AdminRight.Root, Configure),
     ];
 
-    private static AdminVerdict Switch(string value, string word) =>
-        Change(_ => Revision.Set(IoConfiguration.Section, IoConfiguration.Shaping, value), $"success: {word} shaping");
+    private static AdminVerdict Switch(string value, string arg) =>
+        Change(_ => Revision.Set(IoConfiguration.Section, IoConfiguration.Shaping, value), $"success: {arg} shaping");
 
     private static AdminVerdict Configuration(AdminFacts f)
     {

@@ -27,7 +27,7 @@ internal static class SpaceVerbs
         new("space", "reset", AdminRight.Root, SpaceReset.Decide),
     ];
 
-    private const int MostGroups = 65534;
+    private const int MaxGroups = 65534;
 
     private static AdminVerdict Define(AdminFacts f)
     {
@@ -37,7 +37,7 @@ internal static class SpaceVerbs
         if (!ConfiguredThings.IsName(name) || name.Contains('.', StringComparison.Ordinal))
             return Refuse(Errno.Invalid, $"'{name}' is no name of a space: letters, digits, - and _");
         if (!IsCount(size) || !IsCount(mod))
-            return Refuse(Errno.Invalid, $"groupsize and groupmod are numbers from 0 to {MostGroups}");
+            return Refuse(Errno.Invalid, $"groupsize and groupmod are numbers from 0 to {MaxGroups}");
         if (name == FsPlaces.Spare && mod is not ("" or "0"))
             return Refuse(Errno.Invalid, "the groupmod of space spare is 0: it has no groups");
         return Change(
@@ -306,5 +306,5 @@ internal static class SpaceVerbs
 
     private static bool IsCount(string text) =>
         text.Length == 0
-        || int.TryParse(text, System.Globalization.NumberStyles.None, null, out var n) && n <= MostGroups;
+        || int.TryParse(text, System.Globalization.NumberStyles.None, null, out var n) && n <= MaxGroups;
 }

@@ -16,7 +16,7 @@ namespace Eos.Admin;
 public sealed class TokenOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
-    private const string UsualPermission = "rx";
+    private const string DefaultPermission = "rx";
 
     public static readonly AdminVerb[] Verbs =
     [
@@ -81,7 +81,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
 
     private (EosToken Draft, Refusal? Bad) Draft()
     {
-        var permission = Option("permission") is { Length: > 0 } given ? given : UsualPermission;
+        var permission = Option("permission") is { Length: > 0 } given ? given : DefaultPermission;
         ImmutableArray<string> paths =
         [
             .. Option("path").Split("://:", StringSplitOptions.RemoveEmptyEntries).Select(Normal),

@@ -92,18 +92,18 @@ internal static class VidVerbs
         if (!Protocols.Contains(protocol) || pattern.Length == 0 || pattern.Contains('"'))
             return Bad($"vid set map -{string.Join("|-", Protocols)} PATTERN [vuid:UID] [vgid:GID]");
         var changes = new Dictionary<string, string?>();
-        foreach (var word in f.Request.Arguments.Skip(3))
+        foreach (var arg in f.Request.Arguments.Skip(3))
         {
             var half =
-                word.StartsWith("vuid:", StringComparison.Ordinal) ? "uid"
-                : word.StartsWith("vgid:", StringComparison.Ordinal) ? "gid"
+                arg.StartsWith("vuid:", StringComparison.Ordinal) ? "uid"
+                : arg.StartsWith("vgid:", StringComparison.Ordinal) ? "gid"
                 : "";
             var id =
-                half == "uid" ? f.Users.Uid(word[5..])
-                : half == "gid" ? f.Users.Gid(word[5..])
+                half == "uid" ? f.Users.Uid(arg[5..])
+                : half == "gid" ? f.Users.Gid(arg[5..])
                 : null;
             if (id is null)
-                return Bad($"'{word}' is neither vuid:<user> nor vgid:<group>");
+                return Bad($"'{arg}' is neither vuid:<user> nor vgid:<group>");
             changes[$"{protocol}:\"{pattern}\":{half}"] = id.Value.ToString(CultureInfo.InvariantCulture);
         }
         return changes.Count == 0 ? Bad("neither vuid: nor vgid: is given") : Set(changes);
@@ -141,12 +141,12 @@ internal static class VidVerbs
         var protocol = f.Word(0);
         if (!Protocols.Contains(protocol))
             return Bad($"'{protocol}' is none of {string.Join(' ', Protocols)}");
-        var usual = VidBook.Usual.IsEnabled(protocol);
+        var isEnabledByDefault = VidBook.Usual.IsEnabled(protocol);
         var value = isOn
-            ? usual
+            ? isEnabledByDefault
                 ? null
                 : "0"
-            : usual
+            : isEnabledByDefault
                 ? VidBook.NotEnabled.ToString(CultureInfo.InvariantCulture)
                 : null;
         return Set(

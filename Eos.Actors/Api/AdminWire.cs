@@ -32,7 +32,7 @@ public static class AdminWire
                 {
                     w.Text(2, m.Noun);
                     w.Text(3, m.Verb);
-                    w.Parts(4, GatewayWire.LineShape, m.Arguments);
+                    w.Parts(4, GatewayWire.LineCodec, m.Arguments);
                     w.Map(5, m.Options);
                     w.UInt(6, m.From);
                 },
@@ -40,7 +40,7 @@ public static class AdminWire
                     GatewayWire.HeadOf(r),
                     r.Text(2),
                     r.Text(3),
-                    r.Parts(4, GatewayWire.LineShape),
+                    r.Parts(4, GatewayWire.LineCodec),
                     r.Map(5),
                     r.UInt(6)
                 )
@@ -50,11 +50,11 @@ public static class AdminWire
                 (m, w) =>
                 {
                     w.Parts(2, Record, m.Records);
-                    w.Parts(3, GatewayWire.LineShape, m.Lines);
+                    w.Parts(3, GatewayWire.LineCodec, m.Lines);
                     w.UInt(4, m.Next);
                     w.Text(5, m.Warning);
                 },
-                r => new Report(GatewayWire.OpOf(r), r.Parts(2, Record), r.Parts(3, GatewayWire.LineShape), r.UInt(4))
+                r => new Report(GatewayWire.OpOf(r), r.Parts(2, Record), r.Parts(3, GatewayWire.LineCodec), r.UInt(4))
                 {
                     Warning = r.Text(5),
                 }

@@ -10,7 +10,7 @@ namespace Eos.Api;
 /// <param name="Number">The id of a directory, or the <see cref="FileRecord.Inode"/> of a file.</param>
 internal sealed record Anchor(string Path, ulong Number, bool IsFile)
 {
-    public static readonly Shape<Anchor> Shape = new(
+    public static readonly Shape<Anchor> Codec = new(
         "anchor",
         (v, w) =>
         {

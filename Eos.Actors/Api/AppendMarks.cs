@@ -8,14 +8,14 @@ namespace Eos.Api;
 /// </summary>
 internal static class AppendMarks
 {
-    private const int Most = 16;
+    private const int Max = 16;
 
     public static ulong Of(OpenId open) => BitConverter.ToUInt64(open.Op.Client.ToByteArray(), 8) + open.Op.Number;
 
     public static string Add(string marks, ulong offset, OpenId open) =>
         string.Join(
             ',',
-            marks.Split(',', StringSplitOptions.RemoveEmptyEntries).Append($"{offset:x}:{Of(open):x}").TakeLast(Most)
+            marks.Split(',', StringSplitOptions.RemoveEmptyEntries).Append($"{offset:x}:{Of(open):x}").TakeLast(Max)
         );
 
     /// <summary>Whether the append at that offset is the one with this mark; null: none is remembered there.</summary>

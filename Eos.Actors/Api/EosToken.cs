@@ -50,7 +50,7 @@ public static class SignedToken
     public const string Prefix = "zteos64:";
     private const int MaxText = 16 * 1024;
     private const int MaxBytes = 64 * 1024;
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(50);
 
     private static readonly Shape<EosToken> Body = new(
         "token",
@@ -181,7 +181,7 @@ public static class SignedToken
     {
         try
         {
-            return Regex.IsMatch(text, $"^(?:{expression})$", RegexOptions.CultureInvariant, Patience);
+            return Regex.IsMatch(text, $"^(?:{expression})$", RegexOptions.CultureInvariant, Timeout);
         }
         catch (Exception problem) when (problem is ArgumentException or RegexMatchTimeoutException)
         {

@@ -29,7 +29,7 @@ public sealed record FsConfiguration(ImmutableSortedDictionary<string, string> V
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
     );
 
-    private static readonly Dictionary<string, FstProtocol.ConfigStatus> Words = new()
+    private static readonly Dictionary<string, FstProtocol.ConfigStatus> StatusByName = new()
     {
         ["off"] = FstProtocol.ConfigStatus.Off,
         ["empty"] = FstProtocol.ConfigStatus.Empty,
@@ -54,11 +54,11 @@ public sealed record FsConfiguration(ImmutableSortedDictionary<string, string> V
 
     /// <summary>EOS's word for a status; null: it is none.</summary>
     public static FstProtocol.ConfigStatus? Parse(string word) =>
-        Words.TryGetValue(word, out var status) ? status : null;
+        StatusByName.TryGetValue(word, out var status) ? status : null;
 
     /// <summary>EOS's word.</summary>
     public static string WordOf(FstProtocol.ConfigStatus status) =>
-        Words.FirstOrDefault(w => w.Value == status).Key ?? "unknown";
+        StatusByName.FirstOrDefault(w => w.Value == status).Key ?? "unknown";
 
     /// <summary>EOS's word.</summary>
     public static string WordOf(FstProtocol.BootStatus status) =>

@@ -29,7 +29,7 @@ public static partial class GatewayProtocol
             string.Concat(
                 $"{Noun} {Verb}"
                     .Split([' ', '-', '_'], StringSplitOptions.RemoveEmptyEntries)
-                    .Select(word => char.ToUpperInvariant(word[0]) + word[1..])
+                    .Select(arg => char.ToUpperInvariant(arg[0]) + arg[1..])
             );
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject =>

@@ -7,7 +7,7 @@ namespace Eos.Api;
 /// <summary>The bytes of replies.</summary>
 public static partial class GatewayWire
 {
-    internal static readonly Shape<Redirect> RedirectShape = new("redirect", WriteRedirect, ReadRedirect);
+    internal static readonly Shape<Redirect> RedirectCodec = new("redirect", WriteRedirect, ReadRedirect);
 
     private static IEnumerable<Manifest> Replies =>
         [
@@ -24,28 +24,28 @@ public static partial class GatewayWire
             Reply<Unknown>("gw.r.unknown", (m, w) => w.Text(2, m.Text), r => new Unknown(OpOf(r), r.Text(2))),
             Reply<Arranged>(
                 "gw.r.arranged",
-                (m, w) => w.Parts(2, WorkShape, m.Work),
-                r => new Arranged(OpOf(r), r.Parts(2, WorkShape))
+                (m, w) => w.Parts(2, WorkCodec, m.Work),
+                r => new Arranged(OpOf(r), r.Parts(2, WorkCodec))
             ),
             Manifest.Create<Redirect>("gw.r.redirect", WriteRedirect, ReadRedirect),
             Reply<Listing>(
                 "gw.r.listing",
                 (m, w) =>
                 {
-                    w.Parts(2, EntryShape, m.Entries);
+                    w.Parts(2, EntryCodec, m.Entries);
                     w.Flag(3, m.More);
                 },
-                r => new Listing(OpOf(r), r.Parts(2, EntryShape), r.Flag(3))
+                r => new Listing(OpOf(r), r.Parts(2, EntryCodec), r.Flag(3))
             ),
             Reply<Status>(
                 "gw.r.status",
                 (m, w) =>
                 {
                     w.Text(2, m.Path);
-                    w.Part(3, EntryShape, m.Entry);
+                    w.Part(3, EntryCodec, m.Entry);
                     w.Text(4, m.RealPath);
                 },
-                r => new Status(OpOf(r), r.Text(2), r.Part(3, EntryShape)) { RealPath = r.Text(4) }
+                r => new Status(OpOf(r), r.Text(2), r.Part(3, EntryCodec)) { RealPath = r.Text(4) }
             ),
             Reply<FileInformation>(
                 "gw.r.file",
@@ -121,18 +121,18 @@ public static partial class GatewayWire
                 "gw.r.ns",
                 (m, w) =>
                 {
-                    w.Part(2, NamespaceShape, m.Namespace);
-                    w.Part(3, ProcessShape, m.Process);
-                    w.Parts(4, CommandShape, m.Commands);
-                    w.Part(5, LeadershipShape, m.Leadership);
+                    w.Part(2, NamespaceCodec, m.Namespace);
+                    w.Part(3, ProcessCodec, m.Process);
+                    w.Parts(4, CommandCodec, m.Commands);
+                    w.Part(5, LeadershipCodec, m.Leadership);
                     w.Map(6, m.Figures);
                 },
                 r => new Statistics(
                     OpOf(r),
-                    r.Part(2, NamespaceShape),
-                    r.Part(3, ProcessShape),
-                    r.Parts(4, CommandShape),
-                    r.Part(5, LeadershipShape)
+                    r.Part(2, NamespaceCodec),
+                    r.Part(3, ProcessCodec),
+                    r.Parts(4, CommandCodec),
+                    r.Part(5, LeadershipCodec)
                 )
                 {
                     Figures = r.Map(6),
@@ -145,8 +145,8 @@ public static partial class GatewayWire
             ),
             Reply<MasterLog>(
                 "gw.r.master-log",
-                (m, w) => w.Parts(2, LineShape, m.Lines),
-                r => new MasterLog(OpOf(r), r.Parts(2, LineShape))
+                (m, w) => w.Parts(2, LineCodec, m.Lines),
+                r => new MasterLog(OpOf(r), r.Parts(2, LineCodec))
             ),
             Reply<InstanceVersion>(
                 "gw.r.version",
@@ -174,7 +174,7 @@ public static partial class GatewayWire
         w.Text(10, m.Warning);
         w.Text(11, m.ServerKeys.Text);
         w.Text(40, m.Appends);
-        w.Part(41, EntryShape, m.Entry);
+        w.Part(41, EntryCodec, m.Entry);
         w.Bytes(42, m.Bytes.Span);
         w.Flag(43, m.IsOutdated);
     }
@@ -195,7 +195,7 @@ public static partial class GatewayWire
             Warning = r.Text(10),
             ServerKeys = new KeyPins(r.Text(11)),
             Appends = r.Text(40),
-            Entry = r.OptionalPart(41, EntryShape),
+            Entry = r.OptionalPart(41, EntryCodec),
             Bytes = r.Bytes(42),
             IsOutdated = r.Flag(43),
         };

@@ -241,7 +241,7 @@ public static partial class GatewayWire
 
     private static FileId? FileOf(FieldReader r, int field) => r.Optional(field) is { } file ? new FileId(file) : null;
 
-    internal static Head HeadOf(FieldReader r) => r.Part(1, HeadShape);
+    internal static Head HeadOf(FieldReader r) => r.Part(1, HeadCodec);
 
     internal static OpId OpOf(FieldReader r) => r.Part(1, KernelShapes.Op);
 
@@ -251,7 +251,7 @@ public static partial class GatewayWire
             name,
             (m, w) =>
             {
-                w.Part(1, HeadShape, m.Head);
+                w.Part(1, HeadCodec, m.Head);
                 write(m, w);
             },
             read

@@ -13,7 +13,7 @@ namespace Eos.Api;
 internal static class LeaseProtocol
 {
     /// <summary>The most leases that one renewal or its answer names in a list.</summary>
-    public const int MostInMessage = 2000;
+    public const int MaxInMessage = 2000;
 
     /// <summary>The mount knows a directory as it was at this position, or later.</summary>
     public sealed record Lease(ulong Directory, ulong Since);
@@ -50,7 +50,7 @@ internal static class LeaseProtocol
 
     public sealed record Renewed(OpId Op, Terms Terms) : IFinal;
 
-    private static readonly Shape<Lease> LeaseShape = new(
+    private static readonly Shape<Lease> LeaseCodec = new(
         "directory-lease",
         (m, w) =>
         {
@@ -70,12 +70,12 @@ internal static class LeaseProtocol
                     w.Text(3, m.Renewal.Place);
                     w.UInt(4, m.Renewal.Epoch);
                     w.UInt(5, m.Renewal.Number);
-                    w.Parts(6, LeaseShape, m.Renewal.Taken);
+                    w.Parts(6, LeaseCodec, m.Renewal.Taken);
                     w.UInts(7, m.Renewal.GivenUp);
                 },
                 r => new Renew(
                     GatewayWire.HeadOf(r),
-                    new Renewal(r.UInt(2), r.Text(3), r.UInt(4), r.UInt(5), r.Parts(6, LeaseShape), r.UInts(7))
+                    new Renewal(r.UInt(2), r.Text(3), r.UInt(4), r.UInt(5), r.Parts(6, LeaseCodec), r.UInts(7))
                 )
             ),
             Manifest.Create<Renewed>(

@@ -68,17 +68,17 @@ internal static class MountProtocol
         string IRequest.Command => "Statvfs";
     }
 
-    public sealed record Allowance(ulong Most, ulong Left);
+    public sealed record Allowance(ulong Max, ulong Left);
 
     /// <summary>Null: there is no limit.</summary>
     /// <param name="Bytes">Of files in the layout of the directory.</param>
     public sealed record Room(OpId Op, Allowance? Bytes, Allowance? Files) : IFinal;
 
-    private static readonly Shape<Allowance> AllowanceShape = new(
+    private static readonly Shape<Allowance> AllowanceCodec = new(
         "quota-allowance",
         (m, w) =>
         {
-            w.UInt(1, m.Most);
+            w.UInt(1, m.Max);
             w.UInt(2, m.Left);
         },
         r => new Allowance(r.UInt(1), r.UInt(2))
@@ -96,13 +96,13 @@ internal static class MountProtocol
                 (m, w) =>
                 {
                     w.Value(1, KernelShapes.Op, m.Op);
-                    w.Part(2, AllowanceShape, m.Bytes);
-                    w.Part(3, AllowanceShape, m.Files);
+                    w.Part(2, AllowanceCodec, m.Bytes);
+                    w.Part(3, AllowanceCodec, m.Files);
                 },
                 r => new Room(
                     r.Part(1, KernelShapes.Op),
-                    r.OptionalPart(2, AllowanceShape),
-                    r.OptionalPart(3, AllowanceShape)
+                    r.OptionalPart(2, AllowanceCodec),
+                    r.OptionalPart(3, AllowanceCodec)
                 )
             ),
             GatewayWire.Request<Look>(
@@ -139,9 +139,9 @@ internal static class MountProtocol
                 {
                     w.Text(2, m.Path);
                     w.UInt(3, m.Inode);
-                    w.Part(4, LockClaim.Shape, m.Claim);
+                    w.Part(4, LockClaim.Codec, m.Claim);
                 },
-                r => new HoldLocks(GatewayWire.HeadOf(r), r.Text(2), r.UInt(3), r.Part(4, LockClaim.Shape))
+                r => new HoldLocks(GatewayWire.HeadOf(r), r.Text(2), r.UInt(3), r.Part(4, LockClaim.Codec))
             ),
             GatewayWire.Request<ReadLocks>(
                 "gw.read-locks",
@@ -157,9 +157,9 @@ internal static class MountProtocol
                 (m, w) =>
                 {
                     w.Value(1, KernelShapes.Op, m.Op);
-                    w.Parts(2, RangeLock.Shape, m.Held);
+                    w.Parts(2, RangeLock.Codec, m.Held);
                 },
-                r => new Locks(r.Part(1, KernelShapes.Op), r.Parts(2, RangeLock.Shape))
+                r => new Locks(r.Part(1, KernelShapes.Op), r.Parts(2, RangeLock.Codec))
             ),
         ];
 

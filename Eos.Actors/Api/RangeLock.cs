@@ -15,7 +15,7 @@ internal enum LockKind
 /// <summary>A lock on the bytes from the first to the last, both included.</summary>
 internal sealed record RangeLock(LockKind Kind, long First, long Last)
 {
-    public static readonly Shape<RangeLock> Shape = new(
+    public static readonly Shape<RangeLock> Codec = new(
         "range-lock",
         (v, w) =>
         {
@@ -44,14 +44,14 @@ internal sealed record LockClaim(ulong Mount, ImmutableArray<RangeLock> Locks, b
     /// <summary>After this time without a new claim, other mounts may take the locks.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
 
-    public static readonly Shape<LockClaim> Shape = new(
+    public static readonly Shape<LockClaim> Codec = new(
         "lock-claim",
         (v, w) =>
         {
             w.UInt(1, v.Mount);
-            w.Parts(2, RangeLock.Shape, v.Locks);
+            w.Parts(2, RangeLock.Codec, v.Locks);
             w.Flag(3, v.IsRenewal);
         },
-        r => new LockClaim(r.UInt(1), r.Parts(2, RangeLock.Shape), r.Flag(3))
+        r => new LockClaim(r.UInt(1), r.Parts(2, RangeLock.Codec), r.Flag(3))
     );
 }

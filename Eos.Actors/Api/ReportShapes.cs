@@ -7,7 +7,7 @@ namespace Eos.Api;
 /// <summary>The shapes of what filesystems report.</summary>
 public static class ReportShapes
 {
-    private static readonly Shape<FsIdentity> IdentityShape = new(
+    private static readonly Shape<FsIdentity> IdentityCodec = new(
         "fs-identity",
         (v, w) =>
         {
@@ -38,7 +38,7 @@ public static class ReportShapes
         }
     );
 
-    private static readonly Shape<FsHealth> HealthShape = new(
+    private static readonly Shape<FsHealth> HealthCodec = new(
         "fs-health",
         (v, w) =>
         {
@@ -55,7 +55,7 @@ public static class ReportShapes
         }
     );
 
-    private static readonly Shape<FsUsage> UsageShape = new(
+    private static readonly Shape<FsUsage> UsageCodec = new(
         "fs-usage",
         (v, w) =>
         {
@@ -79,7 +79,7 @@ public static class ReportShapes
         }
     );
 
-    private static readonly Shape<FsLoad> LoadShape = new(
+    private static readonly Shape<FsLoad> LoadCodec = new(
         "fs-load",
         (v, w) =>
         {
@@ -127,11 +127,11 @@ public static class ReportShapes
         "fst.report",
         (v, w) =>
         {
-            w.Part(1, IdentityShape, v.Identity);
+            w.Part(1, IdentityCodec, v.Identity);
             w.Int(2, (long)v.Status);
-            w.Part(3, HealthShape, v.Health);
-            w.Part(4, UsageShape, v.Usage);
-            w.Part(5, LoadShape, v.Load);
+            w.Part(3, HealthCodec, v.Health);
+            w.Part(4, UsageCodec, v.Usage);
+            w.Part(5, LoadCodec, v.Load);
             w.UInt(6, v.Incarnation);
             w.UInt(7, v.Sequence);
             w.At(8, v.At);
@@ -140,11 +140,11 @@ public static class ReportShapes
             w.Files(11, v.Broken);
         },
         r => new FsReport(
-            r.Part(1, IdentityShape),
+            r.Part(1, IdentityCodec),
             (ConfigStatus)r.Int(2),
-            r.Part(3, HealthShape),
-            r.Part(4, UsageShape),
-            r.Part(5, LoadShape),
+            r.Part(3, HealthCodec),
+            r.Part(4, UsageCodec),
+            r.Part(5, LoadCodec),
             r.UInt(6),
             r.UInt(7),
             r.At(8)

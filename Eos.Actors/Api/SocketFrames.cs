@@ -39,7 +39,7 @@ public static class SocketFrames
     public static Task<object?> ReadAsync(Stream stream, CancellationToken cancel) => ReadAsync(stream, Most, cancel);
 
     /// <summary>The same of a sender whose frames may have so many bytes.</summary>
-    internal static async Task<object?> ReadAsync(Stream stream, int most, CancellationToken cancel)
+    internal static async Task<object?> ReadAsync(Stream stream, int max, CancellationToken cancel)
     {
         var header = new byte[HeaderSize];
         if (
@@ -48,7 +48,7 @@ public static class SocketFrames
         )
             return null;
         var (length, manifest) = ReadHeader(header);
-        if (length > most)
+        if (length > max)
             throw new InvalidDataException($"a frame of {length} bytes");
         var rest = new byte[length];
         if (

@@ -7,7 +7,7 @@ namespace Eos.Api;
 /// <summary>The bytes of what is said of whole trees.</summary>
 public static partial class GatewayWire
 {
-    private static readonly Shape<FindQuery> QueryShape = new(
+    private static readonly Shape<FindQuery> QueryCodec = new(
         "find-query",
         (v, w) =>
         {
@@ -61,7 +61,7 @@ public static partial class GatewayWire
         }
     );
 
-    private static readonly Shape<TreeRow> RowShape = new(
+    private static readonly Shape<TreeRow> RowCodec = new(
         "tree-row",
         (v, w) =>
         {
@@ -86,7 +86,7 @@ public static partial class GatewayWire
         }
     );
 
-    private static readonly Shape<TreeFault> FaultShape = new(
+    private static readonly Shape<TreeFault> FaultCodec = new(
         "tree-fault",
         (v, w) =>
         {
@@ -126,9 +126,9 @@ public static partial class GatewayWire
                 {
                     w.Text(2, m.Path);
                     w.Text(3, m.After);
-                    w.Part(4, QueryShape, m.Query);
+                    w.Part(4, QueryCodec, m.Query);
                 },
-                r => new Find(HeadOf(r), r.Text(2), r.Text(3), r.Part(4, QueryShape))
+                r => new Find(HeadOf(r), r.Text(2), r.Text(3), r.Part(4, QueryCodec))
             ),
             Manifest.Create<Acknowledge>(
                 "gw.acknowledge",
@@ -154,8 +154,8 @@ public static partial class GatewayWire
                     w.UInt(4, m.Directories);
                     w.Value(5, KernelShapes.Op, m.Run);
                     w.Text(6, m.At);
-                    w.Parts(7, RowShape, m.Rows);
-                    w.Parts(8, FaultShape, m.Faults);
+                    w.Parts(7, RowCodec, m.Rows);
+                    w.Parts(8, FaultCodec, m.Faults);
                 },
                 r => new TreePart(
                     OpOf(r),
@@ -164,8 +164,8 @@ public static partial class GatewayWire
                     r.Text(6),
                     r.UInt(3),
                     r.UInt(4),
-                    r.Parts(7, RowShape),
-                    r.Parts(8, FaultShape)
+                    r.Parts(7, RowCodec),
+                    r.Parts(8, FaultCodec)
                 )
             ),
             Reply<TreeDone>(

@@ -113,6 +113,7 @@ internal sealed class BatchSender(
         public TaskCompletionSource<ReplicaBatch.Outcome> Done { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool IsUrgent => Entry.Settlement is { } word ? word != Settlement.Keep : !To.Capability.IsBackground;
+        public bool IsUrgent =>
+            Entry.Settlement is { } settlement ? settlement != Settlement.Keep : !To.Capability.IsBackground;
     }
 }

@@ -14,7 +14,7 @@ namespace Eos.Client;
 /// <param name="timeout">For each namespace operation; null: for ever. Transfers take as long as they take.</param>
 public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? timeout = null) : IAsyncDisposable
 {
-    private const int MostOpens = 3;
+    private const int MaxOpens = 3;
 
     private readonly Lazy<Transfer> _transfer = new(() => new Transfer(link.Transfer));
     private readonly Lazy<Suspects> _suspects = new(() => new Suspects(link.Transfer.Avoid, SystemClock.Instance));
@@ -172,7 +172,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                 head => options.ToRequest(head, path) with { Excluded = excluded ?? [] },
                 cancel
             );
-            if (!redirect.IsOutdated || opens == MostOpens)
+            if (!redirect.IsOutdated || opens == MaxOpens)
                 return redirect;
         }
     }
@@ -278,12 +278,12 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     )
     {
-        var words = arguments.ToImmutableArray();
+        var args = arguments.ToImmutableArray();
         var named = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, options ?? []);
-        var whole = await AskAsync<Report>(head => new Administer(head, noun, verb, words, named), cancel);
+        var whole = await AskAsync<Report>(head => new Administer(head, noun, verb, args, named), cancel);
         for (var next = whole.Next; next != 0; )
         {
-            var part = await AskAsync<Report>(head => new Administer(head, noun, verb, words, named, next), cancel);
+            var part = await AskAsync<Report>(head => new Administer(head, noun, verb, args, named, next), cancel);
             whole = whole with
             {
                 Records = whole.Records.AddRange(part.Records),

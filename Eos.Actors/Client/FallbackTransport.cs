@@ -34,9 +34,9 @@ internal sealed class FallbackTransport : IGatewayTransport
     public async ValueTask<GatewayProtocol.Claim> ProveAsync(GatewayProtocol.Claim claim, CancellationToken cancel)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var proof = _sockets.ProveAsync(claim, either.Token).AsTask();
-        if (await Task.WhenAny(proof, _left.Task) == proof)
-            return await proof;
+        var credentials = _sockets.ProveAsync(claim, either.Token).AsTask();
+        if (await Task.WhenAny(credentials, _left.Task) == credentials)
+            return await credentials;
         await either.CancelAsync();
         return claim;
     }

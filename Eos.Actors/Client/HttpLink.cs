@@ -18,11 +18,11 @@ public static class HttpLink
         IReadOnlyList<Uri> nodes,
         X509Certificate2Collection certificates,
         Action<string>? notices = null
-    ) => To(nodes, patience => new HttpDialer(certificates, patience), notices);
+    ) => To(nodes, timeout => new HttpDialer(certificates, timeout), notices);
 
     /// <summary>The same with tickets of Kerberos that are not those of this process.</summary>
     internal static GatewayLink WithTickets(IReadOnlyList<Uri> nodes, Func<string, byte[]?> tickets) =>
-        To(nodes, patience => new HttpDialer([], patience) { Tickets = tickets }, null);
+        To(nodes, timeout => new HttpDialer([], timeout) { Tickets = tickets }, null);
 
     private static GatewayLink To(IReadOnlyList<Uri> nodes, Func<TimeSpan, HttpDialer> dial, Action<string>? notices)
     {

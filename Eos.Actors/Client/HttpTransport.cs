@@ -24,7 +24,7 @@ internal sealed class HttpTransport(
     private const int QuestionsBeforeSilence = 4;
 
     /// <summary>More messages than this that wait for a slow node are lost, and sent again.</summary>
-    private const int MostWaiting = 4096;
+    private const int MaxWaiting = 4096;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
@@ -112,7 +112,7 @@ internal sealed class HttpTransport(
     )
     {
         await using var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary);
-        var outbox = Channel.CreateBounded<byte[]>(MostWaiting);
+        var outbox = Channel.CreateBounded<byte[]>(MaxWaiting);
         var every = silence / QuestionsBeforeSilence;
         await using var asking = new Timer(_ => outbox.Writer.TryWrite(SocketFrames.OfTicket("")), null, every, every);
         var writing = WriteAsync(outbox.Reader, stream, limit.Token);

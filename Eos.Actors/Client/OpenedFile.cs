@@ -14,12 +14,12 @@ namespace Eos.Client;
 /// </summary>
 public sealed class OpenedFile : IAsyncDisposable
 {
-    private const int MostTries = 8;
+    private const int MaxTries = 8;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
 
     private readonly EosClient _client;
     private readonly Transfer _transfer;
-    private readonly long _mostReplayed;
+    private readonly long _maxReplayed;
     private readonly string _path;
 
     /// <summary>The capability by which gateways find the file; null: it is not known, or not stored, yet.</summary>
@@ -38,12 +38,12 @@ public sealed class OpenedFile : IAsyncDisposable
     /// <summary>Those of the calls since the last sync.</summary>
     private readonly HashSet<CancellationToken> _tokens = [];
 
-    internal OpenedFile(EosClient client, Transfer transfer, string path, long mostReplayed)
+    internal OpenedFile(EosClient client, Transfer transfer, string path, long maxReplayed)
     {
         _client = client;
         _transfer = transfer;
         _path = path;
-        _mostReplayed = mostReplayed;
+        _maxReplayed = maxReplayed;
     }
 
     /// <summary>
@@ -124,7 +124,7 @@ public sealed class OpenedFile : IAsyncDisposable
         ImmutableArray<FsId> failed = [];
         for (var tries = 1; ; tries++)
         {
-            var mayTryAgain = _replay is not null && tries < MostTries;
+            var mayTryAgain = _replay is not null && tries < MaxTries;
             try
             {
                 if (tries > 1)
@@ -184,7 +184,7 @@ public sealed class OpenedFile : IAsyncDisposable
         _tokens.Add(cancel);
         try
         {
-            if (_replay?.Length + bytes <= _mostReplayed)
+            if (_replay?.Length + bytes <= _maxReplayed)
                 await write(_replay!);
             else
                 _replay = null;

@@ -242,7 +242,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
     }
 
-    private sealed class Bytes(ChainGrant from, HttpResponseMessage response, Stream stream, TimeSpan patience)
+    private sealed class Bytes(ChainGrant from, HttpResponseMessage response, Stream stream, TimeSpan timeout)
         : IPeerBytes
     {
         public int? Stripe { get; } = Number(response, FstProtocol.StripeHeader);
@@ -253,7 +253,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            limit.CancelAfter(patience);
+            limit.CancelAfter(timeout);
             try
             {
                 return await stream.ReadAsync(into, limit.Token);
@@ -264,7 +264,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                var text = $"filesystem {from.Place.Fs} gave nothing for {patience.TotalSeconds:0} s";
+                var text = $"filesystem {from.Place.Fs} gave nothing for {timeout.TotalSeconds:0} s";
                 throw new PeerFault(from.Place.Fs, Errno.TimedOut, text);
             }
         }

@@ -228,7 +228,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         Stream source,
         ulong? size,
         IProgress<long>? progress,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationTokenSource request
     ) : HttpContent
     {
@@ -251,7 +251,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
             Sent = 0;
             while (await ReadAsync(buffer, cancel) is var read and > 0)
             {
-                request.CancelAfter(patience);
+                request.CancelAfter(timeout);
                 await stream.WriteAsync(buffer[..read], cancel);
                 request.CancelAfter(Timeout.InfiniteTimeSpan);
                 Sent += read;

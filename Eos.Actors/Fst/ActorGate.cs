@@ -86,9 +86,9 @@ public sealed class ActorGate(
     Task IFilesystemGate.RepairAsync(
         ChainGrant replica,
         ReplicaFault fault,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken cancel
-    ) => AskAsync(new Repair(new FoundBad(replica, fault) { IsAwaited = true }), patience, cancel);
+    ) => AskAsync(new Repair(new FoundBad(replica, fault) { IsAwaited = true }), timeout, cancel);
 
     public void End(TransferId transfer) => actor.Tell(new End(transfer));
 

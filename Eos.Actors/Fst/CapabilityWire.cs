@@ -97,7 +97,7 @@ internal static class CapabilityWire
     );
 
     /// <remarks>Field 6 was the filesystems without the addresses of their ports.</remarks>
-    public static readonly Shape<Capability> Shape = new(
+    public static readonly Shape<Capability> Codec = new(
         "capability",
         (c, w) =>
         {

@@ -8,7 +8,7 @@ namespace Eos.Fst;
 internal static class DamageRules
 {
     /// <summary>Replicas of each kind in one report. The others follow when the master has looked at these.</summary>
-    private const int MostReported = 100;
+    private const int MaxReported = 100;
 
     /// <summary>Longer than the repair of a stripe is tried.</summary>
     private static readonly TimeSpan StripeRest = TimeSpan.FromMinutes(2);
@@ -76,7 +76,7 @@ internal static class DamageRules
     public static FilesystemStep OnExamined(FilesystemState s, FileId file)
     {
         var next = s with { Unrepaired = s.Unrepaired.Remove(file) };
-        return next.Unrepaired.Count is > 0 and var left && left < s.Unrepaired.Count && left % (MostReported / 2) == 0
+        return next.Unrepaired.Count is > 0 and var left && left < s.Unrepaired.Count && left % (MaxReported / 2) == 0
             ? FilesystemStep.To(next, new FilesystemEffect.Report())
             : FilesystemStep.To(next);
     }
@@ -85,7 +85,7 @@ internal static class DamageRules
     /// <remarks>An order that mends may follow one to boot, and can only start a repair, which looks again.</remarks>
     public static FilesystemStep OnOrder(FilesystemState s, ReplicaOrder order)
     {
-        if (s.Booted || order.Mends)
+        if (s.Booted || order.IsRepair)
             return FilesystemStep.To(
                 s,
                 order.Kind == OrderKind.List ? new FilesystemEffect.List(order) : new FilesystemEffect.ToRestorer(order)
@@ -96,7 +96,7 @@ internal static class DamageRules
     }
 
     public static ImmutableArray<FileId> Reported(FilesystemState s, ReplicaFault fault) =>
-        [.. s.Unrepaired.Where(bad => bad.Value == fault).Select(bad => bad.Key).Take(MostReported)];
+        [.. s.Unrepaired.Where(bad => bad.Value == fault).Select(bad => bad.Key).Take(MaxReported)];
 
     private static FilesystemState WithBad(FilesystemState s, FileId file, ReplicaFault fault)
     {

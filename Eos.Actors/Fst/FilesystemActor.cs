@@ -22,7 +22,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private readonly FilesystemSettings _settings;
 
     /// <summary>EOS's, in MB a second.</summary>
-    private const ulong UsualScanRate = 100;
+    private const ulong DefaultScanRate = 100;
 
     private static readonly TimeSpan LeaveLook = TimeSpan.FromMilliseconds(100);
 
@@ -161,8 +161,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     /// <summary>Doors that wait are told that nobody knows.</summary>
     protected override void PostStop()
     {
-        foreach (var (transfer, door) in _waiting)
-            door.Tell(
+        foreach (var (transfer, endpoint) in _waiting)
+            endpoint.Tell(
                 new NotStored(transfer, new Refusal(Errno.TryAgain, "the filesystem stopped; the outcome is not known"))
             );
         _parts.Meter.Life.NoteStop();
@@ -191,7 +191,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         * (
             ulong.TryParse(_state.Configured["scanrate"], NumberStyles.None, CultureInfo.InvariantCulture, out var rate)
                 ? rate
-                : UsualScanRate
+                : DefaultScanRate
         );
 
     /// <summary>It stays who it was labelled as, whatever was mounted when its node started.</summary>
@@ -262,8 +262,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 
     private void NoteHealth(FstProtocol.FsHealth health)
     {
-        var word = FsConfiguration.WordOf(health.Boot);
-        _parts.Meter.State = health.Error == Errno.None ? word : $"{word}: {health.Text}";
+        var text = FsConfiguration.WordOf(health.Boot);
+        _parts.Meter.State = health.Error == Errno.None ? text : $"{text}: {health.Text}";
         Log.Info("filesystem {0} on {1}: {2} {3}", _parts.Identity.Id, _parts.Disk.Root, health.Boot, health.Text);
     }
 
@@ -282,8 +282,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 Sender.Tell(x.Message);
                 break;
             case FilesystemEffect.Answer x:
-                if (_waiting.Remove(x.Transfer, out var door))
-                    door.Tell(x.Message);
+                if (_waiting.Remove(x.Transfer, out var endpoint))
+                    endpoint.Tell(x.Message);
                 break;
             case FilesystemEffect.ToRestorer x:
                 _restorer.Forward(x.Message);

@@ -54,7 +54,7 @@ public interface IFilesystemGate
     void FoundBad(ChainGrant replica, ReplicaFault fault);
 
     /// <summary>The same, and returns when the repair has ended, well or not. EAGAIN: it takes longer.</summary>
-    internal Task RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan patience, CancellationToken cancel)
+    internal Task RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan timeout, CancellationToken cancel)
     {
         FoundBad(replica, fault);
         return Task.CompletedTask;

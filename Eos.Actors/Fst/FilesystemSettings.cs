@@ -57,7 +57,7 @@ public sealed record FilesystemSettings
         {
             LeaveTimeout = s.Duration("leave-timeout"),
             InterruptedLife = s.Duration("interrupted-ttl"),
-            ItemBytes = s.Bytes("pack-up-to") is >= 0 and <= PackFrame.MostBytes and var bytes
+            ItemBytes = s.Bytes("pack-up-to") is >= 0 and <= PackFrame.MaxBytes and var bytes
                 ? (int)bytes
                 : throw new ArgumentOutOfRangeException(nameof(s), "pack-up-to must be 0 .. 256 KiB"),
         };

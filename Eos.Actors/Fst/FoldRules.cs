@@ -14,7 +14,7 @@ internal sealed record FailedFold(FileId File, OpenId Open, int Tries, Instant? 
 /// </summary>
 internal static class FoldRules
 {
-    private const int MostDoublings = 7;
+    private const int MaxDoublings = 7;
 
     /// <summary>Only the first failure of a fold is a trouble of the filesystem.</summary>
     public static FilesystemStep OnKept(FilesystemState s, Kept x, FilesystemFacts facts)
@@ -52,7 +52,7 @@ internal static class FoldRules
 
     private static FilesystemState Postpone(FilesystemState s, TransferId id, FailedFold fold, FilesystemFacts facts)
     {
-        var pause = facts.Settings.RetryInterval * (1 << Math.Min(fold.Tries, MostDoublings));
+        var pause = facts.Settings.RetryInterval * (1 << Math.Min(fold.Tries, MaxDoublings));
         var later = fold with { Tries = fold.Tries + 1, Due = facts.Now + pause };
         return s with { FailedFolds = s.FailedFolds.SetItem(id, later) };
     }

@@ -56,12 +56,12 @@ internal sealed class FolderUpdate : IUpdate
         if (offset >= Length || into.IsEmpty)
             return 0;
         var block = offset / BlockSize;
-        var most = (int)Math.Min(into.Length, Math.Min((block + 1) * BlockSize, Length) - offset);
+        var max = (int)Math.Min(into.Length, Math.Min((block + 1) * BlockSize, Length) - offset);
         if (!IsChanged(block))
-            return ReadBasis(into[..most], offset);
-        var read = Guarded(() => _handle.Length) > offset ? ReadOwn(into[..most], offset) : 0;
-        into[read..most].Clear(); // what nobody has written
-        return most;
+            return ReadBasis(into[..max], offset);
+        var read = Guarded(() => _handle.Length) > offset ? ReadOwn(into[..max], offset) : 0;
+        into[read..max].Clear(); // what nobody has written
+        return max;
     }
 
     public void Write(ReadOnlySpan<byte> bytes, long offset)

@@ -12,7 +12,7 @@ internal sealed class FolderUpload : IResumableUpload
     /// bounds.
     /// </summary>
     private const long LeastAhead = 64 << 10,
-        MostAhead = 4 << 20;
+        MaxAhead = 4 << 20;
 
     private readonly FolderDisk _disk;
     private readonly FileId _file;
@@ -125,7 +125,7 @@ internal sealed class FolderUpload : IResumableUpload
 
     private void ReserveAhead(long end)
     {
-        var ahead = Math.Max(end, _reserved + Math.Clamp(_reserved, LeastAhead, MostAhead));
+        var ahead = Math.Max(end, _reserved + Math.Clamp(_reserved, LeastAhead, MaxAhead));
         try
         {
             Reserve(ahead);
@@ -143,7 +143,7 @@ internal sealed class FolderUpload : IResumableUpload
             {
                 var more = end - _reserved;
                 var isTaken = more == 0 || _handle.Reserve(_reserved, more);
-                _reserved = isTaken ? end : Math.Min(end, _written + MostAhead); // others may take the rest meanwhile
+                _reserved = isTaken ? end : Math.Min(end, _written + MaxAhead); // others may take the rest meanwhile
                 return isTaken ? 0 : (ulong)(end - _written);
             },
             () =>

@@ -8,7 +8,7 @@ namespace Eos.Fst;
 /// <summary>The bytes of what directories, filesystems and views say to each other.</summary>
 public static class FstWire
 {
-    private static readonly Shape<Held> HeldShape = new(
+    private static readonly Shape<Held> HeldCodec = new(
         "held",
         (v, w) =>
         {
@@ -71,7 +71,7 @@ public static class FstWire
                 {
                     w.UInt(1, m.Directory.Value);
                     w.Value(2, KernelShapes.Op, m.Op);
-                    w.Value(3, HeldShape, m.Replica);
+                    w.Value(3, HeldCodec, m.Replica);
                     w.UInt(4, m.Fs.Value);
                     w.UInt(5, m.Size);
                     w.Part(6, KernelShapes.Sum, m.Checksum);
@@ -83,7 +83,7 @@ public static class FstWire
                 r => new AttachReplica(
                     To(r),
                     OpOf(r, 2),
-                    r.Part(3, HeldShape),
+                    r.Part(3, HeldCodec),
                     FsOf(r, 4),
                     r.UInt(5),
                     r.Part(6, KernelShapes.Sum),
@@ -138,7 +138,7 @@ public static class FstWire
                 {
                     w.UInt(1, m.Directory.Value);
                     w.Value(2, KernelShapes.Op, m.Op);
-                    w.Value(3, HeldShape, m.Replica);
+                    w.Value(3, HeldCodec, m.Replica);
                     w.UInt(4, m.Fs.Value);
                     w.Text(5, m.Name);
                     w.Optional(6, m.Size);
@@ -147,7 +147,7 @@ public static class FstWire
                 r => new CorrectFile(
                     To(r),
                     OpOf(r, 2),
-                    r.Part(3, HeldShape),
+                    r.Part(3, HeldCodec),
                     FsOf(r, 4),
                     r.Text(5),
                     r.Optional(6),
@@ -172,9 +172,9 @@ public static class FstWire
                     w.UInt(1, m.Directory.Value);
                     w.Value(2, KernelShapes.Op, m.Asked);
                     w.UInt(3, m.Fs.Value);
-                    w.Parts(4, HeldShape, m.Replicas);
+                    w.Parts(4, HeldCodec, m.Replicas);
                 },
-                r => new WhoOwns(To(r), OpOf(r, 2), FsOf(r, 3), r.Parts(4, HeldShape))
+                r => new WhoOwns(To(r), OpOf(r, 2), FsOf(r, 3), r.Parts(4, HeldCodec))
             ),
             Manifest.Create<Committed>(
                 "fst.committed",

@@ -116,7 +116,7 @@ public static class HoldRules
         foreach (
             var (id, transfer) in s
                 .Transfers.Where(t =>
-                    t.Value.Awaiting is { } awaiting && facts.Now - awaiting.At >= Patience(s, awaiting, facts)
+                    t.Value.Awaiting is { } awaiting && facts.Now - awaiting.At >= Timeout(s, awaiting, facts)
                 )
                 .ToArray()
         )
@@ -152,7 +152,7 @@ public static class HoldRules
     /// A drain ends only when no bytes are held. So a slow head is not waited for twice, nor on a
     /// disk that is given up.
     /// </summary>
-    private static TimeSpan Patience(FilesystemState s, Awaiting awaiting, FilesystemFacts facts) =>
+    private static TimeSpan Timeout(FilesystemState s, Awaiting awaiting, FilesystemFacts facts) =>
         (awaiting.IsOverdue || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead)
         && Soon < facts.Settings.SettleTimeout
             ? Soon

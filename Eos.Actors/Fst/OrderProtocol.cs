@@ -83,7 +83,7 @@ internal sealed record ReplicaOrder(FsId Fs, OpId Id, OrderKind Kind, FileId Fil
     public uint Limit { get; init; }
 
     /// <summary>Of a look or a verification: the filesystem begins to repair what it finds bad.</summary>
-    public bool Mends { get; init; }
+    public bool IsRepair { get; init; }
 
     /// <summary>Of a verification: bytes a second at most; 0: as fast as it goes.</summary>
     public ulong Rate { get; init; }

@@ -34,7 +34,7 @@ internal static class OrderWire
                     w.Part(10, Condition, m.Condition);
                     w.Text(11, m.Target);
                     w.UInt(14, m.Limit);
-                    w.Flag(15, m.Mends);
+                    w.Flag(15, m.IsRepair);
                     w.UInt(16, m.Rate);
                     w.UInt(17, (ulong)m.Corrects);
                 },
@@ -53,7 +53,7 @@ internal static class OrderWire
                     Condition = r.OptionalPart(10, Condition),
                     Target = r.Text(11),
                     Limit = r.UInt32(14),
-                    Mends = r.Flag(15),
+                    IsRepair = r.Flag(15),
                     Rate = r.UInt(16),
                     Corrects = (FstProtocol.Correction)r.UInt(17),
                 }
@@ -71,7 +71,7 @@ internal static class OrderWire
                     w.UInt(7, (ulong)m.Fault);
                     w.Optional(8, (ulong?)m.Stripe);
                     w.UInt(9, m.Length);
-                    w.Parts(12, ReplicaRecordWire.Shape, m.Listed);
+                    w.Parts(12, ReplicaRecordWire.Codec, m.Listed);
                 },
                 r => new OrderResult(
                     new FsId(r.UInt32(1)),
@@ -85,7 +85,7 @@ internal static class OrderWire
                     Fault = (CopyFault)r.UInt(7),
                     Stripe = (int?)r.Optional(8),
                     Length = r.UInt(9),
-                    Listed = r.Parts(12, ReplicaRecordWire.Shape),
+                    Listed = r.Parts(12, ReplicaRecordWire.Codec),
                 }
             ),
         ];

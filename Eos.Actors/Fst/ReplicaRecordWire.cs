@@ -22,7 +22,7 @@ internal static class ReplicaRecordWire
     public const int SumBytes = 5;
 
     private const int Format = 2;
-    private const int MostInFormat1 = 1024;
+    private const int MaxInFormat1 = 1024;
     private const byte LeadTag = 14 << 3 | (int)WireKind.Fixed32;
     private const byte SumTag = 15 << 3 | (int)WireKind.Fixed32;
 
@@ -55,7 +55,7 @@ internal static class ReplicaRecordWire
         r => r.Bytes(22)
     );
 
-    public static readonly Shape<ReplicaRecord> Shape = new(
+    public static readonly Shape<ReplicaRecord> Codec = new(
         "replica-record",
         (v, w) =>
         {
@@ -67,12 +67,12 @@ internal static class ReplicaRecordWire
             w.UInt(6, v.Layout.Value);
             w.At(7, v.Modified);
             w.UInt(8, v.Uid);
-            w.Part(9, BlockTable.Shape, IsFormat2(v) ? null : v.Blocks);
+            w.Part(9, BlockTable.Codec, IsFormat2(v) ? null : v.Blocks);
             w.UInt(10, v.Generation);
             w.Optional(11, (ulong?)v.Stripe?.Index);
             w.Optional(12, (ulong?)v.Stripe?.Format);
             w.Flag(13, v.IsConversion);
-            w.Part(20, ReplicaUpdate.Shape, v.Update);
+            w.Part(20, ReplicaUpdate.Codec, v.Update);
             w.Part(21, Described, IsFormat2(v) ? v.Blocks : null);
             w.Optional(23, v.OfFile?.Size);
             w.Part(24, KernelShapes.Sum, v.OfFile?.Checksum);
@@ -88,11 +88,11 @@ internal static class ReplicaRecordWire
             r.UInt32(8)
         )
         {
-            Blocks = r.OptionalPart(9, BlockTable.Shape) ?? r.OptionalPart(21, Described),
+            Blocks = r.OptionalPart(9, BlockTable.Codec) ?? r.OptionalPart(21, Described),
             Generation = r.UInt32(10),
             Stripe = r.Optional(11) is { } index ? new StripeMark((int)index, (int)r.UInt(12)) : null,
             IsConversion = r.Flag(13),
-            Update = r.OptionalPart(20, ReplicaUpdate.Shape),
+            Update = r.OptionalPart(20, ReplicaUpdate.Codec),
             OfFile = r.OptionalPart(24, KernelShapes.Sum) is { } sum ? (r.Optional(23) ?? 0, sum) : null,
         }
     );
@@ -101,7 +101,7 @@ internal static class ReplicaRecordWire
     {
         if (record.Blocks?.Unread is not null)
             throw new InvalidOperationException("the checksums of its blocks were not read");
-        var head = Close(Shape.Encode(record));
+        var head = Close(Codec.Encode(record));
         if (!IsFormat2(record))
             return head;
         Span<byte> lead = [LeadTag, 0, 0, 0, 0];
@@ -117,7 +117,7 @@ internal static class ReplicaRecordWire
         var body = bytes.AsMemory(0, bytes.Length - SumBytes);
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(bytes.Length - 4)) != Castagnoli.Compute(body.Span))
             return null;
-        var record = Shape.Decode(body);
+        var record = Codec.Decode(body);
         return HeadLength(bytes) is null ? record : record with { Blocks = record.Blocks!.Unpack(Packed.Decode(body)) };
     }
 
@@ -126,7 +126,7 @@ internal static class ReplicaRecordWire
         lead[0] == LeadTag ? BinaryPrimitives.ReadInt32LittleEndian(lead[1..]) : null;
 
     private static bool IsFormat2(ReplicaRecord record) =>
-        record.Blocks is { Crcs.Length: > MostInFormat1 } or { Holes.Runs.IsEmpty: false };
+        record.Blocks is { Crcs.Length: > MaxInFormat1 } or { Holes.Runs.IsEmpty: false };
 
     private static byte[] Close(ReadOnlySpan<byte> body)
     {

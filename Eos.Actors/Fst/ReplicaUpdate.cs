@@ -13,7 +13,7 @@ namespace Eos.Fst;
 /// <param name="Runs">Blocks that were written: the first of a run, then how many, in order.</param>
 public sealed record ReplicaUpdate(OpenId Basis, long BasisEnd, ImmutableArray<ulong> Runs)
 {
-    internal static readonly Shape<ReplicaUpdate> Shape = new(
+    internal static readonly Shape<ReplicaUpdate> Codec = new(
         "replica-update",
         (v, w) =>
         {

@@ -19,7 +19,7 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
     public const string Topic = "eos-fst-reports";
 
     /// <summary>A member starts its view soon after it is up. One that takes longer has the gossip by then.</summary>
-    private const int MostLooks = 50;
+    private const int MaxPolls = 50;
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(200);
 
@@ -82,7 +82,7 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
 
     private void LookForView(Look look)
     {
-        if (_views.ContainsKey(look.Node) || look.Number > MostLooks)
+        if (_views.ContainsKey(look.Node) || look.Number > MaxPolls)
             return;
         Context.ActorSelection(new RootActorPath(look.Node) / "user" / "views").Tell(new Identify(null));
         ((IWithTimers)this).Timers.StartSingleTimer(look.Node, look with { Number = look.Number + 1 }, LookInterval);

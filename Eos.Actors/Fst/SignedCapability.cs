@@ -45,7 +45,7 @@ public static class SignedCapability
         var signed =
             key.Id.ToString("x", CultureInfo.InvariantCulture)
             + "."
-            + Base64Url.EncodeToString(CapabilityWire.Shape.Encode(capability));
+            + Base64Url.EncodeToString(CapabilityWire.Codec.Encode(capability));
         return signed + "." + Mac(signed, key);
     }
 
@@ -55,7 +55,7 @@ public static class SignedCapability
             ? null
             : new Refusal(
                 Errno.AccessDenied,
-                $"the capability is for {Word(capability.Operation)}, not for {Word(operation)}"
+                $"the capability is for {NameOf(capability.Operation)}, not for {NameOf(operation)}"
             );
 
     /// <summary>
@@ -91,7 +91,7 @@ public static class SignedCapability
             )
         )
             return Forged;
-        var capability = CapabilityWire.Shape.Decode(
+        var capability = CapabilityWire.Codec.Decode(
             Base64Url.DecodeFromChars(text.AsSpan(first + 1, last - first - 1))
         );
         return now < capability.Grant.Expires
@@ -109,7 +109,7 @@ public static class SignedCapability
         var last = text.LastIndexOf('.');
         if (first <= 0 || last <= first || !Base64Url.IsValid(text.AsSpan(first + 1, last - first - 1)))
             return null;
-        return CapabilityWire.Shape.Decode(Base64Url.DecodeFromChars(text.AsSpan(first + 1, last - first - 1)));
+        return CapabilityWire.Codec.Decode(Base64Url.DecodeFromChars(text.AsSpan(first + 1, last - first - 1)));
     }
 
     private static string Mac(string signed, CapabilityKey key) =>
@@ -117,7 +117,7 @@ public static class SignedCapability
 
     private static CapabilityCheck Refuse(Errno why, string text) => new(null, new Refusal(why, text));
 
-    private static string Word(CapabilityOperation operation) =>
+    private static string NameOf(CapabilityOperation operation) =>
         operation switch
         {
             CapabilityOperation.Read => "reading",

@@ -74,8 +74,8 @@ internal sealed class StoredFile(
                 return handle.Read(into, offset);
             var size = Head.Blocks!.BlockSize;
             var block = offset / size;
-            var most = (int)Math.Min(into.Length, ((block + 1) * size) - offset);
-            return (Head.Update!.Changes(block, size) ? handle : basis).Read(into[..most], offset);
+            var max = (int)Math.Min(into.Length, ((block + 1) * size) - offset);
+            return (Head.Update!.Changes(block, size) ? handle : basis).Read(into[..max], offset);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {

@@ -36,7 +36,7 @@ public abstract record SweepEffect
 /// </summary>
 public static class SweepRules
 {
-    private const int MostUnclaimed = 10_000;
+    private const int MaxUnclaimed = 10_000;
 
     /// <summary>
     /// What was found in a folder, without what transfers of now use; null: there are no more folders.
@@ -157,7 +157,7 @@ public static class SweepRules
             Asked = s.Asked.Remove(answer.Asked),
             Waiting = moved.Aggregate(s.Waiting, (queue, next) => queue.Enqueue(next)),
             Later = s.Later.AddRange(later),
-            Unclaimed = s.Unclaimed.AddRange(unclaimed.Take(MostUnclaimed - s.Unclaimed.Count)),
+            Unclaimed = s.Unclaimed.AddRange(unclaimed.Take(MaxUnclaimed - s.Unclaimed.Count)),
             Operations = s.Operations + (ulong)later.Length,
             Counts = s.Counts with
             {

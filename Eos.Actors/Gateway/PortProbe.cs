@@ -17,10 +17,10 @@ namespace Eos.Gateway;
 /// </param>
 public sealed class PortProbe(TimeSpan patience) : IDisposable
 {
-    private static readonly TimeSpan LengthPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LengthTimeout = TimeSpan.FromSeconds(3);
 
     private readonly HttpClient _http = new(DirectHttp.Handler(patience)) { Timeout = patience };
-    private readonly HttpClient _lengths = new(DirectHttp.Handler(patience)) { Timeout = LengthPatience };
+    private readonly HttpClient _lengths = new(DirectHttp.Handler(patience)) { Timeout = LengthTimeout };
     private readonly ConcurrentDictionary<(string Host, int Port), Probe> _latest = new();
     private readonly Lock _gate = new();
 

@@ -7,13 +7,13 @@ namespace Eos.Gateway;
 public sealed class RateWatch
 {
     private const int Seconds = 5;
-    private const int MostRows = 100_000;
+    private const int MaxRows = 100_000;
     private readonly Dictionary<(bool IsGroup, uint Id, string Command), (long Second, int[] Counts)> _rows = [];
 
     /// <summary>Counts one request; requests a second of that command: of the user, of the group.</summary>
     public (double User, double Group) Count(uint uid, uint gid, string command, long second)
     {
-        if (_rows.Count > MostRows)
+        if (_rows.Count > MaxRows)
             _rows.Clear();
         return (One((false, uid, command), second), One((true, gid, command), second));
     }

@@ -37,15 +37,15 @@ internal sealed partial class RequestWorker : IOperationContext
 
     public int OpenQuestions => _open.Count;
 
-    public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
+    public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
     {
         _parts.Directories.Tell(message, Self);
         _hasAsked = true;
         var op = OpOf(message);
         var key = (message.Directory, op);
-        var question = new DirectoryQuestion(message, IsTimed: patience is not null);
+        var question = new DirectoryQuestion(message, IsTimed: timeout is not null);
         _open.Add(key, question);
-        if (patience is { } time)
+        if (timeout is { } time)
             Timers.StartSingleTimer(key, new GatewaySignals.StopWaiting(message.Directory, op), time);
         return question.Reply.Task;
     }
@@ -110,7 +110,7 @@ internal sealed partial class RequestWorker : IOperationContext
     public Task<ImmutableArray<INodeReply>> AskNodesAsync(
         string actor,
         object message,
-        TimeSpan patience,
+        TimeSpan timeout,
         Func<INodeReply, bool>? isEnough = null,
         bool onlyHere = false
     )
@@ -122,7 +122,7 @@ internal sealed partial class RequestWorker : IOperationContext
         _survey = new NodeSurvey(nodes.Length, isEnough);
         foreach (var node in nodes)
             Context.ActorSelection($"{node}/user/{actor}").Tell(message, Self);
-        Timers.StartSingleTimer(NodesTimer, new GatewaySignals.NodesTimeout(), patience);
+        Timers.StartSingleTimer(NodesTimer, new GatewaySignals.NodesTimeout(), timeout);
         return _survey.Replies.Task;
     }
 
@@ -201,12 +201,12 @@ internal sealed partial class RequestWorker : IOperationContext
 
     Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
         ImmutableArray<ReplicaOrder> orders,
-        TimeSpan? patience
+        TimeSpan? timeout
     )
     {
         Order([.. orders]);
         var open = new OpenOrders(orders);
-        if (orders.IsEmpty || patience == TimeSpan.Zero)
+        if (orders.IsEmpty || timeout == TimeSpan.Zero)
         {
             open.End();
             return open.Results;
@@ -214,7 +214,7 @@ internal sealed partial class RequestWorker : IOperationContext
 
         _orders = open;
         _hasAsked = true;
-        if (patience is { } time)
+        if (timeout is { } time)
             Timers.StartSingleTimer(OrdersTimer, new GatewaySignals.OrdersTimeout(), time);
         return open.Results;
     }

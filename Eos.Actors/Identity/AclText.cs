@@ -123,19 +123,19 @@ public static class AclText
             text.Append(name?.Invoke(rule) ?? rule.Id.ToString(CultureInfo.InvariantCulture)).Append(':');
         else if (rule.Subject != AclSubject.Everybody)
             text.Append(rule.Name).Append(':');
-        foreach (var word in Written)
-            if (Says(rule, word))
-                text.Append(word);
+        foreach (var part in Written)
+            if (Says(rule, part))
+                text.Append(part);
         return text.ToString();
     }
 
     /// <summary>Whether a rule has a flag, which `!` or `+` may stand before.</summary>
-    private static bool Says(AclRule rule, string word) =>
-        word[0] switch
+    private static bool Says(AclRule rule, string text) =>
+        text[0] switch
         {
-            '!' => rule.Denials.HasFlag(FlagAt(word, 1)!.Value.Flag),
-            '+' => rule.Reallows.HasFlag(FlagAt(word, 1)!.Value.Flag),
-            _ => rule.Grants.HasFlag(FlagAt(word, 0)!.Value.Flag),
+            '!' => rule.Denials.HasFlag(FlagAt(text, 1)!.Value.Flag),
+            '+' => rule.Reallows.HasFlag(FlagAt(text, 1)!.Value.Flag),
+            _ => rule.Grants.HasFlag(FlagAt(text, 0)!.Value.Flag),
         };
 
     /// <summary>Flags as in a rule, of nobody in particular; null: not flags.</summary>

@@ -8,7 +8,7 @@ public static class CallerWire
 {
     public static readonly Shape<string> NameShape = new("name", (v, w) => w.Text(1, v), r => r.Text(1));
 
-    private static readonly Shape<TokenIssuer> IssuerShape = new(
+    private static readonly Shape<TokenIssuer> IssuerCodec = new(
         "token-issuer",
         (v, w) =>
         {
@@ -21,24 +21,24 @@ public static class CallerWire
         r => new TokenIssuer(r.UInt32(1), r.UInt32(2), Numbers(r.UInts(3)), r.Parts(4, NameShape))
     );
 
-    private static readonly Shape<TokenGrant> GrantShape = new(
+    private static readonly Shape<TokenGrant> GrantCodec = new(
         "token-grant",
         (v, w) =>
         {
             w.Text(1, v.Permission);
             w.Parts(2, NameShape, v.Paths);
             w.Flag(3, v.Tree);
-            w.Part(4, IssuerShape, v.Issuer);
-            w.Part(5, IssuerShape, v.DirectoryOwner);
+            w.Part(4, IssuerCodec, v.Issuer);
+            w.Part(5, IssuerCodec, v.DirectoryOwner);
         },
         r => new TokenGrant(r.Text(1), r.Parts(2, NameShape), r.Flag(3))
         {
-            Issuer = r.OptionalPart(4, IssuerShape),
-            DirectoryOwner = r.OptionalPart(5, IssuerShape),
+            Issuer = r.OptionalPart(4, IssuerCodec),
+            DirectoryOwner = r.OptionalPart(5, IssuerCodec),
         }
     );
 
-    private static readonly Shape<SpaceRule> RuleShape = new(
+    private static readonly Shape<SpaceRule> RuleCodec = new(
         "space-rule",
         (v, w) =>
         {
@@ -49,7 +49,7 @@ public static class CallerWire
         r => new SpaceRule(r.Text(1), r.Text(2), r.Text(3))
     );
 
-    private static readonly Shape<LinkedAttribute> LinkedShape = new(
+    private static readonly Shape<LinkedAttribute> LinkedCodec = new(
         "linked-attribute",
         (v, w) =>
         {
@@ -72,10 +72,10 @@ public static class CallerWire
             w.Parts(6, NameShape, v.Groups);
             w.Text(7, v.Key);
             w.Text(8, v.App);
-            w.Part(9, GrantShape, v.Token);
+            w.Part(9, GrantCodec, v.Token);
             w.Text(10, v.Auth);
-            w.Parts(13, RuleShape, v.SpaceRules);
-            w.Parts(14, LinkedShape, v.Links);
+            w.Parts(13, RuleCodec, v.SpaceRules);
+            w.Parts(14, LinkedCodec, v.Links);
             w.UInt(15, (ulong)v.AsksAt);
             w.Text(16, v.LockIds);
             w.Flag(20, v.IsExpiryPaused);
@@ -87,10 +87,10 @@ public static class CallerWire
             Groups = r.Parts(6, NameShape),
             Key = r.Text(7),
             App = r.Text(8),
-            Token = r.OptionalPart(9, GrantShape),
+            Token = r.OptionalPart(9, GrantCodec),
             Auth = r.Text(10),
-            SpaceRules = r.Parts(13, RuleShape),
-            Links = r.Parts(14, LinkedShape),
+            SpaceRules = r.Parts(13, RuleCodec),
+            Links = r.Parts(14, LinkedCodec),
             AsksAt = (long)r.UInt(15),
             LockIds = r.Text(16),
             IsExpiryPaused = r.Flag(20),

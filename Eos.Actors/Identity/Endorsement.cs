@@ -33,11 +33,11 @@ internal sealed record Endorsement(string Groups)
 
     private IEnumerable<string> GroupNames => Groups.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    private IEnumerable<string[]> StorageWords =>
+    private IEnumerable<string[]> StorageScopes =>
         Scope
             .Split(' ')
-            .Select(word => word.Split(':', 2))
-            .Where(word => Known.ContainsKey(word[0]) || word[0].StartsWith("storage.", StringComparison.Ordinal));
+            .Select(text => text.Split(':', 2))
+            .Where(text => Known.ContainsKey(text[0]) || text[0].StartsWith("storage.", StringComparison.Ordinal));
 
     /// <summary>
     /// The rules that could name the caller, the best first. The rule for a whole issuer counts only for tokens that
@@ -48,19 +48,19 @@ internal sealed record Endorsement(string Groups)
         if (Issuer.Length == 0)
             return GroupNames.SelectMany(VomsPatterns).Select(pattern => new MapRule("voms", pattern));
         var patterns = GroupNames.Select(group => $"{Issuer}#group:{group}").Prepend($"{Issuer}#sub:{subject}");
-        return (StorageWords.Any() ? patterns.Append(Issuer) : patterns).Select(one => new MapRule("oauth2", one));
+        return (StorageScopes.Any() ? patterns.Append(Issuer) : patterns).Select(one => new MapRule("oauth2", one));
     }
 
     /// <summary>A token without scopes for storage may do in the issuer's directory all that its user may.</summary>
     public Scopes ReadScopes() =>
-        StorageWords.Any()
-            ? new Scopes([.. StorageWords.Select(ReadScope).OfType<Scope>()])
+        StorageScopes.Any()
+            ? new Scopes([.. StorageScopes.Select(ReadScope).OfType<Scope>()])
             : new Scopes([new Scope(Activities.All, Directory)]);
 
     /// <summary>Null: it is not known, has no absolute path, or would leave the issuer's directory.</summary>
-    private Scope? ReadScope(string[] word)
+    private Scope? ReadScope(string[] text)
     {
-        if (word is not [var name, ['/', ..] escaped] || !Known.TryGetValue(name, out var activities))
+        if (text is not [var name, ['/', ..] escaped] || !Known.TryGetValue(name, out var activities))
             return null;
         var names = escaped.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(HttpUrl.Unescape).ToList();
         return names.Any(one => one is null or "." or ".." || one.Contains('/'))

@@ -15,7 +15,7 @@ internal sealed record MacaroonBearer(uint Uid, uint Gid, Scopes Scopes);
 /// </summary>
 internal sealed record Macaroon(string Location, string Identifier, ImmutableArray<string> Caveats, byte[] Signature)
 {
-    public const int MostCaveats = 64;
+    public const int MaxCaveats = 64;
     public const int MaxText = 16 * 1024;
 
     /// <summary>A packet begins with its whole length in so many hexadecimal digits.</summary>
@@ -42,7 +42,7 @@ internal sealed record Macaroon(string Location, string Identifier, ImmutableArr
         var packets = ReadPackets(Base64Url.DecodeFromChars(text));
         if (packets is not [("location", var location), ("identifier", var id), .. var caveats, ("signature", var mac)])
             return null;
-        return caveats.Count <= MostCaveats && caveats.All(caveat => caveat.Name == "cid")
+        return caveats.Count <= MaxCaveats && caveats.All(caveat => caveat.Name == "cid")
             ? new Macaroon(TextOf(location), TextOf(id), [.. caveats.Select(caveat => TextOf(caveat.Value))], mac)
             : null;
     }

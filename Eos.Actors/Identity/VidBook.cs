@@ -80,15 +80,15 @@ public sealed record VidBook
 
     /// <summary>Whether callers who prove themselves in that way are mapped at all.</summary>
     public bool IsEnabled(string protocol) =>
-        IsByName(protocol) || (!IsUsual(protocol) && Maps.Keys.Any(rule => rule.Protocol == protocol));
+        IsByName(protocol) || (!IsEnabledByDefault(protocol) && Maps.Keys.Any(rule => rule.Protocol == protocol));
 
     /// <summary>Whether they are the user who has their name, where no rule names another.</summary>
     public bool IsByName(string protocol) =>
         Maps.TryGetValue(new MapRule(protocol, MapRule.ByName), out var ids)
             ? ids.Uid is not NotEnabled
-            : IsUsual(protocol);
+            : IsEnabledByDefault(protocol);
 
-    private static bool IsUsual(string protocol) => protocol is "sss" or "unix" or "password" or "s3";
+    private static bool IsEnabledByDefault(string protocol) => protocol is "sss" or "unix" or "password" or "s3";
 
     /// <summary>The value of a row that switches a protocol off which is usually on.</summary>
     public const uint NotEnabled = uint.MaxValue;
@@ -153,8 +153,8 @@ public sealed record VidBook
     private static ImmutableSortedSet<uint> Ids(string list) =>
         [
             .. list.Split(',', StringSplitOptions.RemoveEmptyEntries)
-                .Select(word =>
-                    uint.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : (uint?)null
+                .Select(text =>
+                    uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : (uint?)null
                 )
                 .OfType<uint>(),
         ];

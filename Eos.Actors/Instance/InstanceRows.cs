@@ -114,7 +114,7 @@ public static class InstanceRows
         rows[Operations] = string.Join(' ', state.Recent.Append(op.ToString()).TakeLast(Remembered));
         if (revision.Name is { } name)
             rows[Called] = name;
-        rows[LogRow(number)] = Words(revision, now);
+        rows[LogRow(number)] = Describe(revision, now);
         if (number > keep)
             rows[LogRow(number - keep)] = null;
         return rows.ToImmutable();
@@ -133,13 +133,13 @@ public static class InstanceRows
 
     private static string LogRow(ulong number) => $"{Log}{number.ToString("x16", CultureInfo.InvariantCulture)}";
 
-    private static string Words(Revision revision, Instant now)
+    private static string Describe(Revision revision, Instant now)
     {
-        var words = WholeWords(revision, now);
-        return words.Length > LongestNote ? words[..LongestNote] + "…" : words;
+        var text = DescribeWhole(revision, now);
+        return text.Length > LongestNote ? text[..LongestNote] + "…" : text;
     }
 
-    private static string WholeWords(Revision revision, Instant now)
+    private static string DescribeWhole(Revision revision, Instant now)
     {
         var date = Date(now, "yyyy-MM-dd HH:mm:ss");
         if (revision.Note.Length > 0)

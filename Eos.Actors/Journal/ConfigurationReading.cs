@@ -17,7 +17,7 @@ internal sealed class ConfigurationReading(
 {
     public const int PageBytes = 1 << 20;
 
-    private const int MostTries = 16;
+    private const int MaxTries = 16;
 
     private ImmutableSortedDictionary<string, string>.Builder? _rows;
     private ulong _version;
@@ -26,7 +26,7 @@ internal sealed class ConfigurationReading(
     public void Begin()
     {
         _rows = null;
-        if (_tries++ < MostTries)
+        if (_tries++ < MaxTries)
             ask(question with { MaxBytes = PageBytes }, Take);
         else
             answered(new KvClient.Unknown("the configuration changes faster than it can be read"));

@@ -7,7 +7,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>Between events and their bytes, by the serializers of the actor system.</summary>
-internal sealed class EventBytes(ExtendedActorSystem system, long mostBytes, IClock clock)
+internal sealed class EventBytes(ExtendedActorSystem system, long maxBytes, IClock clock)
 {
     /// <summary>An atomic write in bytes; what no serializer takes, or what is too large, comes as rejected.</summary>
     /// <param name="prepare">The way through the event adapters.</param>
@@ -22,13 +22,13 @@ internal sealed class EventBytes(ExtendedActorSystem system, long mostBytes, ICl
                 events.Select(e => Write(e, now)).ToImmutableArray()
             );
             var result = new WriteBytes(write.LowestSequenceNr, bytes, index, null);
-            return result.Size <= mostBytes
+            return result.Size <= maxBytes
                 ? result
                 : Rejected(
                     write,
                     new ArgumentException(
                         $"{write.PersistenceId}: the {write.Size} event(s) from number {write.LowestSequenceNr} on "
-                            + $"have {result.Size} bytes; what is stored together may have {mostBytes}"
+                            + $"have {result.Size} bytes; what is stored together may have {maxBytes}"
                     )
                 );
         }

@@ -10,7 +10,7 @@ public sealed class GroupFigures
     private readonly long[] _minutes = new long[Minutes];
     private readonly long[] _peaks = new long[Minutes];
     private long _pending;
-    private long _mostPending;
+    private long _maxPending;
     private long _count;
     private long _sum;
     private long _least = long.MaxValue;
@@ -32,7 +32,7 @@ public sealed class GroupFigures
     );
 
     internal void Began() =>
-        Volatile.Write(ref _mostPending, Math.Max(_mostPending, Interlocked.Increment(ref _pending)));
+        Volatile.Write(ref _maxPending, Math.Max(_maxPending, Interlocked.Increment(ref _pending)));
 
     internal void Ended(TimeSpan took, TimeSpan now)
     {
@@ -54,7 +54,7 @@ public sealed class GroupFigures
         return count == 0
             ? new Reading(
                 Volatile.Read(ref _pending),
-                Volatile.Read(ref _mostPending),
+                Volatile.Read(ref _maxPending),
                 default,
                 default,
                 default,
@@ -64,7 +64,7 @@ public sealed class GroupFigures
             )
             : new Reading(
                 Volatile.Read(ref _pending),
-                Volatile.Read(ref _mostPending),
+                Volatile.Read(ref _maxPending),
                 new TimeSpan(Volatile.Read(ref _least)),
                 new TimeSpan(Volatile.Read(ref _sum) / count),
                 new TimeSpan(Volatile.Read(ref _longest)),

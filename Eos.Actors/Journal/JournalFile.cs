@@ -9,7 +9,7 @@ namespace Eos.Journal;
 /// </summary>
 internal sealed class JournalFile(string path) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private static readonly string[] Tables =
     [
@@ -72,7 +72,7 @@ internal sealed class JournalFile(string path) : IDisposable
 
     private SqliteFile Open()
     {
-        var file = SqliteFile.Open(path, create: true, Patience);
+        var file = SqliteFile.Open(path, create: true, Timeout);
         try
         {
             RunIfRoom(file, "PRAGMA journal_mode = WAL"); // one sync a commit, instead of several

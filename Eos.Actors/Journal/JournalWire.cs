@@ -8,7 +8,7 @@ namespace Eos.Journal;
 /// </summary>
 public static class JournalWire
 {
-    private static readonly Shape<Item> ItemShape = new(
+    private static readonly Shape<Item> ItemCodec = new(
         "kv-request",
         (v, w) =>
         {
@@ -18,7 +18,7 @@ public static class JournalWire
         r => new Item(r.UInt(1), r.Bytes(2))
     );
 
-    private static readonly Shape<Fate> FateShape = new(
+    private static readonly Shape<Fate> FateCodec = new(
         "kv-fate",
         (v, w) =>
         {
@@ -64,19 +64,19 @@ public static class JournalWire
                 "kv.requests",
                 (m, w) =>
                 {
-                    w.Parts(1, ItemShape, m.Entries);
-                    w.Parts(2, ItemShape, m.Questions);
+                    w.Parts(1, ItemCodec, m.Entries);
+                    w.Parts(2, ItemCodec, m.Questions);
                 },
-                r => new Requests(r.Parts(1, ItemShape), r.Parts(2, ItemShape))
+                r => new Requests(r.Parts(1, ItemCodec), r.Parts(2, ItemCodec))
             ),
             Manifest.Create<Answers>(
                 "kv.answers",
                 (m, w) =>
                 {
-                    w.Parts(1, FateShape, m.Entries);
-                    w.Parts(2, FateShape, m.Questions);
+                    w.Parts(1, FateCodec, m.Entries);
+                    w.Parts(2, FateCodec, m.Questions);
                 },
-                r => new Answers(r.Parts(1, FateShape), r.Parts(2, FateShape))
+                r => new Answers(r.Parts(1, FateCodec), r.Parts(2, FateCodec))
             ),
             // these lie in the rows of the group or in a snapshot store and are no messages: they stand here so that
             // the contract keeps them

@@ -25,7 +25,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     /// <summary>
     /// Doors that have answered. A selection, which finds whoever is there now, costs several times as much.
     /// </summary>
-    private readonly Dictionary<MemberId, IActorRef> _doors = [];
+    private readonly Dictionary<MemberId, IActorRef> _endpoints = [];
     private readonly Action<MemberId?>? _leads;
     private readonly GroupFigures _figures;
     private MemberId? _told;
@@ -221,9 +221,9 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
 
     private void SendAway(MemberId target, List<KvCall> due, TimeSpan now)
     {
-        ICanTell door = _doors.TryGetValue(target, out var known)
+        ICanTell endpoint = _endpoints.TryGetValue(target, out var known)
             ? known
-            : Context.ActorSelection(KvDoorActor.PathAt(Context.System, target));
+            : Context.ActorSelection(KvEndpointActor.PathAt(Context.System, target));
         var entries = ImmutableArray.CreateBuilder<Item>();
         var questions = ImmutableArray.CreateBuilder<Item>();
         var size = 0L;
@@ -241,7 +241,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
 
         void Post()
         {
-            door.Tell(new Requests(entries.DrainToImmutable(), questions.DrainToImmutable()), Self);
+            endpoint.Tell(new Requests(entries.DrainToImmutable(), questions.DrainToImmutable()), Self);
             size = 0;
         }
     }
@@ -266,7 +266,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     private void HandleAnswers(Answers answers)
     {
         var by = new MemberId($"{Sender.Path.Address.Host}:{Sender.Path.Address.Port}");
-        _doors[by] = Sender;
+        _endpoints[by] = Sender;
         foreach (var fate in answers.Entries)
             HandleFate(_entries.Find(fate.Number), by, fate);
         foreach (var fate in answers.Questions)
@@ -351,7 +351,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             && Open().Any(c => c.Asked == target && c.Due > TimeSpan.Zero && c.Due <= now)
         )
         {
-            _doors.Remove(target);
+            _endpoints.Remove(target);
             _route = _route.Silent(target);
         }
         _isDue = true;

@@ -76,7 +76,7 @@ public sealed class KvGroup : IExtension
     public void Serve((MemberId Id, IActorRef Actor)? own, IEnumerable<MemberId> members)
     {
         if (own is { } member)
-            _system.ActorOf(KvDoorActor.Props(member.Actor, _clientSettings), KvDoorActor.Name);
+            _system.ActorOf(KvEndpointActor.Props(member.Actor, _clientSettings), KvEndpointActor.Name);
         _served = new KvClientActor.Serve(own?.Id, own?.Actor, [.. members]);
         _actor.Tell(_served, ActorRefs.NoSender);
     }
@@ -89,13 +89,13 @@ public sealed class KvGroup : IExtension
         ImmutableInterlocked.Update(ref _fences, (all, rule) => all.Add(rule), leaseOf);
 
     /// <summary>By what this node may write that id now.</summary>
-    /// <param name="patience">How long to wait for the node's session to begin.</param>
+    /// <param name="timeout">How long to wait for the node's session to begin.</param>
     /// <exception cref="StaleWriterException">This node has not got, or has lost, the lease that fences the
     ///     id.</exception>
     /// <exception cref="TimeoutException">The session has not begun in that time.</exception>
-    internal async ValueTask<Fence> FenceOfAsync(string persistenceId, TimeSpan patience)
+    internal async ValueTask<Fence> FenceOfAsync(string persistenceId, TimeSpan timeout)
     {
-        var session = await Session.Begun.WaitAsync(patience).ConfigureAwait(false);
+        var session = await Session.Begun.WaitAsync(timeout).ConfigureAwait(false);
         foreach (var rule in _fences)
             if (rule(persistenceId) is { } lease)
                 return Session.FenceOf(lease)

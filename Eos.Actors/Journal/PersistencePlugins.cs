@@ -31,8 +31,8 @@ public sealed record PersistencePlugins(
             s.Text("filesystem-snapshot-plugin")
         );
 
-    private static string Or(string chosen, Config all, string usual) =>
-        chosen.Length > 0 ? chosen : all.GetString(usual, "");
+    private static string Or(string chosen, Config all, string defaultValue) =>
+        chosen.Length > 0 ? chosen : all.GetString(defaultValue, "");
 
     private sealed class Provider : ExtensionIdProvider<PersistencePlugins>
     {

@@ -21,18 +21,18 @@ public static class Castagnoli
     public static uint Update(uint crc, ReadOnlySpan<byte> bytes) =>
         bytes.Length >= CrcFolding.Stride && CrcFolding.IsFast
             ? UpdateByFolding(crc, bytes)
-            : UpdateByWords(crc, bytes);
+            : UpdateByUInt64(crc, bytes);
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    internal static uint UpdateByWords(uint crc, ReadOnlySpan<byte> bytes)
+    internal static uint UpdateByUInt64(uint crc, ReadOnlySpan<byte> bytes)
     {
-        var words = MemoryMarshal.Cast<byte, ulong>(bytes);
-        var rest = bytes[(words.Length * sizeof(ulong))..];
+        var values = MemoryMarshal.Cast<byte, ulong>(bytes);
+        var rest = bytes[(values.Length * sizeof(ulong))..];
 
         // The instruction takes three cycles, but one can start in each: three independent sums cost as much as one.
-        for (; words.Length >= 3 * Lane; words = words[(3 * Lane)..])
+        for (; values.Length >= 3 * Lane; values = values[(3 * Lane)..])
         {
-            ref var start = ref MemoryMarshal.GetReference(words);
+            ref var start = ref MemoryMarshal.GetReference(values);
             var second = 0u;
             var third = 0u;
             for (nint i = 0; i < Lane; i++)
@@ -43,8 +43,8 @@ public static class Castagnoli
             }
             crc = SkipLane(SkipLane(crc) ^ second) ^ third;
         }
-        foreach (var word in words)
-            crc = Add(crc, word);
+        foreach (var value in values)
+            crc = Add(crc, value);
         foreach (var x in rest)
             crc = BitOperations.Crc32C(crc, x);
         return crc;
@@ -57,13 +57,13 @@ public static class Castagnoli
     {
         var length = bytes.Length - (bytes.Length % CrcFolding.Stride);
         var folded = CrcFolding.Fold(crc, bytes[..length]);
-        crc = UpdateByWords(0, MemoryMarshal.AsBytes(new ReadOnlySpan<Vector512<ulong>>(in folded)));
-        return length == bytes.Length ? crc : UpdateByWords(crc, bytes[length..]);
+        crc = UpdateByUInt64(0, MemoryMarshal.AsBytes(new ReadOnlySpan<Vector512<ulong>>(in folded)));
+        return length == bytes.Length ? crc : UpdateByUInt64(crc, bytes[length..]);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static uint Add(uint crc, ulong word) =>
-        BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+    private static uint Add(uint crc, ulong value) =>
+        BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? value : BinaryPrimitives.ReverseEndianness(value));
 
     private static uint SkipLane(uint crc) =>
         BehindLane[(byte)crc]
@@ -77,7 +77,7 @@ public static class Castagnoli
         for (var i = 0; i < table.Length; i++)
         {
             var crc = (uint)(i % 256) << (8 * (i / 256));
-            for (var word = 0; word < Lane; word++)
+            for (var value = 0; value < Lane; value++)
                 crc = Add(crc, 0);
             table[i] = crc;
         }

@@ -53,7 +53,7 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
             ? null
             : new Refusal(
                 Errno.Invalid,
-                $"{layout.Stripes} stripes: {Word(layout)} has {least} to {MaxStripes}, {layout.Parities} of them "
+                $"{layout.Stripes} stripes: {NameOf(layout)} has {least} to {MaxStripes}, {layout.Parities} of them "
                     + "parity"
             );
     }
@@ -61,7 +61,7 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
     private static bool IsOf(CodedLayout named, LayoutId layout) =>
         named.Type == layout.Type && named.Parities == layout.Parities;
 
-    private static string Word(LayoutId layout) => layout.Type == LayoutType.Rs ? "rs" : layout.TypeName;
+    private static string NameOf(LayoutId layout) => layout.Type == LayoutType.Rs ? "rs" : layout.TypeName;
 
     private static CodedLayout? ParseFree(string name)
     {

@@ -8,7 +8,7 @@ public static class Encryption
 {
     internal const string SecretVariable = "EOS_FUSE_SECRET";
 
-    internal static Refusal? AgainstAttribute(string key, string value) =>
+    internal static Refusal? ValidateAttribute(string key, string value) =>
         key.Split('.') switch
         {
             [_, "file", "obfuscate"] or ["sys", "obfuscate" or "encrypted"] when value != "0" => Refuse(key),
@@ -17,13 +17,13 @@ public static class Encryption
         };
 
     /// <summary>Of a key behind the `?` of a URL.</summary>
-    internal static Refusal? AgainstOption(string key, string value) =>
+    internal static Refusal? ValidateOption(string key, string value) =>
         (key, value) is ("eos.key", not "") or ("eos.obfuscate", not ("" or "0")) ? Refuse(key) : null;
 
     /// <exception cref="EosException">This key behind the `?` of a URL asks for it.</exception>
     public static void RequireNoOption(string key, string value)
     {
-        if (AgainstOption(key, value) is not null)
+        if (ValidateOption(key, value) is not null)
             throw Error(key);
     }
 

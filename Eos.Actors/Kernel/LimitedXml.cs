@@ -6,9 +6,9 @@ namespace Eos.Kernel;
 /// <summary>Reads XML of users. No DTD is read, so there are no entities.</summary>
 internal static class LimitedXml
 {
-    public const int MostDepth = 64;
+    public const int MaxDepth = 64;
 
-    public const int MostNameLength = 256;
+    public const int MaxNameLength = 256;
 
     /// <summary>Of one element.</summary>
     private const int MaxAttributes = 256;
@@ -23,14 +23,14 @@ internal static class LimitedXml
 
     private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit };
 
-    /// <param name="mostNodes">Elements and attributes.</param>
+    /// <param name="maxNodes">Elements and attributes.</param>
     /// <param name="why">The errno of what is not valid.</param>
     /// <exception cref="EosException">It is not valid, or over a limit.</exception>
-    public static XElement Parse(byte[] bytes, int mostNodes, Errno why, int maxNames = int.MaxValue)
+    public static XElement Parse(byte[] bytes, int maxNodes, Errno why, int maxNames = int.MaxValue)
     {
         try
         {
-            CheckLimits(bytes, mostNodes, maxNames);
+            CheckLimits(bytes, maxNodes, maxNames);
             using var again = XmlReader.Create(new MemoryStream(bytes), Reading);
             return XElement.Load(again, LoadOptions.PreserveWhitespace);
         }
@@ -42,9 +42,9 @@ internal static class LimitedXml
     }
 
     /// <summary>The same without namespaces and attributes. EBADMSG: it is not valid, or has another root.</summary>
-    public static XElement ParseBare(byte[] bytes, int mostNodes, string root)
+    public static XElement ParseBare(byte[] bytes, int maxNodes, string root)
     {
-        var top = Parse(bytes, mostNodes, Errno.BadMessage, MaxBareNames);
+        var top = Parse(bytes, maxNodes, Errno.BadMessage, MaxBareNames);
         foreach (var element in top.DescendantsAndSelf())
         {
             element.Name = element.Name.LocalName;
@@ -69,8 +69,8 @@ internal static class LimitedXml
         var texts = 0;
         for (; reader.Read(); input.Allow(MaxNodeBytes))
         {
-            if (reader.Depth > MostDepth)
-                throw new XmlException($"it is nested deeper than {MostDepth}");
+            if (reader.Depth > MaxDepth)
+                throw new XmlException($"it is nested deeper than {MaxDepth}");
             if (reader.NodeType == XmlNodeType.Element)
                 CheckElement();
             else if (reader.NodeType != XmlNodeType.EndElement && ++texts > 2 * maxNodes)
@@ -87,8 +87,8 @@ internal static class LimitedXml
                 throw new XmlException($"an element has more than {MaxAttributes} attributes");
             do
             {
-                if (++nodes > maxNodes || reader.NamespaceURI.Length + reader.Name.Length > MostNameLength)
-                    throw new XmlException($"more than {maxNodes} names, or one longer than {MostNameLength}");
+                if (++nodes > maxNodes || reader.NamespaceURI.Length + reader.Name.Length > MaxNameLength)
+                    throw new XmlException($"more than {maxNodes} names, or one longer than {MaxNameLength}");
                 if (names.Add((reader.NamespaceURI, reader.LocalName)) && names.Count > maxNames)
                     throw new XmlException($"it has more than {maxNames} different names");
             } while (reader.MoveToNextAttribute());

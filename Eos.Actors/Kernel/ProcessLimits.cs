@@ -9,7 +9,7 @@ internal static partial class ProcessLimits
     private const int BsdOpenFiles = 8;
 
     /// <summary>Counts where the system allows more, or does not tell.</summary>
-    private const long MostOpenFiles = 1 << 20;
+    private const long MaxOpenFiles = 1 << 20;
 
     /// <summary>Files and sockets that may be open at once (`ulimit -n`).</summary>
     public static long OpenFiles { get; } = ReadOpenFiles();
@@ -21,8 +21,8 @@ internal static partial class ProcessLimits
     {
         var resource = OperatingSystem.IsLinux() ? LinuxOpenFiles : BsdOpenFiles;
         if (OperatingSystem.IsWindows() || GetLimit(resource, out var limit) != 0)
-            return MostOpenFiles;
-        return (long)Math.Min(limit.Soft, MostOpenFiles);
+            return MaxOpenFiles;
+        return (long)Math.Min(limit.Soft, MaxOpenFiles);
     }
 
     [StructLayout(LayoutKind.Sequential)]

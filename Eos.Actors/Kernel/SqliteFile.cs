@@ -111,12 +111,12 @@ public sealed class SqliteFile : IDisposable
     /// Whether a write-ahead file of so many bytes is to be moved into the database. On a disk with little room that is
     /// early: the move needs room as well, and the file is then written from its beginning.
     /// </summary>
-    /// <param name="usual">The size at which it is moved where there is room.</param>
-    internal bool IsCheckpointDue(long ahead, long usual)
+    /// <param name="defaultValue">The size at which it is moved where there is room.</param>
+    internal bool IsCheckpointDue(long ahead, long defaultValue)
     {
         try
         {
-            return ahead >= usual || ahead >= new DriveInfo(Path).AvailableFreeSpace / ShareOfFreeSpace;
+            return ahead >= defaultValue || ahead >= new DriveInfo(Path).AvailableFreeSpace / ShareOfFreeSpace;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -18,7 +18,7 @@ public static partial class SystemUsers
     private const int FirstBuffer = 16 << 10,
         LastBuffer = 4 << 20;
     private const int FirstGroups = 64,
-        MostGroups = 1 << 16;
+        MaxGroups = 1 << 16;
 
     private delegate int Call(out Entry entry, nint buffer, nint size, out nint found);
 
@@ -58,7 +58,7 @@ public static partial class SystemUsers
 
     private static uint[] GroupsOf(string name, uint own)
     {
-        for (var count = FirstGroups; count <= MostGroups; count *= 8)
+        for (var count = FirstGroups; count <= MaxGroups; count *= 8)
         {
             var groups = new uint[count];
             var found = count;

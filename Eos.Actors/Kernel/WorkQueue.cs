@@ -11,13 +11,13 @@ namespace Eos.Kernel;
 public sealed class WorkQueue
 {
     /// <summary>So many pieces wait for the thread that has added them, before another one is woken.</summary>
-    private const int MostKept = 2;
+    private const int MaxKept = 2;
 
     /// <summary>A thread goes back to the pool after so many pieces: sockets and timers need it too.</summary>
-    private const int MostInARow = 256;
+    private const int MaxConsecutive = 256;
 
     /// <summary>Enough for one request to pass through its actors.</summary>
-    private const int MostOnLentThread = 32;
+    private const int MaxOnLentThread = 32;
 
     [ThreadStatic]
     private static WorkQueue? _served;
@@ -27,7 +27,7 @@ public sealed class WorkQueue
     private static object? _held;
 
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _work = new();
-    private readonly int _mostThreads;
+    private readonly int _maxThreads;
     private readonly Timer _timer;
     private long _added;
     private long _taken;
@@ -38,7 +38,7 @@ public sealed class WorkQueue
 
     public WorkQueue(int mostThreads)
     {
-        _mostThreads = mostThreads;
+        _maxThreads = mostThreads;
         _timer = new Timer(_ => Look());
     }
 
@@ -51,7 +51,7 @@ public sealed class WorkQueue
     {
         _work.Enqueue(work);
         var waiting = Interlocked.Increment(ref _added) - Volatile.Read(ref _taken);
-        if (waiting <= MostKept && (_served == this || Volatile.Read(ref _starting) > 0))
+        if (waiting <= MaxKept && (_served == this || Volatile.Read(ref _starting) > 0))
             Watch();
         else
             StartThreadOrWatch();
@@ -90,14 +90,14 @@ public sealed class WorkQueue
     private bool IsServedAlone =>
         _served == this
         && Volatile.Read(ref _threads) == 1
-        && Volatile.Read(ref _added) - Volatile.Read(ref _taken) < MostKept
+        && Volatile.Read(ref _added) - Volatile.Read(ref _taken) < MaxKept
         && ThreadPool.PendingWorkItemCount == 0;
 
     private bool IsIdle => Volatile.Read(ref _threads) == 0 && ThreadPool.PendingWorkItemCount == 0;
 
     private void StartThreadOrWatch()
     {
-        if (Volatile.Read(ref _threads) < _mostThreads)
+        if (Volatile.Read(ref _threads) < _maxThreads)
             StartThread();
         else
             Watch();
@@ -113,7 +113,7 @@ public sealed class WorkQueue
     private void ServeOnOwnThread()
     {
         Interlocked.Decrement(ref _starting);
-        Serve(first: null, MostInARow);
+        Serve(first: null, MaxConsecutive);
     }
 
     private void ServeOnLentThread(Action first, object? held)
@@ -121,15 +121,15 @@ public sealed class WorkQueue
         var before = _held;
         _held = held ?? before;
         Interlocked.Increment(ref _threads);
-        Serve(first, MostOnLentThread);
+        Serve(first, MaxOnLentThread);
         _held = before;
     }
 
-    private void Serve(Action? first, int most)
+    private void Serve(Action? first, int max)
     {
         _served = this;
         first?.Invoke();
-        for (var i = 0; i < most && _work.TryDequeue(out var work); i++)
+        for (var i = 0; i < max && _work.TryDequeue(out var work); i++)
         {
             Interlocked.Increment(ref _taken);
             work.Execute();

@@ -98,10 +98,10 @@ internal static class Deques
         var end = head.First + head.Size;
         if (paging.From.Length > 0)
             end = Math.Max(head.First, Math.Min(Keys.Number(paging.From.Span), end - 1) + 1);
-        var most = Math.Min((ulong)paging.Count, end - head.First);
+        var max = Math.Min((ulong)paging.Count, end - head.First);
         var items = new List<Reply>();
         var size = 0L;
-        for (; (ulong)items.Count < most && size < KvLimits.MaxPage && size <= space.Room; size += items[^1].Size)
+        for (; (ulong)items.Count < max && size < KvLimits.MaxPage && size <= space.Room; size += items[^1].Size)
             items.Add(Reply.BulkOrNil(space.Rows.Get(Keys.Field(r[1], Keys.Number(--end)))));
         items.Reverse();
         return Reply.Array(end > head.First ? Paging.Next(Keys.Number(end - 1)) : Reply.Bulk("0"), Reply.Array(items));

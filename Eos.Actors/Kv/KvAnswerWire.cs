@@ -63,10 +63,10 @@ internal static class KvAnswerWire
         "kv.answer.leases",
         (m, w) =>
         {
-            w.Parts(1, KvShapes.Lease, m.Rows);
+            w.Parts(1, KvCodecs.Lease, m.Rows);
             w.Span(2, m.LogTime);
         },
-        r => new Leases(r.Parts(1, KvShapes.Lease), r.Span(2))
+        r => new Leases(r.Parts(1, KvCodecs.Lease), r.Span(2))
     );
 
     public static readonly Manifest Claimed = Manifest.Create<Claimed>(
@@ -79,21 +79,21 @@ internal static class KvAnswerWire
         "kv.answer.journal-events",
         (m, w) =>
         {
-            w.Parts(1, KvShapes.Event, m.Events);
+            w.Parts(1, KvCodecs.Event, m.Events);
             w.Int(2, m.HighestSequenceNr);
             w.Flag(3, m.More);
         },
-        r => new JournalEvents(r.Parts(1, KvShapes.Event), r.Int(2), r.Flag(3))
+        r => new JournalEvents(r.Parts(1, KvCodecs.Event), r.Int(2), r.Flag(3))
     );
 
     public static readonly Manifest IndexRows = Manifest.Create<IndexRows>(
         "kv.answer.index-rows",
         (m, w) =>
         {
-            w.Parts(1, KvShapes.Row, m.Rows);
+            w.Parts(1, KvCodecs.Row, m.Rows);
             w.Flag(2, m.More);
         },
-        r => new IndexRows(r.Parts(1, KvShapes.Row), r.Flag(2))
+        r => new IndexRows(r.Parts(1, KvCodecs.Row), r.Flag(2))
     );
 
     public static readonly Manifest SnapshotFound = Manifest.Create<SnapshotFound>(
@@ -166,9 +166,9 @@ internal static class KvAnswerWire
         "kv.answer.long-journals-found",
         (m, w) =>
         {
-            w.Parts(1, KvShapes.Id, m.Ids);
+            w.Parts(1, KvCodecs.Id, m.Ids);
             w.Text(2, m.Next);
         },
-        r => new LongJournalsFound(r.Parts(1, KvShapes.Id), r.Text(2))
+        r => new LongJournalsFound(r.Parts(1, KvCodecs.Id), r.Text(2))
     );
 }

@@ -43,9 +43,9 @@ public readonly record struct KvDigest(ulong High, ulong Low, long Rows)
         Absorb(ref high, ref low, last);
     }
 
-    private static void Absorb(ref ulong high, ref ulong low, ulong word)
+    private static void Absorb(ref ulong high, ref ulong low, ulong value)
     {
-        high = Mix(high ^ word);
+        high = Mix(high ^ value);
         low = unchecked(ulong.RotateLeft(low, 29) * 0xd6e8feb86659fd93UL + high);
     }
 

@@ -76,9 +76,9 @@ internal static class KvEntryWire
         {
             w.Text(1, m.Name);
             w.Text(2, m.Holder);
-            w.Value(3, KvShapes.Fence, m.Session);
+            w.Value(3, KvCodecs.Fence, m.Session);
         },
-        r => new AcquireBound(r.Text(1), r.Text(2), r.Part(3, KvShapes.Fence))
+        r => new AcquireBound(r.Text(1), r.Text(2), r.Part(3, KvCodecs.Fence))
     );
 
     public static readonly Manifest ReleaseLease = Manifest.Create<ReleaseLease>(
@@ -96,9 +96,9 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Text(1, m.PersistenceId);
-            w.Value(2, KvShapes.Fence, m.Fence);
+            w.Value(2, KvCodecs.Fence, m.Fence);
         },
-        r => new ClaimJournal(r.Text(1), r.Part(2, KvShapes.Fence))
+        r => new ClaimJournal(r.Text(1), r.Part(2, KvCodecs.Fence))
     );
 
     public static readonly Manifest AppendJournal = Manifest.Create<AppendJournal>(
@@ -106,17 +106,17 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Text(1, m.PersistenceId);
-            w.Value(2, KvShapes.Fence, m.Fence);
+            w.Value(2, KvCodecs.Fence, m.Fence);
             w.Int(3, m.ExpectedSequenceNr);
             w.ByteStrings(4, m.Events);
-            w.Parts(5, KvShapes.Index, m.Index);
+            w.Parts(5, KvCodecs.Index, m.Index);
         },
         r => new AppendJournal(
             r.Text(1),
-            r.Part(2, KvShapes.Fence),
+            r.Part(2, KvCodecs.Fence),
             r.Int(3),
             r.ByteStrings(4),
-            r.Parts(5, KvShapes.Index)
+            r.Parts(5, KvCodecs.Index)
         )
     );
 
@@ -125,10 +125,10 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Text(1, m.PersistenceId);
-            w.Value(2, KvShapes.Fence, m.Fence);
+            w.Value(2, KvCodecs.Fence, m.Fence);
             w.Int(3, m.ToSequenceNr);
         },
-        r => new TrimJournal(r.Text(1), r.Part(2, KvShapes.Fence), r.Int(3))
+        r => new TrimJournal(r.Text(1), r.Part(2, KvCodecs.Fence), r.Int(3))
     );
 
     public static readonly Manifest PutSnapshot = Manifest.Create<PutSnapshot>(
@@ -136,7 +136,7 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Text(1, m.PersistenceId);
-            w.Value(2, KvShapes.Fence, m.Fence);
+            w.Value(2, KvCodecs.Fence, m.Fence);
             w.Int(3, m.SequenceNr);
             w.Int(4, m.Timestamp);
             w.Int(5, m.Chunk);
@@ -145,7 +145,7 @@ internal static class KvEntryWire
         },
         r => new PutSnapshot(
             r.Text(1),
-            r.Part(2, KvShapes.Fence),
+            r.Part(2, KvCodecs.Fence),
             r.Int(3),
             r.Int(4),
             checked((int)r.Int(5)),
@@ -159,13 +159,13 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Text(1, m.PersistenceId);
-            w.Value(2, KvShapes.Fence, m.Fence);
+            w.Value(2, KvCodecs.Fence, m.Fence);
             w.Int(3, m.MinSequenceNr);
             w.Int(4, m.MaxSequenceNr);
             w.Int(5, m.MinTimestamp);
             w.Int(6, m.MaxTimestamp);
         },
-        r => new DropSnapshots(r.Text(1), r.Part(2, KvShapes.Fence), r.Int(3), r.Int(4), r.Int(5), r.Int(6))
+        r => new DropSnapshots(r.Text(1), r.Part(2, KvCodecs.Fence), r.Int(3), r.Int(4), r.Int(5), r.Int(6))
     );
 
     public static readonly Manifest PutPages = Manifest.Create<PutPages>(
@@ -173,10 +173,10 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Text(1, m.PersistenceId);
-            w.Value(2, KvShapes.Fence, m.Fence);
+            w.Value(2, KvCodecs.Fence, m.Fence);
             w.Pages(3, 4, m.Pages);
         },
-        r => new PutPages(r.Text(1), r.Part(2, KvShapes.Fence), r.Pages(3, 4))
+        r => new PutPages(r.Text(1), r.Part(2, KvCodecs.Fence), r.Pages(3, 4))
     );
 
     public static readonly Manifest DropPages = Manifest.Create<DropPages>(
@@ -184,10 +184,10 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Text(1, m.PersistenceId);
-            w.Value(2, KvShapes.Fence, m.Fence);
+            w.Value(2, KvCodecs.Fence, m.Fence);
             w.UInts(3, m.Keys);
         },
-        r => new DropPages(r.Text(1), r.Part(2, KvShapes.Fence), r.UInts(3))
+        r => new DropPages(r.Text(1), r.Part(2, KvCodecs.Fence), r.UInts(3))
     );
 
     public static readonly Manifest TakeNumbers = Manifest.Create<TakeNumbers>(
@@ -205,14 +205,14 @@ internal static class KvEntryWire
         (m, w) =>
         {
             w.Optional(1, m.IfVersion);
-            w.Parts(2, KvShapes.Setting, m.Changes);
+            w.Parts(2, KvCodecs.Setting, m.Changes);
             if (m.Fence is { } fence)
-                w.Value(3, KvShapes.Fence, fence);
+                w.Value(3, KvCodecs.Fence, fence);
         },
         r => new SetConfiguration(
             r.Optional(1),
-            ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, r.Parts(2, KvShapes.Setting)),
-            r.OptionalValue(3, KvShapes.Fence)
+            ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, r.Parts(2, KvCodecs.Setting)),
+            r.OptionalValue(3, KvCodecs.Fence)
         )
     );
 
@@ -247,11 +247,11 @@ internal static class KvEntryWire
         return room;
     }
 
-    private static int Room(ImmutableArray<ReadOnlyMemory<byte>> words)
+    private static int Room(ImmutableArray<ReadOnlyMemory<byte>> args)
     {
         var room = 0;
-        foreach (var word in words)
-            room += word.Length + (word.Length < 128 ? 1 : 5);
+        foreach (var arg in args)
+            room += arg.Length + (arg.Length < 128 ? 1 : 5);
         return room;
     }
 }

@@ -45,10 +45,10 @@ public static class KvLimits
     /// <summary>Why a data command is too large; null when it is not.</summary>
     public static Reply.ErrorReply? Refusal(Request request)
     {
-        foreach (var word in request.Words)
-            if (word.Length > MaxValue)
+        foreach (var arg in request.Words)
+            if (arg.Length > MaxValue)
                 return new Reply.ErrorReply(
-                    $"ERR {Errno.FileTooLarge.Text()}: an argument has {word.Length} bytes, the limit is {MaxValue}"
+                    $"ERR {Errno.FileTooLarge.Text()}: an argument has {arg.Length} bytes, the limit is {MaxValue}"
                 );
         return null;
     }
@@ -62,7 +62,7 @@ public static class KvLimits
         {
             UserCommands x => x
                 .Requests.SelectMany(r => r.Words)
-                .Select(word => Value("an argument", word))
+                .Select(arg => Value("an argument", arg))
                 .FirstOrDefault(refused => refused is not null),
             Once x => Refusal(x.Entry),
             AcquireLease x => Name("lease", x.Name) ?? Name("holder", x.Holder) ?? Duration(x.Duration),

@@ -95,13 +95,13 @@ public sealed class KvMachine
     {
         var replies = new Reply[requests.Length];
         var count = 0;
-        var most = room.Open();
+        var max = room.Open();
         var taken = 0L;
         for (; count < replies.Length; count++)
         {
-            _user.Room = most - taken;
+            _user.Room = max - taken;
             var reply = _user.Room > 0 ? CommandTable.Run(_user, requests[count], Access.Read) : UserSpace.TooLarge;
-            if (ReferenceEquals(reply, UserSpace.TooLarge) || reply.Size > most - taken)
+            if (ReferenceEquals(reply, UserSpace.TooLarge) || reply.Size > max - taken)
                 break;
             taken += reply.Size;
             replies[count] = reply;

@@ -32,8 +32,8 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
     /// <summary>The same for SCAN, HSCAN and SSCAN, whose cursor may be a number.</summary>
     public static Reply? ReadScan(Request request, int cursor, out Paging paging)
     {
-        var word = request[cursor];
-        if (!Utf8Parser.TryParse(word, out ulong number, out var used) || used != word.Length)
+        var arg = request[cursor];
+        if (!Utf8Parser.TryParse(arg, out ulong number, out var used) || used != arg.Length)
             return Read(request, cursor, "MATCH", out paging);
         var wrong = ReadOptions(request, cursor + 1, "MATCH", out paging);
         paging = paging with { Number = number };
@@ -43,22 +43,22 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
     private static Reply? ReadOptions(Request request, int first, string? option, out Paging paging)
     {
         paging = new Paging(default, DefaultCount, null);
-        for (var word = first; word < request.Count; word += 2)
+        for (var arg = first; arg < request.Count; arg += 2)
         {
-            if (word + 1 == request.Count)
+            if (arg + 1 == request.Count)
                 return Reply.Err("syntax error");
-            if (request.Is(word, "COUNT"))
+            if (request.Is(arg, "COUNT"))
             {
-                if (request[word + 1].StartsWith("-"u8) || request[word + 1].SequenceEqual("0"u8))
+                if (request[arg + 1].StartsWith("-"u8) || request[arg + 1].SequenceEqual("0"u8))
                     return Reply.Err("syntax error");
-                if (!request.TryInteger(word + 1, out var count) || count < 1)
+                if (!request.TryInteger(arg + 1, out var count) || count < 1)
                     return Reply.Err("value is not an integer or out of range");
                 paging = paging with { Count = (int)Math.Min(count, MaxCount) };
             }
-            else if (option is not null && request.Is(word, option))
-                paging = paging with { Match = request.Words[word + 1] };
-            else if (request.Is(word, "TYPE") && request.Is(0, "SCAN"))
-                paging = paging with { Type = request.Text(word + 1) };
+            else if (option is not null && request.Is(arg, option))
+                paging = paging with { Match = request.Words[arg + 1] };
+            else if (request.Is(arg, "TYPE") && request.Is(0, "SCAN"))
+                paging = paging with { Type = request.Text(arg + 1) };
             else
                 return Reply.Err("syntax error");
         }

@@ -101,7 +101,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
     /// <summary>Looks at so many journals and no more, whatever it finds.</summary>
     public IAnswer FindLong(FindLongJournals question)
     {
-        const int MostLooks = 1000;
+        const int MaxPolls = 1000;
         var found = ImmutableArray.CreateBuilder<string>();
         var looks = 0;
         var prefix = SystemKeys.Bytes(question.Prefix);
@@ -113,7 +113,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
                 && highest - All(id.ToArray()).LastOrDefault(h => h.Complete).SequenceNr >= question.MinEvents
             )
                 found.Add(name);
-            if (++looks == MostLooks)
+            if (++looks == MaxPolls)
                 return new LongJournalsFound(found.ToImmutable(), name);
         }
         return new LongJournalsFound(found.ToImmutable(), "");

@@ -13,11 +13,11 @@ namespace Eos.Kv;
 /// </remarks>
 internal sealed class ScanCursors
 {
-    private const int MostKept = 10_000;
-    private const long MostKeptBytes = 4 << 20;
+    private const int MaxKept = 10_000;
+    private const long MaxKeptBytes = 4 << 20;
 
     /// <summary>Rows that one request reads to find a key; the next reads on. So others need not wait.</summary>
-    public const int MostSearched = 100_000;
+    public const int MaxSearched = 100_000;
 
     private readonly Dictionary<ulong, Place> _places = [];
     private readonly Queue<ulong> _oldest = [];
@@ -50,7 +50,7 @@ internal sealed class ScanCursors
             if (NumberOf(row.Key.Span) == number)
                 return row.Key;
             bytes += Allowance.SizeOf(row);
-            if (++count < MostSearched && bytes < KvLimits.MaxPage)
+            if (++count < MaxSearched && bytes < KvLimits.MaxPage)
                 continue;
             Keep(number, new Place(KeySpace.Behind(row.Key), IsFound: false));
             return null;
@@ -74,7 +74,7 @@ internal sealed class ScanCursors
             _oldest.Enqueue(number);
         _places[number] = place;
         _bytes += place.Key.Length;
-        while (_oldest.Count > MostKept || (_bytes > MostKeptBytes && _oldest.Count > 1))
+        while (_oldest.Count > MaxKept || (_bytes > MaxKeptBytes && _oldest.Count > 1))
         {
             _places.Remove(_oldest.Dequeue(), out var forgotten);
             _bytes -= forgotten.Key.Length;

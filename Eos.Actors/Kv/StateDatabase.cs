@@ -62,7 +62,7 @@ internal static class StateDatabase
         {
             var isNew = db.Number("PRAGMA application_id") == 0 && db.Number("SELECT count(*) FROM sqlite_master") == 0;
             if (isNew)
-                Shape(db, settings);
+                CreateSchema(db, settings);
             else
                 Open(db, origin.Cluster);
             Pace(db, settings);
@@ -138,7 +138,7 @@ internal static class StateDatabase
     public static SqliteFile OpenBuilder(string file, string cluster, StateMark mark, StateSettings settings) =>
         Guarded(file, settings, create: true, db =>
         {
-            Shape(db, settings);
+            CreateSchema(db, settings);
             db.Run("PRAGMA journal_mode = OFF");
             db.Run("PRAGMA synchronous = OFF");
             Begin(db, cluster, mark);
@@ -190,7 +190,7 @@ internal static class StateDatabase
         });
     }
 
-    private static void Shape(SqliteFile db, StateSettings settings)
+    private static void CreateSchema(SqliteFile db, StateSettings settings)
     {
         db.Run($"PRAGMA page_size = {settings.PageSize}");
         db.Run("PRAGMA auto_vacuum = INCREMENTAL");

@@ -22,7 +22,7 @@ internal static class StateImage
 
     private sealed record Head(string Cluster, StateMark Mark);
 
-    private static readonly Shape<Head> HeadShape = new(
+    private static readonly Shape<Head> HeadCodec = new(
         "kv-image-head",
         (v, w) =>
         {
@@ -56,7 +56,7 @@ internal static class StateImage
     public static void Write(Stream target, string cluster, StateMark mark, IEnumerable<KvRow> rows)
     {
         var output = new Sum(target);
-        var head = HeadShape.Encode(new Head(cluster, mark));
+        var head = HeadCodec.Encode(new Head(cluster, mark));
         output.Write(Magic);
         output.Number((uint)head.Length);
         output.Write(head);
@@ -90,7 +90,7 @@ internal static class StateImage
             throw new InvalidDataException("it is no snapshot, or one of another version");
         var headLength = input.Number();
         yield return source.Position + headLength + Lengths;
-        var head = HeadShape.Decode(input.Read(headLength));
+        var head = HeadCodec.Decode(input.Read(headLength));
         if (head.Cluster != cluster)
             throw new InvalidDataException($"it is of cluster {head.Cluster}");
         begin(head.Mark);

@@ -89,12 +89,12 @@ public readonly record struct Replay(long Changes, long LogBytes)
 
     public static Replay From(Settings s)
     {
-        var most = new Replay(s.Int("changes"), s.Bytes("log-size"));
-        if (most.Changes < 2)
+        var max = new Replay(s.Int("changes"), s.Bytes("log-size"));
+        if (max.Changes < 2)
             throw new ConfigurationException("eos.qdb.state.replay.changes must be at least 2");
-        if (most.LogBytes < 64 << 10)
+        if (max.LogBytes < 64 << 10)
             throw new ConfigurationException("eos.qdb.state.replay.log-size must be at least 64 KiB");
-        return most;
+        return max;
     }
 }
 

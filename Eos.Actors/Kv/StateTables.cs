@@ -81,8 +81,8 @@ internal static class StateTables
     public static SqliteRows All(SqliteFile db) => db.Query(AllRows).Rows();
 
     /// <summary>The first rows with from &lt;= key &lt; until.</summary>
-    public static SqliteRows Range(SqliteFile db, ReadOnlySpan<byte> from, ReadOnlySpan<byte> until, int most) =>
-        db.Query(RangeRows).Bind(1, from).Bind(2, until).Bind(3, most).Rows();
+    public static SqliteRows Range(SqliteFile db, ReadOnlySpan<byte> from, ReadOnlySpan<byte> until, int max) =>
+        db.Query(RangeRows).Bind(1, from).Bind(2, until).Bind(3, max).Rows();
 
     /// <summary>
     /// Moves what is too large for `rows` out of a part of it: keys behind <paramref name="after"/> up to

@@ -22,11 +22,11 @@ internal static class Strings
         new("decrby", Arity.Exactly(3), Access.Write, SubtractGiven),
     ];
 
-    private static bool Set(UserSpace space, Request r, int word)
+    private static bool Set(UserSpace space, Request r, int arg)
     {
-        if (!space.Is(r[word], KeyType.String))
+        if (!space.Is(r[arg], KeyType.String))
             return false;
-        space.PutWhole(r[word], KeyType.String, r[word + 1]);
+        space.PutWhole(r[arg], KeyType.String, r[arg + 1]);
         return true;
     }
 

@@ -22,7 +22,7 @@ public sealed record LogState(ImmutableQueue<LogLine> Lines, int Count, Severity
     /// </summary>
     public LogState Add(LogLine line, int keep)
     {
-        if (Ignored.Any(word => line.Source.Contains(word, StringComparison.OrdinalIgnoreCase)))
+        if (Ignored.Any(text => line.Source.Contains(text, StringComparison.OrdinalIgnoreCase)))
             return this;
         var lines = Lines.Enqueue(line);
         var count = Count + 1;

@@ -18,15 +18,15 @@ public enum Severity
 /// <summary>The words.</summary>
 public static class Severities
 {
-    private static readonly string[] Words = ["debug", "info", "notice", "warning", "err", "crit", "alert", "emerg"];
+    private static readonly string[] Names = ["debug", "info", "notice", "warning", "err", "crit", "alert", "emerg"];
 
-    public static string Word(this Severity severity) => Words[(int)severity];
+    public static string Word(this Severity severity) => Names[(int)severity];
 
     /// <summary>Null: no such word.</summary>
     public static Severity? Parse(string word) =>
-        Array.IndexOf(Words, word == "error" ? "err" : word) is var index and >= 0 ? (Severity)index : null;
+        Array.IndexOf(Names, word == "error" ? "err" : word) is var index and >= 0 ? (Severity)index : null;
 
     /// <summary>What a wrong word is refused with.</summary>
     public static Refusal Unknown(string word) =>
-        new(Errno.Invalid, $"'{word}' is no log level: {string.Join(' ', Words)}");
+        new(Errno.Invalid, $"'{word}' is no log level: {string.Join(' ', Names)}");
 }

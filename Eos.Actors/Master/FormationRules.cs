@@ -179,7 +179,7 @@ public static class FormationRules
         FormationInput.Looked x,
         Enrolment self,
         TimeSpan now,
-        TimeSpan patience
+        TimeSpan timeout
     )
     {
         var isOurs = x.Roll.Cluster == s.Cluster;
@@ -193,7 +193,7 @@ public static class FormationRules
         if (living.IsEmpty)
             return (FormationState.Start, []);
         ImmutableArray<string> places = [.. living.Select(m => m.Node.Place)];
-        return !places.SequenceEqual(s.Asked) || now - s.AskedAt >= patience
+        return !places.SequenceEqual(s.Asked) || now - s.AskedAt >= timeout
             ? Ask(s with { Roll = x.Roll }, places, now)
             : (s, []);
     }

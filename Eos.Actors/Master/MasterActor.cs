@@ -125,14 +125,14 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
     private void Farewell()
     {
         var self = Self;
-        var patience = _parts.Settings.LeaveTimeout;
+        var timeout = _parts.Settings.LeaveTimeout;
         CoordinatedShutdown
             .Get(Context.System)
             .AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "give the master role back", async () =>
             {
                 try
                 {
-                    await self.Ask<Done>(new Leave(), patience).ConfigureAwait(false);
+                    await self.Ask<Done>(new Leave(), timeout).ConfigureAwait(false);
                 }
                 catch (AskTimeoutException)
                 {

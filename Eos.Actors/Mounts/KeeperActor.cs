@@ -13,7 +13,7 @@ namespace Eos.Mounts;
 internal sealed class KeeperActor : ReceiveActor, IWithTimers
 {
     /// <summary>Bytes of the rows in one answer to an administrator.</summary>
-    private const int MostListed = 100_000;
+    private const int MaxListed = 100_000;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150);
 
@@ -105,7 +105,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
     {
         var meant = _book.Mounts.Where(holder => order.Mount == 0 || holder.Mount == order.Mount).ToList();
         var rows = ImmutableArray.CreateBuilder<Row>();
-        var room = MostListed;
+        var room = MaxListed;
         foreach (var holder in meant)
         {
             var row = RowOf(holder, order.Deed == Deed.ListLeases ? room / 16 : 0);
@@ -121,7 +121,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
         Sender.Tell(new KeeperProtocol.Mounts(_self, rows.ToImmutable(), (ulong)(meant.Count - rows.Count)));
     }
 
-    private Row RowOf(LeaseHolder holder, int mostLeases) =>
+    private Row RowOf(LeaseHolder holder, int maxLeases) =>
         new(
             holder.Mount,
             holder.Uid,
@@ -129,7 +129,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
             holder.Place,
             _clock.Now - holder.Heard,
             (ulong)holder.Leases.Count,
-            [.. holder.Leases.Take(mostLeases).Order()]
+            [.. holder.Leases.Take(maxLeases).Order()]
         );
 
     private sealed record Tick;

@@ -56,7 +56,7 @@ internal static class KeeperProtocol
     /// <param name="LeftOut">Mounts for which the message had no room.</param>
     public sealed record Mounts(string Node, ImmutableArray<Row> Rows, ulong LeftOut) : INodeReply;
 
-    private static readonly Shape<Row> RowShape = new(
+    private static readonly Shape<Row> RowCodec = new(
         "mount-row",
         (m, w) =>
         {
@@ -111,10 +111,10 @@ internal static class KeeperProtocol
                 (m, w) =>
                 {
                     w.Text(1, m.Node);
-                    w.Parts(2, RowShape, m.Rows);
+                    w.Parts(2, RowCodec, m.Rows);
                     w.UInt(3, m.LeftOut);
                 },
-                r => new Mounts(r.Text(1), r.Parts(2, RowShape), r.UInt(3))
+                r => new Mounts(r.Text(1), r.Parts(2, RowCodec), r.UInt(3))
             ),
         ];
 }

@@ -48,14 +48,14 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 /// </summary>
 internal sealed class LeaseBook
 {
-    public const int MostMounts = 10_000,
-        MostOfMount = 65_536,
-        MostLeases = 500_000,
-        MostRemembered = 65_536;
+    public const int MaxMounts = 10_000,
+        MaxPerMount = 65_536,
+        MaxLeases = 500_000,
+        MaxRemembered = 65_536;
 
     /// <summary>For each user but root, who may have a mount on each machine of a farm.</summary>
-    public const int MostMountsOfUser = MostMounts / 10,
-        MostLeasesOfUser = MostLeases / 5;
+    public const int MaxMountsPerUser = MaxMounts / 10,
+        MaxLeasesPerUser = MaxLeases / 5;
 
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30),
         LongestActivePause = TimeSpan.FromSeconds(2);
@@ -82,7 +82,7 @@ internal sealed class LeaseBook
     {
         if (!_mounts.TryGetValue((renewal.Mount, uid), out var holder))
         {
-            if (_mounts.Count >= MostMounts || (uid != 0 && _shares.GetValueOrDefault(uid)?.Mounts >= MostMountsOfUser))
+            if (_mounts.Count >= MaxMounts || (uid != 0 && _shares.GetValueOrDefault(uid)?.Mounts >= MaxMountsPerUser))
                 return Terms.None;
             _shares.TryAdd(uid, new Share());
             _shares[uid].Mounts++;
@@ -101,7 +101,7 @@ internal sealed class LeaseBook
 
     public void NoteChange(ulong directory)
     {
-        if (_changed.Count >= MostRemembered)
+        if (_changed.Count >= MaxRemembered)
         {
             _changed.Clear();
             _floor = _position;
@@ -158,7 +158,7 @@ internal sealed class LeaseBook
                 Take(holder, lease);
         }
 
-        if (!isInStep || holder.Recalled.Count > MostInMessage)
+        if (!isInStep || holder.Recalled.Count > MaxInMessage)
             Drop(holder);
         var terms = new Terms(holder.Epoch, _position, TimeSpan.Zero, [.. holder.Recalled]);
         holder.ForgetRecalled();
@@ -168,9 +168,9 @@ internal sealed class LeaseBook
     private void Take(LeaseHolder holder, Lease lease)
     {
         var hasRoom =
-            _leases < MostLeases
-            && holder.Leases.Count < MostOfMount
-            && (holder.Uid == 0 || _shares[holder.Uid].Leases < MostLeasesOfUser);
+            _leases < MaxLeases
+            && holder.Leases.Count < MaxPerMount
+            && (holder.Uid == 0 || _shares[holder.Uid].Leases < MaxLeasesPerUser);
         if (!hasRoom || _changed.GetValueOrDefault(lease.Directory, _floor) > lease.Since)
         {
             End(holder, lease.Directory);

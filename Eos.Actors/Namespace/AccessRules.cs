@@ -44,7 +44,7 @@ public static class AccessRules
     internal static Refusal? CheckHeldOpen(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         !caller.IsRoot && RightsOf(caller, directory, file).Grants(AclFlags.Immutable)
             ? Immutable
-            : RetentionRules.Against(caller, Intent.Update, file);
+            : RetentionRules.Validate(caller, Intent.Update, file);
 
     /// <summary>All that the rules say about a caller, in a directory and with one of its files.</summary>
     public static AclRights RightsOf(Caller caller, DirectoryRecord directory, FileRecord? file = null)
@@ -88,8 +88,8 @@ public static class AccessRules
         FileRecord? file
     ) =>
         JudgeRights(caller, directory, intent, of, file)
-        ?? DavRules.Against(caller, directory, intent, file)
-        ?? RetentionRules.Against(caller, intent, file);
+        ?? DavRules.Validate(caller, directory, intent, file)
+        ?? RetentionRules.Validate(caller, intent, file);
 
     private static Refusal? JudgeRights(
         Caller caller,
@@ -154,7 +154,7 @@ public static class AccessRules
     {
         if (MayNot(rights, AclFlags.Update))
             return No("no permission to change what is there");
-        return AgainstTaking(caller, directory, of);
+        return ValidateTaking(caller, directory, of);
     }
 
     private static Refusal? Delete(
@@ -165,7 +165,7 @@ public static class AccessRules
         Owner? of
     )
     {
-        if (AgainstTaking(caller, directory, of) is { } sticky)
+        if (ValidateTaking(caller, directory, of) is { } sticky)
             return sticky;
         if (rights.IsWriteOnce && MayNot(rights, AclFlags.Delete))
             return No("what is written once can't be removed");
@@ -185,7 +185,7 @@ public static class AccessRules
 
     /// <summary>In a sticky directory only the owner of the entry or of the directory may take it away.</summary>
     /// <param name="of">Whose the entry is; null: there is none.</param>
-    private static Refusal? AgainstTaking(Caller caller, DirectoryRecord directory, Owner? of)
+    private static Refusal? ValidateTaking(Caller caller, DirectoryRecord directory, Owner? of)
     {
         if ((directory.Mode & Permission.Sticky) == 0 || of is not { } owner)
             return null;

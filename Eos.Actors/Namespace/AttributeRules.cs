@@ -46,17 +46,17 @@ public static class AttributeRules
     {
         var (attributes, file, refusal) = Find(s, c);
         var isOfDav = c.Removed.IsEmpty && !c.Set.IsEmpty && c.Set.Keys.All(DavRules.IsKey);
-        refusal ??= AgainstKeys(s, c, file, isOfDav);
+        refusal ??= ValidateKeys(s, c, file, isOfDav);
         if (refusal is null && isOfDav)
             (c, refusal) = DavRules.Resolve(s.Self!, file, c, facts.Now);
-        refusal ??= AgainstValues(c, attributes);
-        refusal ??= AgainstSize(attributes, attributes.RemoveRange(c.Removed).SetItems(c.Set));
+        refusal ??= ValidateValues(c, attributes);
+        refusal ??= ValidateSize(attributes, attributes.RemoveRange(c.Removed).SetItems(c.Set));
         if (refusal is not null)
             return c.Refuse(refusal);
         return Decision.Accept(new AttributesChanged(c.StampAt(facts), c.Name, c.Set, c.Removed), c.Done());
     }
 
-    private static Refusal? AgainstKeys(DirectoryState s, SetAttributes c, FileRecord? file, bool isOfDav)
+    private static Refusal? ValidateKeys(DirectoryState s, SetAttributes c, FileRecord? file, bool isOfDav)
     {
         foreach (var key in c.Set.Keys.Concat(c.Removed))
         {
@@ -68,7 +68,7 @@ public static class AttributeRules
         return null;
     }
 
-    private static Refusal? AgainstValues(SetAttributes c, ImmutableSortedDictionary<string, string> attributes)
+    private static Refusal? ValidateValues(SetAttributes c, ImmutableSortedDictionary<string, string> attributes)
     {
         foreach (var (key, value) in c.Set)
         {
@@ -98,7 +98,7 @@ public static class AttributeRules
 
         var old = attributes.GetValueOrDefault(key, "");
         var text = AclText.Write(edit!.Apply(AclText.Parse(old, c.OfUser).Rules, c.Position));
-        if ((AgainstLength(key, text) ?? AgainstSize(attributes, attributes.SetItem(key, text))) is { } tooLong)
+        if ((ValidateLength(key, text) ?? ValidateSize(attributes, attributes.SetItem(key, text))) is { } tooLong)
             return c.Refuse(tooLong);
         if (text == old)
             return Decision.Answer(c.Done());
@@ -112,8 +112,8 @@ public static class AttributeRules
 
     /// <summary>Null: a value that may be stored.</summary>
     public static Refusal? Check(string key, string value) =>
-        AgainstLength(key, value)
-        ?? Encryption.AgainstAttribute(key, value)
+        ValidateLength(key, value)
+        ?? Encryption.ValidateAttribute(key, value)
         ?? key switch
         {
             EntryAcl.SysKey or EntryAcl.UserKey => AclText.Parse(value, key == EntryAcl.UserKey).Bad,
@@ -197,13 +197,13 @@ public static class AttributeRules
         return (file?.Attributes ?? s.Self!.Attributes, file, refusal);
     }
 
-    private static Refusal? AgainstLength(string key, string value) =>
+    private static Refusal? ValidateLength(string key, string value) =>
         Encoding.UTF8.GetByteCount(value) is > MaxValue and var length
             ? new Refusal(Errno.Invalid, $"the value of '{key}' has {length} bytes, the limit is {MaxValue}")
             : null;
 
     /// <summary>Entries that have more already may have less.</summary>
-    private static Refusal? AgainstSize(
+    private static Refusal? ValidateSize(
         ImmutableSortedDictionary<string, string> before,
         ImmutableSortedDictionary<string, string> after
     ) =>

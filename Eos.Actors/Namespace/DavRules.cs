@@ -15,7 +15,7 @@ internal static class DavRules
     public const string PropertyPrefix = "user.dav.";
 
     /// <summary>Shared locks on one entry.</summary>
-    public const int MostLocks = 64;
+    public const int MaxLocks = 64;
 
     private const string LockedText = "locked by a WebDAV client";
 
@@ -29,13 +29,14 @@ internal static class DavRules
         refusal.Why == Errno.Busy && refusal.Message.Contains(LockedText, StringComparison.Ordinal);
 
     /// <summary>A directory's lock guards its names, and a deep one also the contents of its files.</summary>
-    public static Refusal? Against(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
+    public static Refusal? Validate(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
     {
         if (caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read)
             return null;
 
         var ofNames = intent == Intent.Update ? [] : WriteLock.In(directory.Attributes, caller.AsksAt);
-        return Against(caller, ofNames) ?? (file is null ? null : Against(caller, Of(directory, file, caller.AsksAt)));
+        return Validate(caller, ofNames)
+            ?? (file is null ? null : Validate(caller, Of(directory, file, caller.AsksAt)));
     }
 
     /// <summary>What a new directory takes over: deep locks, and nothing else of WebDAV.</summary>
@@ -61,7 +62,7 @@ internal static class DavRules
         var caller = c.Call.Caller;
         var attributes = file?.Attributes ?? directory.Attributes;
         if (
-            AgainstCaller(c.Set.Keys.All(WriteLock.IsKey) ? caller with { AsksAt = 0 } : caller, directory, file) is
+            ValidateCaller(c.Set.Keys.All(WriteLock.IsKey) ? caller with { AsksAt = 0 } : caller, directory, file) is
             { } no
         )
             return (c, no);
@@ -77,10 +78,10 @@ internal static class DavRules
                 continue;
             if (WriteLock.Parse(key, text) is not { } wanted)
                 return (c, new Refusal(Errno.Invalid, $"'{text}' is no lock"));
-            if (AgainstAnother(wanted, held.FindAll(one => one.Key != key)) is { } taken)
+            if (ValidateNewLock(wanted, held.FindAll(one => one.Key != key)) is { } taken)
                 return (c, taken);
 
-            var expires = Math.Min(wanted.Expires, now.Seconds + WriteLock.MostSeconds);
+            var expires = Math.Min(wanted.Expires, now.Seconds + WriteLock.MaxSeconds);
             var granted = wanted with { Expires = expires, Uid = caller.Uid, Directory = directory.Id.Value };
             held.Add(granted);
             set = set.SetItem(key, granted.Text);
@@ -99,7 +100,7 @@ internal static class DavRules
     }
 
     /// <summary>In a sticky directory, many may create names; the directory itself is its owner's.</summary>
-    private static Refusal? AgainstCaller(Caller caller, DirectoryRecord directory, FileRecord? file)
+    private static Refusal? ValidateCaller(Caller caller, DirectoryRecord directory, FileRecord? file)
     {
         if (file is not null)
             return AccessRules.Check(caller, directory, Intent.Update, file);
@@ -110,11 +111,11 @@ internal static class DavRules
                 ?? AccessRules.Check(caller, directory, Intent.Update);
     }
 
-    private static Refusal? AgainstAnother(WriteLock wanted, List<WriteLock> others)
+    private static Refusal? ValidateNewLock(WriteLock wanted, List<WriteLock> others)
     {
         if (others.Find(other => !other.IsShared || !wanted.IsShared) is { } conflict)
             return Locked(conflict);
-        return others.Count < MostLocks ? null : new Refusal(Errno.NoSpace, $"an entry takes {MostLocks} locks");
+        return others.Count < MaxLocks ? null : new Refusal(Errno.NoSpace, $"an entry takes {MaxLocks} locks");
     }
 
     private static IEnumerable<WriteLock> Of(DirectoryRecord directory, FileRecord file, long now) =>
@@ -124,7 +125,7 @@ internal static class DavRules
             .Concat(WriteLock.In(directory.Attributes, now).Where(held => held.IsDeep));
 
     /// <summary>A caller must have taken each exclusive lock, and one of the shared ones.</summary>
-    private static Refusal? Against(Caller caller, IEnumerable<WriteLock> locks)
+    private static Refusal? Validate(Caller caller, IEnumerable<WriteLock> locks)
     {
         WriteLock? shared = null;
         var shares = false;

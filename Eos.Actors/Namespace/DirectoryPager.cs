@@ -11,13 +11,13 @@ namespace Eos.Namespace;
 /// a page that is away has this read it, and is tried again when <see cref="Read"/> comes. Belongs to the directory's
 /// actor, which is told what was read.
 /// </summary>
-internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self, long mostClean)
+internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self, long maxClean)
 {
     /// <summary>Pages that are read for messages that wait, ahead of their turn.</summary>
-    private const int MostAhead = 64;
+    private const int MaxAhead = 64;
 
     /// <summary>Pages that are in memory at a time while all are read for their numbers.</summary>
-    private const int MostCounted = 16;
+    private const int MaxCounted = 16;
 
     private readonly HashSet<EntryPage> _coming = [];
     private readonly Queue<EntryPage> _clean = [];
@@ -55,7 +55,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
     /// <summary>Begins to read what the work will need when its turn comes.</summary>
     public void Foresee<T>(Func<T> work)
     {
-        if (_coming.Count >= MostAhead)
+        if (_coming.Count >= MaxAhead)
             return;
         try
         {
@@ -119,7 +119,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
     /// <summary>A message has had its turn: stored pages that were not used for a while leave memory.</summary>
     public void TurnEnded()
     {
-        for (var looked = 2 * _clean.Count; _cleanWeight > mostClean && looked > 0; looked--)
+        for (var looked = 2 * _clean.Count; _cleanWeight > maxClean && looked > 0; looked--)
         {
             var page = _clean.Dequeue();
             if (page.WasTouched)
@@ -140,7 +140,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         // what is in memory is read outside of the turn too
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var numbers = new EntryNumbers.Builder();
-        foreach (var some in pages.Chunk(MostCounted))
+        foreach (var some in pages.Chunk(MaxCounted))
         {
             ImmutableArray<ulong> away = [.. some.Where(p => p.Held.IsDefault).Select(p => p.Page.Key)];
             var rows = away.IsEmpty ? [] : await store.ReadAsync(id, away).ConfigureAwait(false);

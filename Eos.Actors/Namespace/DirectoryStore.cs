@@ -11,7 +11,7 @@ namespace Eos.Namespace;
 /// <summary>The bytes of what is stored for ever: events, and the snapshot of a directory's whole state.</summary>
 public static class DirectoryStore
 {
-    internal static readonly Shape<Stamp> StampShape = new(
+    internal static readonly Shape<Stamp> StampCodec = new(
         "stamp",
         (v, w) =>
         {
@@ -22,7 +22,7 @@ public static class DirectoryStore
         r => new Stamp(r.Part(1, KernelShapes.Op), r.UInt(2), r.At(3))
     );
 
-    private static readonly Shape<KeyValuePair<FsId, ImmutableSortedSet<FileId>>> UnlinkedShape = new(
+    private static readonly Shape<KeyValuePair<FsId, ImmutableSortedSet<FileId>>> UnlinkedCodec = new(
         "unlinked",
         (v, w) =>
         {
@@ -32,7 +32,7 @@ public static class DirectoryStore
         r => KeyValuePair.Create(new FsId(r.UInt32(1)), r.Files(2).ToImmutableSortedSet())
     );
 
-    private static readonly Shape<AbortedRemoval> AbortedShape = new(
+    private static readonly Shape<AbortedRemoval> AbortedCodec = new(
         "aborted-removal",
         (v, w) =>
         {
@@ -43,7 +43,7 @@ public static class DirectoryStore
         r => new AbortedRemoval(new DirectoryId(r.UInt(1)), r.Part(2, KernelShapes.Op), r.At(3))
     );
 
-    private static readonly Shape<KeyValuePair<ulong, Outcomes.Outcome>> OutcomeShape = new(
+    private static readonly Shape<KeyValuePair<ulong, Outcomes.Outcome>> OutcomeCodec = new(
         "outcome",
         (v, w) =>
         {
@@ -54,19 +54,19 @@ public static class DirectoryStore
         r => KeyValuePair.Create(r.UInt(1), new Outcomes.Outcome(r.Part(2, Remembered), r.At(3)))
     );
 
-    private static readonly Shape<KeyValuePair<Guid, Outcomes.Client>> ClientShape = new(
+    private static readonly Shape<KeyValuePair<Guid, Outcomes.Client>> ClientCodec = new(
         "outcomes-of-client",
         (v, w) =>
         {
             w.Bytes(1, v.Key.ToByteArray(bigEndian: true));
             w.UInt(2, v.Value.Floor);
             w.At(3, v.Value.Last);
-            w.Parts(4, OutcomeShape, v.Value.Results);
+            w.Parts(4, OutcomeCodec, v.Value.Results);
         },
         r =>
             KeyValuePair.Create(
                 r.Bytes(1) is { Length: 16 } id ? new Guid(id.Span, bigEndian: true) : default,
-                new Outcomes.Client(r.UInt(2), r.At(3), r.Parts(4, OutcomeShape).ToImmutableSortedDictionary())
+                new Outcomes.Client(r.UInt(2), r.At(3), r.Parts(4, OutcomeCodec).ToImmutableSortedDictionary())
             )
     );
 
@@ -209,7 +209,7 @@ public static class DirectoryStore
             Manifest.Create<DirectoryState>("dir.snapshot", WriteState, ReadState),
         ];
 
-    internal static Stamp At(FieldReader r) => r.Part(1, StampShape);
+    internal static Stamp At(FieldReader r) => r.Part(1, StampCodec);
 
     internal static Manifest Event<T>(string name, Action<T, FieldWriter> write, Func<FieldReader, T> read)
         where T : class, IEvent =>
@@ -217,7 +217,7 @@ public static class DirectoryStore
             name,
             (m, w) =>
             {
-                w.Value(1, StampShape, m.Stamp);
+                w.Value(1, StampCodec, m.Stamp);
                 write(m, w);
             },
             read
@@ -234,9 +234,9 @@ public static class DirectoryStore
         }
         w.Value(5, Counts, s.Counts);
         w.Parts(6, Open, s.Opens.Values.OrderBy(o => o.Name, StringComparer.Ordinal));
-        w.Parts(7, UnlinkedShape, s.Unlinked);
-        w.Parts(8, AbortedShape, s.Aborted);
-        w.Parts(9, ClientShape, s.Seen.Clients.OrderBy(c => c.Key));
+        w.Parts(7, UnlinkedCodec, s.Unlinked);
+        w.Parts(8, AbortedCodec, s.Aborted);
+        w.Parts(9, ClientCodec, s.Seen.Clients.OrderBy(c => c.Key));
         w.UInt(10, (ulong)s.Seen.SinceSweep);
         MoveWire.WriteState(s, w);
         DetachedWire.WriteState(s, w);
@@ -245,7 +245,7 @@ public static class DirectoryStore
         TotalsStore.Write(s.Totals, w);
         w.Part(35, QuotaStore.Book, s.Quota);
         w.UInts(51, s.ReplacedPages);
-        w.Parts(70, PosixProtocol.LockedShape, s.Locked);
+        w.Parts(70, PosixProtocol.LockedCodec, s.Locked);
     }
 
     private static DirectoryState ReadState(FieldReader r)
@@ -261,18 +261,18 @@ public static class DirectoryStore
             Counts = r.Part(5, Counts),
             Opens = opens.ToImmutableDictionary(o => o.Id),
             Current = opens.ToImmutableDictionary(o => o.Name, o => o.Id),
-            Unlinked = r.Parts(7, UnlinkedShape).ToImmutableSortedDictionary(),
-            Aborted = [.. r.Parts(8, AbortedShape)],
+            Unlinked = r.Parts(7, UnlinkedCodec).ToImmutableSortedDictionary(),
+            Aborted = [.. r.Parts(8, AbortedCodec)],
             Seen = new Outcomes
             {
-                Clients = r.Parts(9, ClientShape).ToImmutableDictionary(),
+                Clients = r.Parts(9, ClientCodec).ToImmutableDictionary(),
                 SinceSweep = (int)r.UInt(10),
             },
             Entries = EntryPages.FromPages(r.Parts(50, PageStore.Page)),
             Totals = TotalsStore.Read(r),
             Quota = r.Part(35, QuotaStore.Book),
             ReplacedPages = r.UInts(51),
-            Locked = DirectoryState.Unborn.Locked.AddRange(r.Parts(70, PosixProtocol.LockedShape)),
+            Locked = DirectoryState.Unborn.Locked.AddRange(r.Parts(70, PosixProtocol.LockedCodec)),
         };
         return DetachedWire.ReadState(MoveWire.ReadState(HandoverWire.ReadState(state, r), r), r);
     }

@@ -27,7 +27,7 @@ public static class DirectoryWire
         r => new VerifiedReplicas(new FileId(r.UInt(1)), r.Part(2, KernelShapes.Open), r.UInt32(3), r.Filesystems(4))
     );
 
-    internal static readonly Shape<Call> CallShape = new(
+    internal static readonly Shape<Call> CallCodec = new(
         "call",
         (v, w) =>
         {
@@ -270,7 +270,7 @@ public static class DirectoryWire
 
     internal static DirectoryId To(FieldReader r) => new(r.UInt(1));
 
-    internal static Call CallOf(FieldReader r) => r.Part(2, CallShape);
+    internal static Call CallOf(FieldReader r) => r.Part(2, CallCodec);
 
     internal static OpId OpOf(FieldReader r) => r.Part(2, KernelShapes.Op);
 
@@ -281,7 +281,7 @@ public static class DirectoryWire
             (m, w) =>
             {
                 w.UInt(1, m.Directory.Value);
-                w.Value(2, CallShape, m.Call);
+                w.Value(2, CallCodec, m.Call);
                 write(m, w);
             },
             read

@@ -10,7 +10,7 @@ namespace Eos.Namespace;
 public sealed partial class EntryPages
 {
     /// <summary>Pages that are looked through for numbers.</summary>
-    private const int MostSearched = 4;
+    private const int MaxSearched = 4;
 
     /// <summary>Null: nobody has needed them lately.</summary>
     private readonly EntryNumbers? _numbers;
@@ -53,7 +53,7 @@ public sealed partial class EntryPages
     {
         if (_numbers is { IsRead: true })
             return _numbers.Sums();
-        return _pages.Count > MostSearched ? throw new NumbersAwayException() : EntrySums.Sum(All);
+        return _pages.Count > MaxSearched ? throw new NumbersAwayException() : EntrySums.Sum(All);
     }
 
     /// <summary>
@@ -83,7 +83,7 @@ public sealed partial class EntryPages
         {
             if (!rangeOf(page.Head).HasAny(numbers))
                 continue;
-            if (pages.Count == MostSearched)
+            if (pages.Count == MaxSearched)
                 throw new NumbersAwayException();
             pages.Add(page);
         }

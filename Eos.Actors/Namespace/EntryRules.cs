@@ -23,11 +23,11 @@ public static class EntryRules
             return c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory");
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, entry) is { } denied)
             return c.Refuse(denied);
-        if (HardLinkRules.AgainstTaking(s, entry) is { } shared)
+        if (HardLinkRules.ValidateTaking(s, entry) is { } shared)
             return c.Refuse(shared);
         if (!file.IsLink && c.Only is { } only && only != file.Id)
             return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
-        if (WriterRules.AgainstRemoving(s, c.Name, file, c.Unwritten) is { } written)
+        if (WriterRules.ValidateRemoving(s, c.Name, file, c.Unwritten) is { } written)
             return c.Refuse(written);
         if (c.IsAlone && s.Entries.Find(HiddenNames.VersionsOf(c.Name)) is ChildEntry)
             return c.Refuse(Errno.NotEmpty, $"'{c.Name}' has versions");
@@ -50,12 +50,12 @@ public static class EntryRules
             return c.Refuse(denied);
         if (c.From == c.To)
             return Decision.Answer(c.Done());
-        if (HardLinkRules.AgainstTaking(s, source) is { } shared)
+        if (HardLinkRules.ValidateTaking(s, source) is { } shared)
             return c.Refuse(shared);
         if (source is ChildEntry child && s.Totals.Rows[child.Id].IsQuotaNode)
             return c.Refuse(Errno.AccessDenied, $"'{c.From}' is a quota node and can't be renamed");
         var target = s.Entries.Find(c.To);
-        if (AgainstReplacing(s, c, source, target) is { } kept)
+        if (ValidateReplacing(s, c, source, target) is { } kept)
             return c.Refuse(kept);
 
         var (leaves, effects) = HandoverRules.Displaced(s, target, c.Displaces, c.Call.Op, source, facts);
@@ -65,7 +65,7 @@ public static class EntryRules
     }
 
     /// <summary>What is against an entry taking the place of another; null: nothing, or there is no other.</summary>
-    private static Refusal? AgainstReplacing(
+    private static Refusal? ValidateReplacing(
         DirectoryState s,
         Rename c,
         DirectoryEntry source,
@@ -94,7 +94,7 @@ public static class EntryRules
         var intent = old is null ? Intent.Create : Intent.Update;
         if (AccessRules.Check(c.Call.Caller, s.Self!, intent, old) is { } denied)
             return c.Refuse(denied);
-        if (HardLinkRules.AgainstTaking(s, old) is { } shared)
+        if (HardLinkRules.ValidateTaking(s, old) is { } shared)
             return c.Refuse(shared);
 
         var link = EmptyFile(s, c.Call, c.File, LinkMode, default, facts) with { Link = c.Target };

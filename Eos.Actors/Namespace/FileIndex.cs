@@ -36,10 +36,10 @@ internal static class FileIndex
         FileId last
     )
     {
-        const int mostRows = 10_000;
+        const int maxRows = 10_000;
         var files = new HashSet<FileId>();
         var after = NamespaceIndex.Key(fs, new FileId(Math.Max(first.Value, 1) - 1));
-        for (var rows = first == last ? 1 : 4; ; rows = Math.Min(8 * rows, mostRows))
+        for (var rows = first == last ? 1 : 4; ; rows = Math.Min(8 * rows, maxRows))
         {
             var answer = await look(new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), after, rows))
                 .ConfigureAwait(false);

@@ -5,10 +5,10 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Asks for files by their numbers, at most <see cref="Most"/>. Answered <see cref="FilesFound"/>.</summary>
+/// <summary>Asks for files by their numbers, at most <see cref="Max"/>. Answered <see cref="FilesFound"/>.</summary>
 internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArray<FileId> Files) : ISleepQuery
 {
-    public const int Most = 32;
+    public const int Max = 32;
 
     public bool InSleep { get; init; }
 
@@ -20,7 +20,7 @@ internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArra
         new FilesFound(
             Directory,
             Op,
-            [.. Files.Take(Most).Select(directory.Entries.FileOf).OfType<FileEntry>().Select(Bare)]
+            [.. Files.Take(Max).Select(directory.Entries.FileOf).OfType<FileEntry>().Select(Bare)]
         );
 
     private static FileEntry Bare(FileEntry entry) =>

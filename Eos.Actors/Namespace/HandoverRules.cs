@@ -35,7 +35,7 @@ public static class HandoverRules
     /// <summary>What is against replacing a file by renaming; null: nothing.</summary>
     public static Refusal? AgainstDisplacing(DirectoryState s, FileEntry replaced, Displacement? plan)
     {
-        if (HardLinkRules.AgainstTaking(s, replaced) is { } shared)
+        if (HardLinkRules.ValidateTaking(s, replaced) is { } shared)
             return shared;
         if (plan is { Versions: not null } && !replaced.File.IsLink)
             return AgainstVersions(s, replaced.Name);
@@ -126,9 +126,9 @@ public static class HandoverRules
             return c.Refuse(denied);
         if (file.File.Id != c.File)
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' is another file by now");
-        if (WriterRules.AgainstRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
+        if (WriterRules.ValidateRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
             return c.Refuse(written);
-        if (HardLinkRules.AgainstTaking(s, file) is { } shared)
+        if (HardLinkRules.ValidateTaking(s, file) is { } shared)
             return c.Refuse(shared);
         if (file.File.IsHardLink) // its other names keep the bytes
             return Decision.Accept(new FileRemoved(c.StampAt(facts), c.Name), c.Done());

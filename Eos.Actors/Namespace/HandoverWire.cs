@@ -51,7 +51,7 @@ public static class HandoverWire
         }
     );
 
-    private static readonly Shape<(FileId File, Instant At)> DepartedShape = new(
+    private static readonly Shape<(FileId File, Instant At)> DepartedCodec = new(
         "departed",
         (v, w) =>
         {
@@ -93,7 +93,7 @@ public static class HandoverWire
         r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, Bin))
     );
 
-    private static readonly Shape<string> NameShape = new("name", (v, w) => w.Text(1, v), r => r.Text(1));
+    private static readonly Shape<string> NameCodec = new("name", (v, w) => w.Text(1, v), r => r.Text(1));
 
     public static IEnumerable<Manifest> Manifests =>
         [
@@ -164,7 +164,7 @@ public static class HandoverWire
                 {
                     w.Text(2, m.Name);
                     w.Part(3, RecordShapes.File, m.File);
-                    w.Parts(4, NameShape, m.Dropped);
+                    w.Parts(4, NameCodec, m.Dropped);
                     w.Part(12, Shape, m.Leaves);
                     w.Filesystems(13, m.Unlinked);
                 },
@@ -172,7 +172,7 @@ public static class HandoverWire
                     DirectoryStore.At(r),
                     r.Text(2),
                     r.Part(3, RecordShapes.File),
-                    r.Parts(4, NameShape)
+                    r.Parts(4, NameCodec)
                 )
                 {
                     Leaves = r.OptionalPart(12, Shape),
@@ -204,12 +204,12 @@ public static class HandoverWire
     {
         w.Parts(40, Shape, s.Outbox.Values);
         w.UInt(41, s.Handed);
-        w.Parts(42, DepartedShape, s.Departed);
+        w.Parts(42, DepartedCodec, s.Departed);
     }
 
     public static DirectoryState ReadState(DirectoryState s, FieldReader r)
     {
-        var departed = r.Parts(42, DepartedShape);
+        var departed = r.Parts(42, DepartedCodec);
         return s with
         {
             Outbox = r.Parts(40, Shape).ToImmutableSortedDictionary(h => h.Number, h => h),

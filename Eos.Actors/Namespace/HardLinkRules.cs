@@ -28,7 +28,7 @@ internal static class HardLinkRules
         s.Entries.Find(name) is FileEntry { File: { IsHardLink: true } link } ? link : null;
 
     /// <summary>What is against removing, renaming or replacing an entry: names lead to it. Null: none do.</summary>
-    public static Refusal? AgainstTaking(DirectoryState s, DirectoryEntry? entry) =>
+    public static Refusal? ValidateTaking(DirectoryState s, DirectoryEntry? entry) =>
         entry is FileEntry file
         && IsShared(file)
         && SharedNames.Of(file.File) is var names
@@ -44,8 +44,8 @@ internal static class HardLinkRules
         if (s.Entries.Find(c.To) is not null)
             return c.Refuse(Errno.Exists, $"'{c.To}' exists");
         var source = FindSource(s, c.From);
-        if (AgainstSharing(s, caller, source, c.From) is { } against)
-            return c.Refuse(against);
+        if (ValidateSharing(s, caller, source, c.From) is { } error)
+            return c.Refuse(error);
         if (c.To == HiddenOf(source!))
             return c.Refuse(Errno.Busy, $"the name '{c.To}' is taken");
 
@@ -60,8 +60,8 @@ internal static class HardLinkRules
         if (MoveRules.AnswerWithoutCommit(s, c, facts) is { } answer)
             return answer;
         var source = FindSource(s, c.Name);
-        if (AgainstSharing(s, c.Call.Caller, source, c.Name) is { } against)
-            return MoveRules.Abort(c, against, facts);
+        if (ValidateSharing(s, c.Call.Caller, source, c.Name) is { } error)
+            return MoveRules.Abort(c, error, facts);
 
         var stamp = c.StampAt(facts);
         var (events, link) = Share(source!, stamp, c.Numbers);
@@ -100,14 +100,14 @@ internal static class HardLinkRules
         IsShared(source) ? source.Name : HiddenNames.SharedOf(source.File);
 
     /// <summary>A link gives no right that the home does not, so the owner may link what he can only read.</summary>
-    private static Refusal? AgainstSharing(DirectoryState s, Caller caller, FileEntry? source, string name)
+    private static Refusal? ValidateSharing(DirectoryState s, Caller caller, FileEntry? source, string name)
     {
         if (source is not { File: var file })
             return new Refusal(Errno.Stale, $"'{name}' was renamed or removed");
         if (file.IsLink)
             return new Refusal(Errno.NotPermitted, "directories and symbolic links have one name");
-        if (SharedNames.CountIn(file) >= SharedNames.Most)
-            return new Refusal(Errno.TooManyLinks, $"a file has at most {SharedNames.Most} names");
+        if (SharedNames.CountIn(file) >= SharedNames.Max)
+            return new Refusal(Errno.TooManyLinks, $"a file has at most {SharedNames.Max} names");
 
         var hidden = HiddenOf(source);
         if (hidden != source.Name && (s.Entries.Find(hidden) is not null || s.Prepared.ContainsKey(hidden)))

@@ -20,7 +20,7 @@ public sealed class IdAllocator : ReceivePersistentActor
     private const long SnapshotEvery = 100;
 
     /// <summary>Questions whose blocks are remembered: some for each gateway.</summary>
-    private const int MostRemembered = 1000;
+    private const int MaxRemembered = 1000;
 
     private readonly Dictionary<OpId, BlockTaken> _given = [];
     private readonly Queue<OpId> _remembered = new();
@@ -111,7 +111,7 @@ public sealed class IdAllocator : ReceivePersistentActor
     {
         _given.Add(taken.Op, taken);
         _remembered.Enqueue(taken.Op);
-        if (_remembered.Count > MostRemembered)
+        if (_remembered.Count > MaxRemembered)
             _given.Remove(_remembered.Dequeue());
     }
 }

@@ -7,7 +7,7 @@ namespace Eos.Namespace;
 /// <summary>The bytes of the allocator of numbers.</summary>
 public static class IdWire
 {
-    private static readonly Shape<KeyValuePair<Counter, ulong>> CounterShape = new(
+    private static readonly Shape<KeyValuePair<Counter, ulong>> CounterCodec = new(
         "counter",
         (v, w) =>
         {
@@ -71,8 +71,8 @@ public static class IdWire
             ),
             Manifest.Create<IdState>(
                 "id.snapshot",
-                (m, w) => w.Parts(1, CounterShape, m.Next),
-                r => new IdState(r.Parts(1, CounterShape).ToImmutableSortedDictionary())
+                (m, w) => w.Parts(1, CounterCodec, m.Next),
+                r => new IdState(r.Parts(1, CounterCodec).ToImmutableSortedDictionary())
             ),
         ];
 }

@@ -100,7 +100,7 @@ internal static class LinkCounts
             .OfType<FileEntry>()
             .Where(entry => entry.File.IsHardLink && entry.File.Link == shared.Name)
             .ToList();
-        var here = links.Take(SharedNames.MostHere).ToList();
+        var here = links.Take(SharedNames.MaxLocal).ToList();
         var away = before
             .Away.Union(links.Select(link => link.File.Id))
             .Union(leaving)

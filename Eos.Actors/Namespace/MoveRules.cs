@@ -82,7 +82,7 @@ public static class MoveRules
 
         var refusal = EosPath.CheckName(c.Name)
             ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameIn)
-            ?? AgainstReplacing(s, c);
+            ?? ValidateReplacing(s, c);
         if (refusal is not null)
             return c.Refuse(refusal);
         var prepared = new MovePrepared(c.StampAt(facts), c.Name, c.Source) { Displaces = c.Displaces };
@@ -90,7 +90,7 @@ public static class MoveRules
     }
 
     /// <summary>What is against an entry coming under a name that is there.</summary>
-    private static Refusal? AgainstReplacing(DirectoryState s, PrepareMove c)
+    private static Refusal? ValidateReplacing(DirectoryState s, PrepareMove c)
     {
         switch (s.Entries.Find(c.Name))
         {

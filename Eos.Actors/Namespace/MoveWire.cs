@@ -11,7 +11,7 @@ namespace Eos.Namespace;
 /// <summary>The bytes of renamings from one directory into another.</summary>
 public static class MoveWire
 {
-    private static readonly Shape<PreparedMove> PreparedShape = new(
+    private static readonly Shape<PreparedMove> PreparedCodec = new(
         "prepared-move",
         (v, w) =>
         {
@@ -27,7 +27,7 @@ public static class MoveWire
         }
     );
 
-    private static readonly Shape<MoveOutcome> OutcomeShape = new(
+    private static readonly Shape<MoveOutcome> OutcomeCodec = new(
         "move-outcome",
         (v, w) =>
         {
@@ -200,16 +200,16 @@ public static class MoveWire
     /// <summary>A snapshot's part.</summary>
     public static void WriteState(DirectoryState s, FieldWriter w)
     {
-        w.Parts(20, PreparedShape, s.Prepared.Values);
-        w.Parts(21, OutcomeShape, s.Moves.Values.OrderBy(m => m.Op.Client).ThenBy(m => m.Op.Number));
+        w.Parts(20, PreparedCodec, s.Prepared.Values);
+        w.Parts(21, OutcomeCodec, s.Moves.Values.OrderBy(m => m.Op.Client).ThenBy(m => m.Op.Number));
         w.UInt(22, s.LastMove);
     }
 
     public static DirectoryState ReadState(DirectoryState s, FieldReader r) =>
         s with
         {
-            Prepared = r.Parts(20, PreparedShape).ToImmutableSortedDictionary(p => p.Name, p => p, NameOrder.Instance),
-            Moves = r.Parts(21, OutcomeShape).ToImmutableDictionary(m => m.Op),
+            Prepared = r.Parts(20, PreparedCodec).ToImmutableSortedDictionary(p => p.Name, p => p, NameOrder.Instance),
+            Moves = r.Parts(21, OutcomeCodec).ToImmutableDictionary(m => m.Op),
             LastMove = r.UInt(22),
         };
 }

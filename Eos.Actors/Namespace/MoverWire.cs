@@ -7,7 +7,7 @@ namespace Eos.Namespace;
 /// <summary>The bytes of what the mover is told, answers and remembers.</summary>
 public static class MoverWire
 {
-    private static readonly Shape<DirectoryMove> MoveShape = new(
+    private static readonly Shape<DirectoryMove> MoveCodec = new(
         "directory-move",
         (v, w) =>
         {
@@ -26,18 +26,18 @@ public static class MoverWire
         )
     );
 
-    private static readonly Shape<MoveBegun> BegunShape = new(
+    private static readonly Shape<MoveBegun> BegunCodec = new(
         "mover-begun",
         (v, w) =>
         {
-            w.Value(1, DirectoryWire.CallShape, v.Call);
-            w.Part(2, MoveShape, v.Move);
+            w.Value(1, DirectoryWire.CallCodec, v.Call);
+            w.Part(2, MoveCodec, v.Move);
             w.UInt(3, v.Number);
         },
-        r => new MoveBegun(r.Part(1, DirectoryWire.CallShape), r.Part(2, MoveShape), r.UInt(3))
+        r => new MoveBegun(r.Part(1, DirectoryWire.CallCodec), r.Part(2, MoveCodec), r.UInt(3))
     );
 
-    private static readonly Shape<MoveEnded> EndedShape = new(
+    private static readonly Shape<MoveEnded> EndedCodec = new(
         "mover-ended",
         (v, w) =>
         {
@@ -54,10 +54,10 @@ public static class MoverWire
                 "mover.move",
                 (m, w) =>
                 {
-                    w.Value(1, DirectoryWire.CallShape, m.Call);
-                    w.Part(2, MoveShape, m.Move);
+                    w.Value(1, DirectoryWire.CallCodec, m.Call);
+                    w.Part(2, MoveCodec, m.Move);
                 },
-                r => new MoveDirectory(r.Part(1, DirectoryWire.CallShape), r.Part(2, MoveShape))
+                r => new MoveDirectory(r.Part(1, DirectoryWire.CallCodec), r.Part(2, MoveCodec))
             ),
             Manifest.Create<Moved>(
                 "mover.moved",
@@ -74,17 +74,17 @@ public static class MoverWire
                 },
                 r => new NotMoved(r.Part(1, KernelShapes.Op), (Errno)r.UInt(2), r.Text(3))
             ),
-            Manifest.Create("mover.e.begun", BegunShape.Write, BegunShape.Read),
-            Manifest.Create("mover.e.ended", EndedShape.Write, EndedShape.Read),
+            Manifest.Create("mover.e.begun", BegunCodec.Write, BegunCodec.Read),
+            Manifest.Create("mover.e.ended", EndedCodec.Write, EndedCodec.Read),
             Manifest.Create<MoverState>(
                 "mover.snapshot",
                 (m, w) =>
                 {
-                    w.Part(1, BegunShape, m.Current);
-                    w.Parts(2, EndedShape, m.Ended);
+                    w.Part(1, BegunCodec, m.Current);
+                    w.Parts(2, EndedCodec, m.Ended);
                     w.UInt(3, m.Begun);
                 },
-                r => new MoverState(r.OptionalPart(1, BegunShape), r.Parts(2, EndedShape), r.UInt(3))
+                r => new MoverState(r.OptionalPart(1, BegunCodec), r.Parts(2, EndedCodec), r.UInt(3))
             ),
         ];
 }

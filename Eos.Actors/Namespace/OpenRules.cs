@@ -19,12 +19,12 @@ public static class OpenRules
     {
         var entry = s.Entries.Find(c.Name);
         c = c with { Plan = RewriteRules.Adapt(c.Plan, entry) };
-        if (AgainstOpening(s, c, entry) is { } refusal)
+        if (ValidateOpening(s, c, entry) is { } refusal)
             return c.Refuse(refusal);
         if (entry is FileEntry { File.IsLink: true } link)
             return Decision.Answer(LinkMet.Of(c, link.File));
-        if (AgainstWriting(s, c, entry as FileEntry, facts) is { } against)
-            return c.Refuse(against);
+        if (ValidateWriting(s, c, entry as FileEntry, facts) is { } error)
+            return c.Refuse(error);
 
         var open = new OpenRecord(
             new OpenId(c.Call.Op),
@@ -40,7 +40,7 @@ public static class OpenRules
     }
 
     /// <summary>What is against the name and the caller.</summary>
-    private static Refusal? AgainstOpening(DirectoryState s, OpenFile c, DirectoryEntry? entry)
+    private static Refusal? ValidateOpening(DirectoryState s, OpenFile c, DirectoryEntry? entry)
     {
         if (EosPath.CheckName(c.Name) is { } bad)
             return bad;
@@ -57,14 +57,14 @@ public static class OpenRules
     }
 
     /// <summary>What is against bytes that replace this file, or begin a new one (null).</summary>
-    private static Refusal? AgainstWriting(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
+    private static Refusal? ValidateWriting(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
     {
         var caller = c.Call.Caller;
         if (IsOther(c.Plan, replaced))
             return new Refusal(Errno.Stale, $"'{c.Name}' is another file by now");
         if (replaced is not null && LockRules.Against(replaced.File, caller.Uid, caller.App, facts.Now) is { } locked)
             return locked;
-        if (KeyRules.AgainstNew(s, c.Name, c.Plan) is { } taken)
+        if (KeyRules.ValidateNew(s, c.Name, c.Plan) is { } taken)
             return taken;
         if (c.Plan.Size is { } size)
         {
@@ -72,8 +72,8 @@ public static class OpenRules
             if (SizeRules.Against(attributes, size) is { } wrong)
                 return wrong;
         }
-        if (c.Plan.Versions is not null && HandoverRules.AgainstVersions(s, c.Name) is { } against)
-            return against;
+        if (c.Plan.Versions is not null && HandoverRules.AgainstVersions(s, c.Name) is { } error)
+            return error;
         return c.Plan.Locations.IsEmpty ? new Refusal(Errno.NoSpace, "no filesystem for the file") : null;
     }
 
@@ -106,15 +106,15 @@ public static class OpenRules
             return Refuse(c, new Refusal(Errno.NoEntry, "the directory was removed"));
         if (!s.Opens.TryGetValue(c.Open, out var open))
             return AnswerWithoutOpen(s, c);
-        if (AgainstUpload(c, open, facts) is { } wrongUpload)
+        if (ValidateUpload(c, open, facts) is { } wrongUpload)
             return Refuse(c, wrongUpload);
         if (IsNameHeld(s, open))
             return Decision.Answer(new FstProtocol.CommitUnknown(c.Op));
         if (open.Plan.Converts is not null)
             return ConversionRules.Commit(s, c, open, facts);
         var entry = s.Entries.Find(open.Name);
-        var locked = RetentionRules.AgainstCommit((entry as FileEntry)?.File, facts.ExpiryTime);
-        if ((AgainstReplacing(s, c, open, entry) ?? locked) is { } refusal)
+        var locked = RetentionRules.ValidateCommit((entry as FileEntry)?.File, facts.ExpiryTime);
+        if ((ValidateReplacing(s, c, open, entry) ?? locked) is { } refusal)
             return Refuse(c, refusal);
 
         var stamp = new Stamp(c.Op, 0, facts.Now);
@@ -168,7 +168,7 @@ public static class OpenRules
     }
 
     /// <summary>What is against the bytes that came: they are not what the open allowed.</summary>
-    private static Refusal? AgainstUpload(FstProtocol.CommitFile c, OpenRecord open, Facts facts)
+    private static Refusal? ValidateUpload(FstProtocol.CommitFile c, OpenRecord open, Facts facts)
     {
         if (open.File != c.File)
             return new Refusal(Errno.Invalid, $"the open is for file {open.File}, not {c.File}");
@@ -201,7 +201,7 @@ public static class OpenRules
         || (open.Plan.Versions is not null && s.Prepared.ContainsKey(HiddenNames.VersionsOf(open.Name)));
 
     /// <summary>What is against the file taking its name: much may have happened since the open.</summary>
-    private static Refusal? AgainstReplacing(
+    private static Refusal? ValidateReplacing(
         DirectoryState s,
         FstProtocol.CommitFile c,
         OpenRecord open,
@@ -215,7 +215,8 @@ public static class OpenRules
         if (IsOther(open.Plan, entry))
             return new Refusal(Errno.Stale, $"'{open.Name}' is another file by now");
         if (
-            (KeyRules.AgainstNew(s, open.Name, open.Plan) ?? SizeRules.Against(s.Self!.Attributes, c.Size)) is { } wrong
+            (KeyRules.ValidateNew(s, open.Name, open.Plan) ?? SizeRules.Against(s.Self!.Attributes, c.Size)) is
+            { } wrong
         )
             return wrong;
         return entry is not null && open.Plan.Versions is not null ? HandoverRules.AgainstVersions(s, open.Name) : null;

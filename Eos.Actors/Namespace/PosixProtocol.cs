@@ -42,7 +42,7 @@ internal static class PosixProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }
 
-    public static readonly Shape<KeyValuePair<string, Instant>> LockedShape = new(
+    public static readonly Shape<KeyValuePair<string, Instant>> LockedCodec = new(
         "locked-name",
         (v, w) =>
         {
@@ -70,9 +70,9 @@ internal static class PosixProtocol
                 {
                     w.Text(3, m.Name);
                     w.UInt(4, m.File.Value);
-                    w.Part(5, LockClaim.Shape, m.Claim);
+                    w.Part(5, LockClaim.Codec, m.Claim);
                 },
-                r => new SetLocks(To(r), CallOf(r), r.Text(3), new FileId(r.UInt(4)), r.Part(5, LockClaim.Shape))
+                r => new SetLocks(To(r), CallOf(r), r.Text(3), new FileId(r.UInt(4)), r.Part(5, LockClaim.Codec))
             ),
             Event<TimesSet>(
                 "dir.e.times-set",

@@ -8,7 +8,7 @@ namespace Eos.Namespace;
 /// <summary>The bytes of quota: what quota nodes are told, answer and store.</summary>
 public static class QuotaStore
 {
-    private static readonly Shape<QuotaSubject> SubjectShape = new(
+    private static readonly Shape<QuotaSubject> SubjectCodec = new(
         "quota-subject",
         (v, w) =>
         {
@@ -18,7 +18,7 @@ public static class QuotaStore
         r => new QuotaSubject((QuotaKind)r.UInt(1), r.UInt32(2))
     );
 
-    private static readonly Shape<QuotaLimit> LimitShape = new(
+    private static readonly Shape<QuotaLimit> LimitCodec = new(
         "quota-limit",
         (v, w) =>
         {
@@ -28,7 +28,7 @@ public static class QuotaStore
         r => new QuotaLimit(r.UInt(1), r.UInt(2))
     );
 
-    private static readonly Shape<QuotaCorrection> CorrectionShape = new(
+    private static readonly Shape<QuotaCorrection> CorrectionCodec = new(
         "quota-correction",
         (v, w) =>
         {
@@ -43,20 +43,20 @@ public static class QuotaStore
         "quota-limit-row",
         (v, w) =>
         {
-            w.Value(1, SubjectShape, v.Key);
-            w.Value(2, LimitShape, v.Value);
+            w.Value(1, SubjectCodec, v.Key);
+            w.Value(2, LimitCodec, v.Value);
         },
-        r => KeyValuePair.Create(r.Part(1, SubjectShape), r.Part(2, LimitShape))
+        r => KeyValuePair.Create(r.Part(1, SubjectCodec), r.Part(2, LimitCodec))
     );
 
     private static readonly Shape<KeyValuePair<QuotaSubject, QuotaCorrection>> CorrectionRow = new(
         "quota-correction-row",
         (v, w) =>
         {
-            w.Value(1, SubjectShape, v.Key);
-            w.Value(2, CorrectionShape, v.Value);
+            w.Value(1, SubjectCodec, v.Key);
+            w.Value(2, CorrectionCodec, v.Value);
         },
-        r => KeyValuePair.Create(r.Part(1, SubjectShape), r.Part(2, CorrectionShape))
+        r => KeyValuePair.Create(r.Part(1, SubjectCodec), r.Part(2, CorrectionCodec))
     );
 
     /// <summary>Field 35 of a directory's snapshot.</summary>
@@ -80,7 +80,7 @@ public static class QuotaStore
                 "dir.set-quota",
                 (m, w) =>
                 {
-                    w.Value(3, SubjectShape, m.Subject);
+                    w.Value(3, SubjectCodec, m.Subject);
                     w.Optional(4, m.Volume);
                     w.Optional(5, m.Inodes);
                     w.Flag(6, m.OnlyThere);
@@ -88,7 +88,7 @@ public static class QuotaStore
                 r => new SetQuota(
                     DirectoryWire.To(r),
                     DirectoryWire.CallOf(r),
-                    r.Part(3, SubjectShape),
+                    r.Part(3, SubjectCodec),
                     r.Optional(4),
                     r.Optional(5),
                     r.Flag(6)
@@ -103,7 +103,7 @@ public static class QuotaStore
                 "dir.correct-quota",
                 (m, w) =>
                 {
-                    w.Value(3, SubjectShape, m.Subject);
+                    w.Value(3, SubjectCodec, m.Subject);
                     w.Optional(4, m.Logical);
                     w.Optional(5, m.Physical);
                     w.Optional(6, m.Inodes);
@@ -111,7 +111,7 @@ public static class QuotaStore
                 r => new CorrectQuota(
                     DirectoryWire.To(r),
                     DirectoryWire.CallOf(r),
-                    r.Part(3, SubjectShape),
+                    r.Part(3, SubjectCodec),
                     r.Optional(4),
                     r.Optional(5),
                     r.Optional(6)
@@ -134,7 +134,7 @@ public static class QuotaStore
                     w.Value(3, RecordShapes.Owner, m.Owner);
                     w.UInt(4, m.Volume);
                     w.UInt(5, m.Inodes);
-                    w.Value(6, TotalsStore.UsageShape, new OwnerUsage(m.Owner, m.Share));
+                    w.Value(6, TotalsStore.UsageCodec, new OwnerUsage(m.Owner, m.Share));
                 },
                 r => new AskQuota(
                     DirectoryWire.To(r),
@@ -142,7 +142,7 @@ public static class QuotaStore
                     r.Part(3, RecordShapes.Owner),
                     r.UInt(4),
                     r.UInt(5),
-                    r.Part(6, TotalsStore.UsageShape).Usage
+                    r.Part(6, TotalsStore.UsageCodec).Usage
                 )
             ),
             DirectoryWire.Query<AskShare>(
@@ -165,8 +165,8 @@ public static class QuotaStore
             ),
             DirectoryWire.Reply<ShareSaid>(
                 "dir.share-said",
-                (m, w) => w.Value(3, TotalsStore.UsageShape, new OwnerUsage(default, m.Share)),
-                r => new ShareSaid(DirectoryWire.To(r), DirectoryWire.OpOf(r), r.Part(3, TotalsStore.UsageShape).Usage)
+                (m, w) => w.Value(3, TotalsStore.UsageCodec, new OwnerUsage(default, m.Share)),
+                r => new ShareSaid(DirectoryWire.To(r), DirectoryWire.OpOf(r), r.Part(3, TotalsStore.UsageCodec).Usage)
             ),
             DirectoryWire.Query<ReadQuota>(
                 "dir.read-quota",
@@ -188,24 +188,24 @@ public static class QuotaStore
                 {
                     w.Part(3, RecordShapes.Directory, m.Self);
                     w.Part(4, Book, m.Book);
-                    w.Parts(5, TotalsStore.UsageShape, m.Usage);
+                    w.Parts(5, TotalsStore.UsageCodec, m.Usage);
                 },
                 r => new QuotaRead(
                     DirectoryWire.To(r),
                     DirectoryWire.OpOf(r),
                     r.Part(3, RecordShapes.Directory),
                     r.Part(4, Book),
-                    r.Parts(5, TotalsStore.UsageShape)
+                    r.Parts(5, TotalsStore.UsageCodec)
                 )
             ),
             DirectoryStore.Event<QuotaLimited>(
                 "dir.e.quota-limited",
                 (m, w) =>
                 {
-                    w.Value(2, SubjectShape, m.Subject);
-                    w.Value(3, LimitShape, m.Limit);
+                    w.Value(2, SubjectCodec, m.Subject);
+                    w.Value(3, LimitCodec, m.Limit);
                 },
-                r => new QuotaLimited(DirectoryStore.At(r), r.Part(2, SubjectShape), r.Part(3, LimitShape))
+                r => new QuotaLimited(DirectoryStore.At(r), r.Part(2, SubjectCodec), r.Part(3, LimitCodec))
             ),
             DirectoryStore.Event<QuotaEnded>(
                 "dir.e.quota-ended",
@@ -216,10 +216,10 @@ public static class QuotaStore
                 "dir.e.quota-corrected",
                 (m, w) =>
                 {
-                    w.Value(2, SubjectShape, m.Subject);
-                    w.Value(3, CorrectionShape, m.Correction);
+                    w.Value(2, SubjectCodec, m.Subject);
+                    w.Value(3, CorrectionCodec, m.Correction);
                 },
-                r => new QuotaCorrected(DirectoryStore.At(r), r.Part(2, SubjectShape), r.Part(3, CorrectionShape))
+                r => new QuotaCorrected(DirectoryStore.At(r), r.Part(2, SubjectCodec), r.Part(3, CorrectionCodec))
             ),
             DirectoryStore.Event<QuotaRecounted>(
                 "dir.e.quota-recounted",
@@ -231,12 +231,12 @@ public static class QuotaStore
                 (m, w) =>
                 {
                     w.Value(2, RecordShapes.Counts, m.Counts);
-                    w.Parts(3, TotalsStore.UsageShape, m.Own);
+                    w.Parts(3, TotalsStore.UsageCodec, m.Own);
                 },
                 r => new TotalsRecounted(
                     DirectoryStore.At(r),
                     r.Part(2, RecordShapes.Counts),
-                    r.Parts(3, TotalsStore.UsageShape)
+                    r.Parts(3, TotalsStore.UsageCodec)
                 )
             ),
         ];

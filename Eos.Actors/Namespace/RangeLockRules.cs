@@ -13,13 +13,13 @@ internal static class RangeLockRules
     /// <summary>`MOUNT:KIND:FIRST:LAST:UNTIL`, with commas between.</summary>
     public const string Key = "sys.eos.locks";
 
-    private const int MostLocks = 500;
+    private const int MaxLocks = 500;
     private const string Kinds = "rwsx";
 
     /// <summary>Locks that nobody has renewed for so long are removed, also if no other mount wants the file.</summary>
     private static readonly TimeSpan LongestKept = TimeSpan.FromSeconds(90);
 
-    private const int MostSwept = 64;
+    private const int MaxSwept = 64;
 
     public static Decision Set(DirectoryState s, PosixProtocol.SetLocks c, Facts facts)
     {
@@ -28,7 +28,7 @@ internal static class RangeLockRules
 
         var all = Read(file);
         var others = all.FindAll(held => held.Mount != c.Claim.Mount && held.Until > facts.Now.Seconds);
-        if (Against(s, c, file, all.Exists(held => held.Mount == c.Claim.Mount), others) is { } refusal)
+        if (Validate(s, c, file, all.Exists(held => held.Mount == c.Claim.Mount), others) is { } refusal)
             return c.Refuse(refusal);
 
         var until = (facts.Now + LockClaim.Life).Seconds;
@@ -37,7 +37,7 @@ internal static class RangeLockRules
     }
 
     /// <param name="holds">Nobody has taken the mount's locks away, though their time may be over.</param>
-    private static Refusal? Against(
+    private static Refusal? Validate(
         DirectoryState s,
         PosixProtocol.SetLocks c,
         FileRecord file,
@@ -54,8 +54,8 @@ internal static class RangeLockRules
             return new Refusal(Errno.TimedOut, "the locks were not renewed in time, and are lost");
         if (locks.Any(own => own.First < 0 || own.Last < own.First || !Enum.IsDefined(own.Kind)))
             return new Refusal(Errno.Invalid, "that is no lock of a range");
-        if (others.Count + locks.Length > MostLocks)
-            return new Refusal(Errno.NoLocks, $"a file has at most {MostLocks} locks");
+        if (others.Count + locks.Length > MaxLocks)
+            return new Refusal(Errno.NoLocks, $"a file has at most {MaxLocks} locks");
         return locks.Any(own => others.Exists(held => held.Lock.Excludes(own)))
             ? new Refusal(Errno.TryAgain, "it is locked on another mount")
             : null;
@@ -67,7 +67,7 @@ internal static class RangeLockRules
 
     /// <summary>Removes what dead mounts have left. Live locks of a renamed file stay.</summary>
     public static IEnumerable<DirectoryProtocol.IEvent> Sweep(DirectoryState s, DirectoryProtocol.Stamp stamp) =>
-        from name in s.Locked.Where(one => stamp.At - one.Value > LongestKept).Select(one => one.Key).Take(MostSwept)
+        from name in s.Locked.Where(one => stamp.At - one.Value > LongestKept).Select(one => one.Key).Take(MaxSwept)
         let all = s.Entries.Find(name) is FileEntry { File: var file } ? Read(file) : []
         select new PosixProtocol.LocksSet(
             stamp,

@@ -35,7 +35,7 @@ public static class ReplicaRules
         if (isPlace && replaced is null)
             return Decision.Answer(done);
         // a late move to a place of the file: its replica has the right bytes, but its stripe would replace another
-        if (Against(c.Condition, s, entry, facts) is { } unmet)
+        if (Validate(c.Condition, s, entry, facts) is { } unmet)
             return isPlace && !content.Layout.IsCoded ? Decision.Answer(done) : No(unmet.Why, unmet.Text);
         if (content.Layout.IsCoded && replaced is null && content.Locations.Length >= content.Layout.Stripes)
             return No(Errno.Exists, "the file has all its stripes");
@@ -89,7 +89,7 @@ public static class ReplicaRules
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' has no replica on filesystem {c.Fs}");
         if (c.Keeping is { } verified && !StillHas(entry.File, verified))
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' has changed since its replicas were verified");
-        if (Against(c.Condition, s, entry, facts) is { } unmet)
+        if (Validate(c.Condition, s, entry, facts) is { } unmet)
             return c.Refuse(unmet);
         return !c.IsUnregistered && WhyNeeded(entry.File, c.Name, c.Fs) is { } needed
             ? c.Refuse(needed)
@@ -120,7 +120,7 @@ public static class ReplicaRules
     }
 
     /// <summary>An update commits to the places that it began with, so they stay for a while.</summary>
-    private static Refusal? Against(PlaceCondition? condition, DirectoryState s, FileEntry entry, Facts facts)
+    private static Refusal? Validate(PlaceCondition? condition, DirectoryState s, FileEntry entry, Facts facts)
     {
         if (condition is null)
             return null;

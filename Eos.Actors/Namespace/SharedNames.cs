@@ -11,10 +11,10 @@ namespace Eos.Namespace;
 internal sealed record SharedNames(ImmutableArray<string> Here, ImmutableArray<FileId> Away)
 {
     /// <summary>Each change of a name stores all of them again.</summary>
-    public const int Most = 2000;
+    public const int Max = 2000;
 
     /// <summary>So many of the longest names fit into an attribute. Further ones are known by their numbers.</summary>
-    public const int MostHere = 250;
+    public const int MaxLocal = 250;
 
     private const string HereKey = "sys.eos.names",
         AwayKey = "sys.eos.links";

@@ -6,8 +6,8 @@ namespace Eos.Namespace;
 /// <summary>How large the files of a directory are: `sys.forced.minsize` and `maxsize`, in bytes.</summary>
 public static class SizeRules
 {
-    private const string Least = "sys.forced.minsize";
-    private const string Most = "sys.forced.maxsize";
+    private const string MinSizeKey = "sys.forced.minsize";
+    private const string MaxSizeKey = "sys.forced.maxsize";
 
     /// <summary>What is against a file of this size; null: nothing.</summary>
     public static Refusal? Against(IReadOnlyDictionary<string, string> attributes, ulong size) =>
@@ -16,18 +16,20 @@ public static class SizeRules
                 Errno.FileTooLarge,
                 $"{size} bytes: the directory takes files of {Largest(attributes)} bytes at most"
             )
-        : Number(attributes, Least) is { } least && size < least
+        : Number(attributes, MinSizeKey) is { } least && size < least
             ? new Refusal(Errno.Invalid, $"{size} bytes: the directory takes files of {least} bytes at least")
         : null;
 
     public static ulong Largest(IReadOnlyDictionary<string, string> attributes) =>
-        Number(attributes, Most) ?? ulong.MaxValue;
+        Number(attributes, MaxSizeKey) ?? ulong.MaxValue;
 
-    internal static ulong Smallest(IReadOnlyDictionary<string, string> attributes) => Number(attributes, Least) ?? 0;
+    internal static ulong Smallest(IReadOnlyDictionary<string, string> attributes) =>
+        Number(attributes, MinSizeKey) ?? 0;
 
     /// <summary>Why a directory may not have this attribute; null: it may.</summary>
     public static Refusal? Check(string key, string value) =>
-        key is Least or Most && !ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+        key is MinSizeKey or MaxSizeKey
+        && !ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
             ? new Refusal(Errno.Invalid, $"'{value}' is not a number of bytes")
             : null;
 

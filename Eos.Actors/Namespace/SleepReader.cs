@@ -43,10 +43,10 @@ public sealed class SleepReader : ReceiveActor
     public const char Mark = '~';
 
     /// <summary>Directories of the shard that are read at a time; others wait.</summary>
-    private const int MostAtOnce = 8;
+    private const int MaxConcurrent = 8;
 
     /// <summary>How often one that changes while it is read is read anew.</summary>
-    private const int MostTries = 5;
+    private const int MaxTries = 5;
 
     private readonly DirectoryParts _parts;
     private readonly SleepStores _stores;
@@ -109,7 +109,7 @@ public sealed class SleepReader : ReceiveActor
 
     private void ReadWaiting()
     {
-        while (_reading < MostAtOnce && _waiting.TryDequeue(out var next))
+        while (_reading < MaxConcurrent && _waiting.TryDequeue(out var next))
         {
             _reading++;
             var (question, asker) = next;
@@ -127,7 +127,7 @@ public sealed class SleepReader : ReceiveActor
     private async Task<object> AnswerAsync(ISleepQuery question)
     {
         var id = DirectorySharding.PersistenceIdOf(question.Directory);
-        for (var tries = 0; tries < MostTries; tries++)
+        for (var tries = 0; tries < MaxTries; tries++)
         {
             var (state, number) = await ManifestAsync(id).ConfigureAwait(false);
             if (await _stores.Events.ReadAsync(id, number).ConfigureAwait(false) is not { } events)

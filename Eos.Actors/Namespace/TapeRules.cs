@@ -54,14 +54,14 @@ internal sealed record ChangeTape(
 /// <summary>Bytes leave the disks only while the very same are on tape.</summary>
 internal static class TapeRules
 {
-    private const int MostRequests = 64;
+    private const int MaxRequests = 64;
     private const int LongestText = 1024;
 
     public static Decision Decide(DirectoryState s, ChangeTape c, Facts facts)
     {
         if (s.Entries.Find(c.Name) is not FileEntry { File: { IsLink: false } file } || file.Id != c.File)
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
-        if (Against(c.Call.Caller, s.Self!, c.Step) is { } denied)
+        if (Validate(c.Call.Caller, s.Self!, c.Step) is { } denied)
             return c.Refuse(denied);
         if (c.Text.Length > LongestText)
             return c.Refuse(Errno.TooBig, $"at most {LongestText} characters are kept");
@@ -92,7 +92,7 @@ internal static class TapeRules
     }
 
     /// <summary>Users need `p` in the directory's `sys.acl`; the tape system is an administrator.</summary>
-    public static Refusal? Against(Caller caller, DirectoryRecord directory, TapeStep step)
+    public static Refusal? Validate(Caller caller, DirectoryRecord directory, TapeStep step)
     {
         if (caller.IsPrivileged)
             return null;
@@ -112,8 +112,8 @@ internal static class TapeRules
         if (!file.IsOnTape())
             return c.Refuse(Errno.NoData, "it is neither on disk nor on tape");
         string[] requests = [.. file.Requests().Union([c.Text])];
-        return requests.Length > MostRequests
-            ? c.Refuse(Errno.TooManyUsers, $"{MostRequests} requests wait for it already")
+        return requests.Length > MaxRequests
+            ? c.Refuse(Errno.TooManyUsers, $"{MaxRequests} requests wait for it already")
             : Await(c, requests, facts, since: file.Attributes.GetValueOrDefault(TapeCopy.RequestTimeKey));
     }
 

@@ -58,7 +58,7 @@ internal sealed record Parentage(DirectoryId Parent, ulong LastMove, bool IsSeal
 internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Child) : ISleepQuery
 {
     /// <summary>Reports and their rows of owners in one answer.</summary>
-    private const int MostRows = 2_000;
+    private const int MaxRows = 2_000;
 
     /// <summary>Further children, of which it tells as many as fit.</summary>
     public ImmutableArray<DirectoryId> Others { get; init; } = [];
@@ -71,7 +71,7 @@ internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Ch
 
     IReply IQuery.Answer(DirectoryState directory)
     {
-        var room = MostRows;
+        var room = MaxRows;
         var others = Others.Select(ReportOf).OfType<ChildReport>();
         return new ReportRead(Directory, Op, ReportOf(Child))
         {
@@ -107,11 +107,11 @@ internal static class TotalsLookupWire
                 "dir.totals-read",
                 (m, w) =>
                 {
-                    w.Part(3, TotalsStore.ReportShape, m.Report);
+                    w.Part(3, TotalsStore.ReportCodec, m.Report);
                     w.Flag(4, m.IsDue);
-                    w.Parts(5, TotalsStore.UsageShape, m.Own);
-                    w.Part(6, TotalsStore.TreeShape, m.Tree);
-                    w.Part(7, TotalsStore.TreeShape, m.Summed);
+                    w.Parts(5, TotalsStore.UsageCodec, m.Own);
+                    w.Part(6, TotalsStore.TreeCodec, m.Tree);
+                    w.Part(7, TotalsStore.TreeCodec, m.Summed);
                     w.Optional(8, m.Parentage?.Parent.Value);
                     w.UInt(9, m.Parentage?.LastMove ?? 0);
                     w.Flag(10, m.Parentage is { IsSealed: true });
@@ -119,11 +119,11 @@ internal static class TotalsLookupWire
                 r => new TotalsRead(
                     DirectoryWire.To(r),
                     DirectoryWire.OpOf(r),
-                    r.Part(3, TotalsStore.ReportShape),
+                    r.Part(3, TotalsStore.ReportCodec),
                     r.Flag(4),
-                    r.Parts(5, TotalsStore.UsageShape),
-                    r.Part(6, TotalsStore.TreeShape),
-                    r.Part(7, TotalsStore.TreeShape)
+                    r.Parts(5, TotalsStore.UsageCodec),
+                    r.Part(6, TotalsStore.TreeCodec),
+                    r.Part(7, TotalsStore.TreeCodec)
                 )
                 {
                     Parentage = (r.Optional(8), r.UInt(9), r.Flag(10)) is ({ } parent, var move, var isSealed)
@@ -149,17 +149,17 @@ internal static class TotalsLookupWire
                 "dir.report-read",
                 (m, w) =>
                 {
-                    w.Part(3, TotalsStore.ReportShape, m.Report);
-                    w.Parts(4, TotalsStore.ReportShape, m.Others);
+                    w.Part(3, TotalsStore.ReportCodec, m.Report);
+                    w.Parts(4, TotalsStore.ReportCodec, m.Others);
                     w.Optional(5, m.IsLeaving is { } isLeaving ? Convert.ToUInt64(isLeaving) : null);
                 },
                 r => new ReportRead(
                     DirectoryWire.To(r),
                     DirectoryWire.OpOf(r),
-                    r.OptionalPart(3, TotalsStore.ReportShape)
+                    r.OptionalPart(3, TotalsStore.ReportCodec)
                 )
                 {
-                    Others = r.Parts(4, TotalsStore.ReportShape),
+                    Others = r.Parts(4, TotalsStore.ReportCodec),
                     IsLeaving = r.Optional(5) is { } leaving ? leaving != 0 : null,
                 }
             ),

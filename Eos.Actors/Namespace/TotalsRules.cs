@@ -17,7 +17,7 @@ public static class TotalsRules
     /// Children and owners in one event, some 60 bytes each: it must fit into the journal, however many children report
     /// at once.
     /// </summary>
-    private const int MostRows = 4000;
+    private const int MaxRows = 4000;
 
     /// <summary>
     /// The decision, and with it the event that marks the directory as owing a report. By the mark's row in the index a
@@ -151,7 +151,7 @@ public static class TotalsRules
     {
         var count = 0;
         var rows = 0;
-        while (count < reports.Length && (count == 0 || rows + RowsOf(reports[count]) <= MostRows))
+        while (count < reports.Length && (count == 0 || rows + RowsOf(reports[count]) <= MaxRows))
             rows += RowsOf(reports[count++]);
         return reports[..count];
 

@@ -9,7 +9,7 @@ namespace Eos.Namespace;
 /// <summary>The bytes of totals: what directories tell each other, what they store.</summary>
 public static class TotalsStore
 {
-    internal static readonly Shape<OwnerUsage> UsageShape = new(
+    internal static readonly Shape<OwnerUsage> UsageCodec = new(
         "owner-usage",
         (v, w) =>
         {
@@ -27,7 +27,7 @@ public static class TotalsStore
         )
     );
 
-    internal static readonly Shape<TreeTotals> TreeShape = new(
+    internal static readonly Shape<TreeTotals> TreeCodec = new(
         "tree-totals",
         (v, w) =>
         {
@@ -35,24 +35,24 @@ public static class TotalsStore
             w.UInt(2, v.Directories);
             w.UInt(3, v.Bytes);
             w.At(4, v.Modified);
-            w.Parts(5, UsageShape, v.Usage);
+            w.Parts(5, UsageCodec, v.Usage);
         },
-        r => new TreeTotals(r.UInt(1), r.UInt(2), r.UInt(3), r.At(4), r.Parts(5, UsageShape))
+        r => new TreeTotals(r.UInt(1), r.UInt(2), r.UInt(3), r.At(4), r.Parts(5, UsageCodec))
     );
 
-    internal static readonly Shape<ChildReport> ReportShape = new(
+    internal static readonly Shape<ChildReport> ReportCodec = new(
         "child-report",
         (v, w) =>
         {
             w.UInt(1, v.Child.Value);
             w.UInt(2, v.Row.Version);
             w.Flag(3, v.Row.IsQuotaNode);
-            w.Part(4, TreeShape, v.Row.Totals);
+            w.Part(4, TreeCodec, v.Row.Totals);
         },
-        r => new ChildReport(new DirectoryId(r.UInt(1)), new ChildTotals(r.UInt(2), r.Flag(3), r.Part(4, TreeShape)))
+        r => new ChildReport(new DirectoryId(r.UInt(1)), new ChildTotals(r.UInt(2), r.Flag(3), r.Part(4, TreeCodec)))
     );
 
-    private static readonly Shape<DirectoryProtocol.Stamp> StampShape = DirectoryStore.StampShape;
+    private static readonly Shape<DirectoryProtocol.Stamp> StampCodec = DirectoryStore.StampCodec;
 
     public static IEnumerable<Manifest> Manifests =>
         [
@@ -61,9 +61,9 @@ public static class TotalsStore
                 (m, w) =>
                 {
                     w.UInt(1, m.Directory.Value);
-                    w.Part(2, ReportShape, m.Report);
+                    w.Part(2, ReportCodec, m.Report);
                 },
-                r => new ReportTotals(new DirectoryId(r.UInt(1)), r.Part(2, ReportShape))
+                r => new ReportTotals(new DirectoryId(r.UInt(1)), r.Part(2, ReportCodec))
             ),
             Manifest.Create<TotalsKept>(
                 "dir.totals-kept",
@@ -84,28 +84,28 @@ public static class TotalsStore
                 "dir.e.totals-heard",
                 (m, w) =>
                 {
-                    w.Value(1, StampShape, m.Stamp);
-                    w.Parts(2, ReportShape, m.Reports);
+                    w.Value(1, StampCodec, m.Stamp);
+                    w.Parts(2, ReportCodec, m.Reports);
                 },
-                r => new TotalsHeard(r.Part(1, StampShape), r.Parts(2, ReportShape))
+                r => new TotalsHeard(r.Part(1, StampCodec), r.Parts(2, ReportCodec))
             ),
             Manifest.Create<TotalsDue>(
                 "dir.e.totals-due",
-                (m, w) => w.Value(1, StampShape, m.Stamp),
-                r => new TotalsDue(r.Part(1, StampShape))
+                (m, w) => w.Value(1, StampCodec, m.Stamp),
+                r => new TotalsDue(r.Part(1, StampCodec))
             ),
             Manifest.Create<TotalsSettled>(
                 "dir.e.totals-settled",
-                (m, w) => w.Value(1, StampShape, m.Stamp),
-                r => new TotalsSettled(r.Part(1, StampShape))
+                (m, w) => w.Value(1, StampCodec, m.Stamp),
+                r => new TotalsSettled(r.Part(1, StampCodec))
             ),
         ];
 
     /// <summary>Fields 30 to 34 of a directory's snapshot.</summary>
     internal static void Write(Totals totals, FieldWriter w)
     {
-        w.Parts(30, UsageShape, totals.Own);
-        w.Parts(31, ReportShape, totals.Rows.OrderBy(r => r.Key).Select(r => new ChildReport(r.Key, r.Value)));
+        w.Parts(30, UsageCodec, totals.Own);
+        w.Parts(31, ReportCodec, totals.Rows.OrderBy(r => r.Key).Select(r => new ChildReport(r.Key, r.Value)));
         w.UInt(32, totals.Version);
         w.Flag(33, totals.IsDue);
         w.At(34, totals.Below.Modified);
@@ -113,10 +113,10 @@ public static class TotalsStore
 
     internal static Totals Read(FieldReader r)
     {
-        var rows = r.Parts(31, ReportShape);
+        var rows = r.Parts(31, ReportCodec);
         return new Totals
         {
-            Own = r.Parts(30, UsageShape),
+            Own = r.Parts(30, UsageCodec),
             Rows = rows.ToImmutableDictionary(
                 row => row.Child,
                 row => row.Row.Version == 0 ? ChildTotals.Silent : row.Row

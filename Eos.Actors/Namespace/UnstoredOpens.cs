@@ -18,10 +18,10 @@ namespace Eos.Namespace;
 /// </remarks>
 internal sealed class UnstoredOpens(long recoveredAt)
 {
-    private const int MostWaiting = 256;
-    private const int MostDisowned = 4096;
+    private const int MaxWaiting = 256;
+    private const int MaxDisowned = 4096;
 
-    private static readonly Shape<Receipt> ReceiptShape = new(
+    private static readonly Shape<Receipt> ReceiptCodec = new(
         "open-receipt",
         (v, w) =>
         {
@@ -47,7 +47,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
         message switch
         {
             OpenFile c when _disowned.Contains(new OpenId(c.Call.Op)) => c.Refuse(Errno.Stale, "the open has ended"),
-            OpenFile { IsSmall: true } c when _waiting.Count < MostWaiting => WithReceipt(s, c, facts),
+            OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting => WithReceipt(s, c, facts),
             FstProtocol.CommitFile c when FindLost(s, c) is { } open => TakeUp(s, c, open, facts),
             FstProtocol.WhoOwns q => WithEnd(s, q, facts),
             _ => DirectoryRules.Decide(s, message, facts),
@@ -70,7 +70,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
                 _known.Add(commit.Open);
                 break;
             case (FstProtocol.WhoOwns question, FstProtocol.Owned answer):
-                _disowned.UnionWith(UnknownAmong(question, answer).Take(MostDisowned - _disowned.Count));
+                _disowned.UnionWith(UnknownAmong(question, answer).Take(MaxDisowned - _disowned.Count));
                 break;
         }
         return TakeAll(events);
@@ -118,7 +118,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
             {
                 Fresh = true,
             };
-        var receipt = Base64Url.EncodeToString(ReceiptShape.Encode(new Receipt(strict, recoveredAt + _given)));
+        var receipt = Base64Url.EncodeToString(ReceiptCodec.Encode(new Receipt(strict, recoveredAt + _given)));
         return decision with { Reply = opened with { Receipt = receipt } };
     }
 
@@ -127,9 +127,9 @@ internal sealed class UnstoredOpens(long recoveredAt)
     {
         if (c.Receipt.Length == 0 || s.Life != Life.Live || s.Opens.ContainsKey(c.Open))
             return null;
-        if (_known.Contains(c.Open) || _disowned.Contains(c.Open) || _disowned.Count == MostDisowned)
+        if (_known.Contains(c.Open) || _disowned.Contains(c.Open) || _disowned.Count == MaxDisowned)
             return null;
-        var (open, after) = ReceiptShape.Decode(Base64Url.DecodeFromChars(c.Receipt));
+        var (open, after) = ReceiptCodec.Decode(Base64Url.DecodeFromChars(c.Receipt));
         return after == recoveredAt && open.Id == c.Open && !s.Current.ContainsKey(open.Name) ? open : null;
     }
 

@@ -15,7 +15,7 @@ internal sealed record WriteLock(string Id, long Expires, bool IsShared, bool Is
     public const string Prefix = "sys.dav.lock.";
 
     /// <summary>A lock that is not refreshed ends after this time at the latest.</summary>
-    public const int MostSeconds = 3600;
+    public const int MaxSeconds = 3600;
 
     /// <summary>Who has taken it.</summary>
     public uint Uid { get; init; }

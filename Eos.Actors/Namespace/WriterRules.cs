@@ -20,7 +20,7 @@ internal static class WriterRules
     public static bool IsBeingWritten(DirectoryState s, string name) => FindOpen(s, name) is { Plan.Converts: null };
 
     /// <param name="judged">The open whose bytes the file had when the service chose it; null: no service has.</param>
-    public static Refusal? AgainstRemoving(DirectoryState s, string name, FileRecord file, OpenId? judged) =>
+    public static Refusal? ValidateRemoving(DirectoryState s, string name, FileRecord file, OpenId? judged) =>
         judged is not null && (file.Open != judged || IsBeingWritten(s, name))
             ? new Refusal(Errno.Busy, $"'{name}' is being written")
             : null;

@@ -76,7 +76,7 @@ public sealed record AccessBook
     /// <summary>`host[:port[:ms]]`; null: it is none.</summary>
     public static AccessRedirect? ParseRedirect(string text)
     {
-        const int usual = 1094;
+        const int defaultPort = 1094;
         var parts = text.Split(':');
         if (parts.Length is 0 or > 3 || parts[0].Length == 0 || parts[0].Any(char.IsWhiteSpace))
             return null;
@@ -86,7 +86,7 @@ public sealed record AccessBook
                 && number > 0
                     ? number
                     : -1
-                : usual;
+                : defaultPort;
         var delay =
             parts.Length > 2
                 ? int.TryParse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture, out var ms)

@@ -54,7 +54,7 @@ public static class AccessJudge
 
     private static readonly TimeSpan BanPause = TimeSpan.FromSeconds(300);
     private static readonly TimeSpan RatePause = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan MostDelay = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan Spread = TimeSpan.FromSeconds(5);
 
     /// <summary>Null: it is let in.</summary>
@@ -84,7 +84,7 @@ public static class AccessJudge
         if (book.NoStallHosts.Any(IsCaller) || (!book.StallHosts.IsEmpty && !book.StallHosts.Any(IsCaller)))
             return null;
         var user = q.Users.User(q.Who.Uid);
-        if (Limit("threads:max") is { } most && (ulong)q.RunningAll > most)
+        if (Limit("threads:max") is { } max && (ulong)q.RunningAll > max)
             return Stall(RatePause, "too many requests run at once");
         if (book.ThreadsOf(user, q.Who.Uid) is { } own && (ulong)q.Running > own)
             return Stall(RatePause, $"too many requests of {user} run at once");
@@ -115,7 +115,7 @@ public static class AccessJudge
                 return Stall(RatePause, $"more than {allowed} {q.Command} a second");
             var delay = TimeSpan.FromSeconds(rate / Math.Max(1, allowed) - 1);
             return new AccessVerdict.Stall(
-                delay < MostDelay ? delay : MostDelay,
+                delay < MaxDelay ? delay : MaxDelay,
                 $"more than {allowed} {q.Command} a second"
             );
         }

@@ -25,7 +25,7 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         var file = found.Record;
         var content = file.Content;
         var serving = Serving(file);
-        if (Against(content, serving) is { } refusal)
+        if (Validate(content, serving) is { } refusal)
             return Refuse(refusal, path);
         var (chosen, full) = Choose(found, serving[0]);
         if (full is not null)
@@ -56,7 +56,7 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         );
     }
 
-    private Refusal? Against(Content content, ImmutableArray<FsId> serving)
+    private Refusal? Validate(Content content, ImmutableArray<FsId> serving)
     {
         var layout = request.Layout;
         if (layout == content.Layout)

@@ -59,8 +59,8 @@ public partial class DirectoryClient
         if (order.Source == order.Target)
             return await RenameHereAsync(order, call);
         var isOfLinks = file.File.IsHardLink || HardLinkRules.IsShared(file);
-        if (isOfLinks && await Shared.AgainstSpreadingAsync() is { } against)
-            return new DirectoryProtocol.Refused(order.Source, call.Op, against.Why, against.Text);
+        if (isOfLinks && await Shared.ValidateSpreadingAsync() is { } error)
+            return new DirectoryProtocol.Refused(order.Source, call.Op, error.Why, error.Text);
 
         var moved = await MoveAcrossAsync(
             new DirectoryProtocol.PrepareMove(

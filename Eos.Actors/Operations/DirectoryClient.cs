@@ -20,7 +20,7 @@ public partial class DirectoryClient(
     IOperationContext? context = null
 )
 {
-    private const int UsualDepth = 7;
+    private const int DefaultDepth = 7;
 
     private static readonly DirectoryRecord RootSeed = new(
         DirectoryId.Root,
@@ -31,7 +31,7 @@ public partial class DirectoryClient(
         ImmutableSortedDictionary<string, string>.Empty
     );
 
-    private readonly Dictionary<DirectoryId, DirectoryRecord> _seeds = new(UsualDepth)
+    private readonly Dictionary<DirectoryId, DirectoryRecord> _seeds = new(DefaultDepth)
     {
         [DirectoryId.Root] = RootSeed,
     };

@@ -24,23 +24,23 @@ public readonly record struct Endpoint(string Host, int Port, int HttpPort)
     /// <summary>Of the configuration: prefix with a slash at its end, and endpoints with commas between.</summary>
     public const string Section = "route";
 
-    private const int UsualPort = 1094,
-        UsualHttpPort = 8000;
+    private const int DefaultPort = 1094,
+        DefaultHttpPort = 8000;
 
     /// <summary>Reads `host[:port[:http-port]],…`; nothing if any of it is wrong.</summary>
     public static ImmutableArray<Endpoint> Parse(string text)
     {
         var found = ImmutableArray.CreateBuilder<Endpoint>();
-        foreach (var word in text.Split(','))
+        foreach (var part in text.Split(','))
         {
-            var parts = word.Trim().Split(':');
+            var parts = part.Trim().Split(':');
             if (
                 parts.Length > 3
                 || parts[0].Length == 0
                 || !parts[0].All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-')
             )
                 return [];
-            if (PortOf(parts, 1, UsualPort) is not { } port || PortOf(parts, 2, UsualHttpPort) is not { } http)
+            if (PortOf(parts, 1, DefaultPort) is not { } port || PortOf(parts, 2, DefaultHttpPort) is not { } http)
                 return [];
             found.Add(new Endpoint(parts[0], port, http));
         }
@@ -49,10 +49,10 @@ public readonly record struct Endpoint(string Host, int Port, int HttpPort)
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}:{HttpPort}");
 
-    private static int? PortOf(string[] parts, int index, int usual)
+    private static int? PortOf(string[] parts, int index, int defaultPort)
     {
         if (parts.Length <= index)
-            return usual;
+            return defaultPort;
         return
             int.TryParse(parts[index], NumberStyles.None, CultureInfo.InvariantCulture, out var port)
             && port is > 0 and < 65536

@@ -29,9 +29,9 @@ public readonly record struct FindLimits(ulong Files, ulong Directories)
         ulong? Limit(string counter) =>
             new[] { $"user:{users.User(who.Uid)}", $"group:{users.Group(who.Gid)}", "user:*", "group:*" }
                 .Select(subject =>
-                    book.Limits.TryGetValue($"rate:{subject}:{counter}", out var most) ? most : (ulong?)null
+                    book.Limits.TryGetValue($"rate:{subject}:{counter}", out var max) ? max : (ulong?)null
                 )
-                .FirstOrDefault(most => most is not null);
+                .FirstOrDefault(max => max is not null);
     }
 
     /// <summary>Whether that is more than may be found.</summary>

@@ -10,7 +10,7 @@ public sealed record GatewaySettings
     /// <summary>Key of the default space: `on` if `replicas = auto` means two.</summary>
     internal const string RedundantKey = "redundant";
 
-    private const int MostByProcessors = 4;
+    private const int MaxByProcessors = 4;
 
     public GatewaySettings(Settings s, string instance, TimeSpan offlineAfter, string geotag)
     {
@@ -33,7 +33,7 @@ public sealed record GatewaySettings
         WalkWidth = Between(s, "walk-width", 1, 1024);
         WalkWidthPerNode = Between(s, "walk-width-per-node", 0, 1024) is var width and > 0
             ? width
-            : Math.Clamp(Environment.ProcessorCount / 2, 1, MostByProcessors);
+            : Math.Clamp(Environment.ProcessorCount / 2, 1, MaxByProcessors);
         WalkWindow = Between(s, "walk-window", 1, 1024);
         WalkPart = (int)s.Bytes("walk-part") is var part and >= 1024 and <= 100_000
             ? part

@@ -15,7 +15,7 @@ namespace Eos.Operations;
 /// </summary>
 internal sealed record HandleHolder(VirtualIdentity Who)
 {
-    private static readonly Shape<HandleHolder> Shape = new(
+    private static readonly Shape<HandleHolder> Codec = new(
         "handle-holder",
         (h, w) =>
         {
@@ -46,13 +46,13 @@ internal sealed record HandleHolder(VirtualIdentity Who)
 
     public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 
-    public string Write() => Base64Url.EncodeToString(Shape.Encode(this));
+    public string Write() => Base64Url.EncodeToString(Codec.Encode(this));
 
     /// <summary>The terms of a client's upload or update whose bytes go straight to their places.</summary>
     public static HandleTerms Direct(VirtualIdentity who) =>
         new(new HandleHolder(who).Write(), IsAllOrNothing: true, IsNew: false) { IsDirect = true };
 
-    public static HandleHolder Read(HandleTerms terms) => Shape.Decode(Base64Url.DecodeFromChars(terms.Holder));
+    public static HandleHolder Read(HandleTerms terms) => Codec.Decode(Base64Url.DecodeFromChars(terms.Holder));
 
     /// <summary>
     /// For whom a data server asks. What comes through a door is refused: there an expired capability counts for

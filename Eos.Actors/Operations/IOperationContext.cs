@@ -102,12 +102,9 @@ public interface IOperationContext
     void Order(ImmutableArray<FstProtocol.IOrder> orders);
 
     /// <summary>Gives orders, and repeats each until its filesystem has answered.</summary>
-    /// <param name="patience">What has no result by then is pending, and goes on. Null: all are waited for.</param>
+    /// <param name="timeout">What has no result by then is pending, and goes on. Null: all are waited for.</param>
     /// <returns>The results in the order of the orders.</returns>
-    internal Task<ImmutableArray<OrderResult>> OrderAsync(
-        ImmutableArray<ReplicaOrder> orders,
-        TimeSpan? patience = null
-    )
+    internal Task<ImmutableArray<OrderResult>> OrderAsync(ImmutableArray<ReplicaOrder> orders, TimeSpan? timeout = null)
     {
         Order([.. orders]);
         return Task.FromResult<ImmutableArray<OrderResult>>([

@@ -15,8 +15,8 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
     protected override async Task<IFinal> RunAsync()
     {
         var renewal = request.Renewal;
-        if (renewal.Taken.Length > MostInMessage || renewal.GivenUp.Length > MostInMessage)
-            return Refuse(Errno.TooBig, $"a renewal names at most {MostInMessage} leases");
+        if (renewal.Taken.Length > MaxInMessage || renewal.GivenUp.Length > MaxInMessage)
+            return Refuse(Errno.TooBig, $"a renewal names at most {MaxInMessage} leases");
 
         var place = string.Concat(renewal.Place.EnumerateRunes().Take(LongestPlace));
         var grant = new KeeperProtocol.Grant(renewal with { Place = place }, Who.Uid, Who.Host);

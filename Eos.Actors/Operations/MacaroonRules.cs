@@ -21,13 +21,13 @@ internal sealed record MacaroonOrigin(ulong Generation, uint Uid, uint Gid, stri
     /// <param name="identifier">Genuine, as <see cref="Write"/> has made it.</param>
     public static MacaroonOrigin Read(string identifier)
     {
-        var words = identifier.Split(' ');
+        var parts = identifier.Split(' ');
         return new MacaroonOrigin(
-            ulong.Parse(words[0], CultureInfo.InvariantCulture),
-            uint.Parse(words[1], CultureInfo.InvariantCulture),
-            uint.Parse(words[2], CultureInfo.InvariantCulture),
-            Uri.UnescapeDataString(words[3]),
-            Uri.UnescapeDataString(words[4])
+            ulong.Parse(parts[0], CultureInfo.InvariantCulture),
+            uint.Parse(parts[1], CultureInfo.InvariantCulture),
+            uint.Parse(parts[2], CultureInfo.InvariantCulture),
+            Uri.UnescapeDataString(parts[3]),
+            Uri.UnescapeDataString(parts[4])
         );
     }
 }

@@ -146,8 +146,8 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
             return Refuse(exceeded, to);
 
         var (home, target, name) = (file.Parent, directory.Directory, file.Entry.Name);
-        if (home != target && await Shared.AgainstSpreadingAsync() is { } against)
-            return Refuse(against, to);
+        if (home != target && await Shared.ValidateSpreadingAsync() is { } error)
+            return Refuse(error, to);
 
         var numbers = new HardLinkProtocol.NewLinks(await NextAsync(), await NextAsync());
         var reply =

@@ -47,8 +47,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
         if (found.Entry is not FileEntry { File: var file })
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
-        if (AgainstUpdating(file) is { } against)
-            return Refuse(against, path);
+        if (ValidateUpdating(file) is { } error)
+            return Refuse(error, path);
         var isLook = Held is { IsLook: true };
         var readOnly = isLook ? [] : MountedReadOnly(file.Content);
         if (!readOnly.IsEmpty && file.Content.Locations.Length - readOnly.Length < file.Content.Layout.Needed)
@@ -56,7 +56,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var serving = (await ArrangeAsync(file)).RemoveAll(place => readOnly.Contains(place.Fs));
         if ((isLook ? serving : await SpareDrainedAsync(real, file.Content, serving)) is not { } places)
             return new Unknown(Op, $"{path}: a replica is being made in place of one on a drained node");
-        if (await AgainstPlacesAsync(path, real, file.Content, places, isLook) is { } tooFew)
+        if (await ValidatePlacesAsync(path, real, file.Content, places, isLook) is { } tooFew)
             return tooFew;
         var (directory, missing) = await KnowEffectiveAsync(real.Parent);
         if (missing is not null)
@@ -128,7 +128,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         );
     }
 
-    private Refusal? AgainstUpdating(FileRecord file) =>
+    private Refusal? ValidateUpdating(FileRecord file) =>
         file.IsOffline() ? new Refusal(Errno.NoMedium, "it is on tape only; stage it first")
         : file.Content.Locations.IsEmpty
             ? new Refusal(Errno.NoDevice, "it has no replica that could be changed: store it whole")
@@ -158,7 +158,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     }
 
     /// <summary>The client waits while places may only be unknown here, or away for a moment. Null: they do.</summary>
-    private async Task<IFinal?> AgainstPlacesAsync(
+    private async Task<IFinal?> ValidatePlacesAsync(
         EosPath path,
         EosPath real,
         Content content,
@@ -214,7 +214,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         };
         return new AdjustOperation(adjust, HeldFileOperation.Finder, Facts)
         {
-            Patience = TimeSpan.Zero,
+            Timeout = TimeSpan.Zero,
             Leaving = drained,
         }.RunAsync(Context);
     }

@@ -20,7 +20,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         if (command is null)
             return Refuse(refusal!);
         foreach (var (key, value) in (request as ChangeAttributes)?.Set ?? NoOptions)
-            if (WorkflowNames.Against(key, value) is { } wrong)
+            if (WorkflowNames.Validate(key, value) is { } wrong)
                 return Refuse(wrong);
         if (Who.Proof != Proof.AccessKey && FindBucketSetting() is { } setting)
             return Refuse(Errno.NotPermitted, $"'{setting}' is a setting of a bucket; change it by S3");

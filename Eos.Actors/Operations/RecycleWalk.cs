@@ -165,13 +165,13 @@ internal sealed class RecycleListing(
 
 /// <summary>Removes for good what fits.</summary>
 /// <param name="fits">Asked for each thing.</param>
-/// <param name="most">So many bytes are enough; null: all that fits goes.</param>
+/// <param name="max">So many bytes are enough; null: all that fits goes.</param>
 /// <param name="isDry">Counts, and removes nothing.</param>
 internal sealed class RecyclePurge(
     Predicate<string> bins,
     ImmutableArray<string> date,
     Func<RecycleItem, bool> fits,
-    ulong? most,
+    ulong? max,
     bool isDry,
     OperationFacts facts,
     IOperationContext context
@@ -182,10 +182,10 @@ internal sealed class RecyclePurge(
     public ulong Bytes { get; private set; }
 
     /// <summary>So many fit into one report, also with long paths.</summary>
-    private const int MostTold = 100;
+    private const int MaxReported = 100;
 
     /// <summary>
-    /// What is left of what was to be removed, and why, by the paths that it had: the first <see cref="MostTold"/>.
+    /// What is left of what was to be removed, and why, by the paths that it had: the first <see cref="MaxReported"/>.
     /// </summary>
     public IReadOnlyList<Refusal> Left => _left;
 
@@ -202,7 +202,7 @@ internal sealed class RecyclePurge(
                 found.Add(item);
         foreach (var item in found)
         {
-            if (most <= Bytes)
+            if (max <= Bytes)
             {
                 IsDone = true;
                 return;
@@ -247,7 +247,7 @@ internal sealed class RecyclePurge(
         if (left is null)
             return;
         Kept++;
-        if (_left.Count < MostTold)
+        if (_left.Count < MaxReported)
             _left.Add(left);
     }
 

@@ -18,7 +18,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
     : Operation(head, who, facts)
 {
     /// <summary>How long a command waits for what it has ordered. What takes longer goes on by itself.</summary>
-    internal TimeSpan Patience { get; init; } = facts.Settings.RequestDeadline / 2;
+    internal TimeSpan Timeout { get; init; } = facts.Settings.RequestDeadline / 2;
 
     /// <summary>Of a service: its transfers yield to users.</summary>
     private protected virtual bool IsBackground => false;
@@ -85,11 +85,11 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         StoredJob sequel
     )
     {
-        var results = await Context.OrderAsync(orders, Patience);
+        var results = await Context.OrderAsync(orders, Timeout);
         if (results.FirstOrDefault(result => result.Why != Errno.None) is { } failed)
             return (new Refusal(failed.Why, $"filesystem {failed.Fs}: {failed.Text}"), null);
 
-        var goesOn = Patience > TimeSpan.Zero && results.Any(result => result.IsPending);
+        var goesOn = Timeout > TimeSpan.Zero && results.Any(result => result.IsPending);
         return (null, goesOn ? await QueueAsync(service, sequel) : null);
     }
 

@@ -140,11 +140,11 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
         var kind = request is { Glance: true, Corrects: 0 } ? OrderKind.Look : OrderKind.Verify;
         var orders = places.Select(fs => new ReplicaOrder(fs, Op, kind, file.Id, capability)
         {
-            Mends = true,
+            IsRepair = true,
             Rate = request.Rate,
             Corrects = request.Corrects,
         });
-        var results = await Context.OrderAsync([.. orders], Patience);
+        var results = await Context.OrderAsync([.. orders], Timeout);
         var isBad = results.Any(result => result.Fault != CopyFault.None);
         var job = isBad ? await QueueAsync(RunnerProtocol.Repair, RepairOf(file)) : null;
         return

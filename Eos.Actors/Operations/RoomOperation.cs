@@ -42,14 +42,14 @@ internal sealed class RoomOperation(AskRoom request, VirtualIdentity who, Operat
         var layout = choice.Layout;
         return new Room(
             Op,
-            volume is null ? null : new Allowance(layout.LogicalOf(volume.Most), layout.LogicalOf(volume.Left)),
+            volume is null ? null : new Allowance(layout.LogicalOf(volume.Max), layout.LogicalOf(volume.Left)),
             Tightest(limits.Select(one => (one.Limit.Inodes, one.Used.Files + one.Used.BookedFiles)))
         );
     }
 
-    private static Allowance? Tightest(IEnumerable<(ulong Most, ulong Used)> limits) =>
+    private static Allowance? Tightest(IEnumerable<(ulong Max, ulong Used)> limits) =>
         limits
-            .Where(limit => limit.Most > 0)
-            .Select(limit => new Allowance(limit.Most, limit.Most - Math.Min(limit.Most, limit.Used)))
+            .Where(limit => limit.Max > 0)
+            .Select(limit => new Allowance(limit.Max, limit.Max - Math.Min(limit.Max, limit.Used)))
             .MinBy(allowance => allowance.Left);
 }

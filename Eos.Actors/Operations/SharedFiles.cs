@@ -13,7 +13,7 @@ internal sealed class SharedFiles(OperationFacts facts, IOperationContext contex
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
     /// <summary>How often a file is sought that others move meanwhile.</summary>
-    private const int MostTries = 4;
+    private const int MaxTries = 4;
 
     private const int VacatedTogether = 16;
 
@@ -27,7 +27,7 @@ internal sealed class SharedFiles(OperationFacts facts, IOperationContext contex
     public bool InSleep { get; init; }
 
     /// <summary>What is against links of one file in several directories; null: nothing.</summary>
-    public async Task<Refusal?> AgainstSpreadingAsync()
+    public async Task<Refusal?> ValidateSpreadingAsync()
     {
         if (Facts.Format < Levels.OfSpreadLinks)
             return new Refusal(Errno.CrossDevice, "hard links stay in one directory until `eos upgrade finish`");
@@ -39,7 +39,7 @@ internal sealed class SharedFiles(OperationFacts facts, IOperationContext contex
     public async Task<DirectoryEntry?> ShowAsync(DirectoryId directory, DirectoryEntry listed)
     {
         var entry = listed;
-        for (var tries = 0; tries < MostTries && entry is FileEntry { File: { IsHardLink: true } named }; tries++)
+        for (var tries = 0; tries < MaxTries && entry is FileEntry { File: { IsHardLink: true } named }; tries++)
         {
             if (await FindAsync(directory, named.Link) is { } home)
                 return home.File with { Name = listed.Name };
@@ -67,7 +67,7 @@ internal sealed class SharedFiles(OperationFacts facts, IOperationContext contex
     public async Task<bool> GatherAsync(DirectoryId directory, string hidden)
     {
         var home = await FindAsync(directory, hidden);
-        for (var tries = 0; tries < MostTries && home is { IsStranded: true }; tries++)
+        for (var tries = 0; tries < MaxTries && home is { IsStranded: true }; tries++)
         {
             if (await FindBestNameAsync(home) is { } name && await MoveAsync(home, name))
                 return true;
@@ -100,7 +100,7 @@ internal sealed class SharedFiles(OperationFacts facts, IOperationContext contex
     public async Task<Home?> FindAsync(DirectoryId near, string hidden)
     {
         DirectoryId? at = near;
-        for (var tries = 0; tries < MostTries && at is { } directory; tries++)
+        for (var tries = 0; tries < MaxTries && at is { } directory; tries++)
         {
             var reply = await AskAsync(Lookup(directory, hidden) with { InSleep = InSleep });
             if (reply is DirectoryProtocol.Found { Entry: FileEntry file } && HardLinkRules.IsShared(file))

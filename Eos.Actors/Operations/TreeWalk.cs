@@ -196,8 +196,8 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         foreach (var (directory, read) in _reads)
             if (!read.IsCompleted)
                 Count(directory);
-        var most = PagesPerWidth * facts.Settings.WalkWidth;
-        var candidates = most;
+        var max = PagesPerWidth * facts.Settings.WalkWidth;
+        var candidates = max;
         for (var i = _nodes.Count - 1; i >= 0; i--)
         {
             var node = _nodes[i];
@@ -208,7 +208,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
                 var child = node.Ahead[c];
                 if (_asked.GetValueOrDefault(NodeOf(child.Id)) >= facts.Settings.WalkWidthPerNode)
                     continue;
-                if (_reads.Count >= most && !MakeRoom(node))
+                if (_reads.Count >= max && !MakeRoom(node))
                     return;
                 node.Ahead.RemoveAt(c--);
                 var plan = visitor.Plan(new TreeNode(node.PathOf(child.Name), node.Depth + 1, child.Id, node, child));

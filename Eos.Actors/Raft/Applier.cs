@@ -8,7 +8,7 @@ namespace Eos.Raft;
 internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimits limits)
 {
     private const ulong Piece = 1 << 20;
-    private const ulong MostGathered = 256;
+    private const ulong MaxGathered = 256;
 
     private readonly Queue<(LogIndex Last, long Bytes)> _ahead = new();
     private LogIndex _handed = files.Start.AppliedUpTo;
@@ -35,7 +35,7 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
     /// </param>
     public void Go(LogView log, bool isAwaited)
     {
-        if (!isAwaited && _hasHandedSinceTick && _told.Value < _handed.Value + MostGathered)
+        if (!isAwaited && _hasHandedSinceTick && _told.Value < _handed.Value + MaxGathered)
             return;
         while (_handed < _told && !_reading && _installing is null && _bytes < limits.ApplyAhead)
         {

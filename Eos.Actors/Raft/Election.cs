@@ -20,14 +20,14 @@ public static class Election
     private static RaftState Soon(RaftState s, Instant now) =>
         Wait(s, now, s.Settings.Heartbeat / 2, s.Settings.Heartbeat * 1.5);
 
-    private static RaftState Wait(RaftState s, Instant now, TimeSpan least, TimeSpan most)
+    private static RaftState Wait(RaftState s, Instant now, TimeSpan least, TimeSpan max)
     {
         var next = s.Chance + 0x9E3779B97F4A7C15;
         var z = next;
         z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9;
         z = (z ^ (z >> 27)) * 0x94D049BB133111EB;
         z ^= z >> 31;
-        var wait = least + TimeSpan.FromTicks((long)(z % (ulong)((most - least).Ticks + 1)));
+        var wait = least + TimeSpan.FromTicks((long)(z % (ulong)((max - least).Ticks + 1)));
         return s with { Chance = next, Deadline = now + wait };
     }
 

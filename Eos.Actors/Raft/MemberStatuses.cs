@@ -13,13 +13,13 @@ internal static class MemberStatuses
     /// <summary>Whether it leads, with an entry of its own term committed.</summary>
     public static bool Serves(RaftState s) => s.Lead is { } lead && s.Committed >= lead.ServesFrom;
 
-    /// <param name="card">What a member told of itself; null where it was not met.</param>
-    public static ImmutableArray<ReplicaStatus> Replicas(RaftState s, Instant now, Func<MemberId, PeerCard?> card) =>
-        s.Lead is not { } lead ? [] : [.. lead.Peers.Select(p => Replica(s, p.Key, p.Value, card(p.Key), now))];
+    /// <param name="info">What a member told of itself; null where it was not met.</param>
+    public static ImmutableArray<ReplicaStatus> Replicas(RaftState s, Instant now, Func<MemberId, PeerCard?> info) =>
+        s.Lead is not { } lead ? [] : [.. lead.Peers.Select(p => Replica(s, p.Key, p.Value, info(p.Key), now))];
 
-    private static ReplicaStatus Replica(RaftState s, MemberId member, Progress p, PeerCard? card, Instant now)
+    private static ReplicaStatus Replica(RaftState s, MemberId member, Progress p, PeerCard? info, Instant now)
     {
-        var online = card is not null && now - p.Contact < s.Settings.ElectionMax * 2;
+        var online = info is not null && now - p.Contact < s.Settings.ElectionMax * 2;
         var standing =
             !online ? ReplicaStanding.Offline
             : p.Mode == ProgressMode.Snapshot ? ReplicaStanding.Snapshot
@@ -27,12 +27,12 @@ internal static class MemberStatuses
             : ReplicaStanding.Lagging;
         return new ReplicaStatus(
             member,
-            card?.Endpoints ?? MemberEndpoints.None,
+            info?.Endpoints ?? MemberEndpoints.None,
             standing,
             p.Match,
             p.Offset,
             p.Snapshot?.Size ?? 0,
-            card?.Version ?? ""
+            info?.Version ?? ""
         );
     }
 }

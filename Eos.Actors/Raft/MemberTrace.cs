@@ -52,7 +52,7 @@ internal sealed class MemberTraces(
     /// each other: what is older is late.
     /// </param>
     /// <param name="acknowledged">What the member must have.</param>
-    public string? Against(MemberId member, MemberTrace told, bool isMet, MemberTrace? acknowledged)
+    public string? Validate(MemberId member, MemberTrace told, bool isMet, MemberTrace? acknowledged)
     {
         if (isMet && Find(member)?.Folder == told.Folder)
             return null;

@@ -9,13 +9,13 @@ namespace Eos.Raft;
 /// were met are heard.
 /// </summary>
 /// <param name="mine">What this member says of itself, to the member named; asked each time.</param>
-/// <param name="against">What else speaks against a hello, or null; its second argument: that actor was met
+/// <param name="validate">What else speaks against a hello, or null; its second argument: that actor was met
 ///     before.</param>
 /// <param name="heard">A hello that nothing speaks against.</param>
 internal sealed class PeerTable(
     IActorContext context,
     Func<MemberId, Hello> mine,
-    Func<Hello, bool, string?> against,
+    Func<Hello, bool, string?> validate,
     Action<Hello> heard,
     Action<string> warn
 )
@@ -26,7 +26,7 @@ internal sealed class PeerTable(
     private sealed class Peer
     {
         public IActorRef? Actor;
-        public PeerCard Card = new(MemberEndpoints.None, "");
+        public PeerCard Info = new(MemberEndpoints.None, "");
         public Instant Heard;
         public string Refused = "";
     }
@@ -39,8 +39,8 @@ internal sealed class PeerTable(
 
     public IEnumerable<MemberId> Met => _met.Values;
 
-    public PeerCard? CardOf(MemberId member) =>
-        _peers.TryGetValue(member, out var p) && p.Actor is not null ? p.Card : null;
+    public PeerCard? InfoOf(MemberId member) =>
+        _peers.TryGetValue(member, out var p) && p.Actor is not null ? p.Info : null;
 
     public IActorRef? ActorOf(MemberId member) => _peers.TryGetValue(member, out var p) ? p.Actor : null;
 
@@ -88,12 +88,12 @@ internal sealed class PeerTable(
             _peers.Add(hello.Member, peer = new Peer());
         if (hello.Answer)
             sender.Tell(mine(hello.Member) with { Answer = false }, context.Self);
-        var news = !sender.Equals(peer.Actor) || peer.Card != hello.Card;
+        var news = !sender.Equals(peer.Actor) || peer.Info != hello.Card;
         if (peer.Actor is { } before)
             _met.Remove(before);
         _met[sender] = hello.Member;
         peer.Actor = sender;
-        peer.Card = hello.Card;
+        peer.Info = hello.Card;
         peer.Heard = now;
         peer.Refused = "";
         return news;
@@ -118,7 +118,7 @@ internal sealed class PeerTable(
             return "its times differ (eos.raft: timeouts, clock-drift): they must be the same on all members";
         if (hello.Founders.Length > 0 && own.Founders.Length > 0 && hello.Founders != own.Founders)
             return "it would found the group with other members than this one (eos.qdb.members)";
-        return against(hello, _met.ContainsKey(sender));
+        return validate(hello, _met.ContainsKey(sender));
     }
 
     private void Refuse(MemberId member, string why)

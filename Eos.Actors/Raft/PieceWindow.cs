@@ -20,14 +20,14 @@ internal sealed class PieceWindow(RaftSettings settings, QdbLimits limits)
     private TimeSpan _quickest = TimeSpan.MaxValue;
 
     /// <summary>Writing a snapshot out may take far longer than sending a piece.</summary>
-    private TimeSpan Patience => _reading > 0 ? settings.ElectionMax * 10 : settings.ElectionMin;
+    private TimeSpan Timeout => _reading > 0 ? settings.ElectionMax * 10 : settings.ElectionMin;
 
     /// <summary>The member has so many bytes of the snapshot. Returns the offsets of the pieces to read now.</summary>
     public List<ulong> Ask(SnapshotInfo snapshot, ulong received, Instant now)
     {
         if (IsCurrent(snapshot) && received > _received)
             Advance(received, now);
-        else if (now - _moved >= Patience || (_reading == 0 && (!IsCurrent(snapshot) || received < _received)))
+        else if (now - _moved >= Timeout || (_reading == 0 && (!IsCurrent(snapshot) || received < _received)))
             BeginAt(snapshot, received, now);
 
         var offsets = new List<ulong>();

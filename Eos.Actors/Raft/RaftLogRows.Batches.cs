@@ -7,20 +7,20 @@ namespace Eos.Raft;
 internal sealed partial class RaftLogRows
 {
     /// <summary>Drops up to a number of whole batches that end at or below an index. True: there is more.</summary>
-    public bool Trim(LogIndex upTo, int atMost)
+    public bool Trim(LogIndex upTo, int max)
     {
         LogBatch? last = null;
         var more = false;
         using (
             var rows = db.Query(Select + "WHERE first <= ?1 ORDER BY first LIMIT ?2")
                 .Bind(1, upTo.Value)
-                .Bind(2, atMost + 1)
+                .Bind(2, max + 1)
                 .Rows()
         )
         {
             for (var seen = 0; rows.Next() && Batch(rows) is var batch && batch.Last <= upTo; seen++)
             {
-                if (more = seen == atMost)
+                if (more = seen == max)
                     break;
                 last = batch;
             }

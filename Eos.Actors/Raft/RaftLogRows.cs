@@ -218,7 +218,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     /// <summary>
     /// Gives free pages back to the file system when they outnumber the used ones. True: there are more to give.
     /// </summary>
-    public bool Vacuum(int atMost)
+    public bool Vacuum(int max)
     {
         const int slack = 256;
         var free = db.Number("PRAGMA freelist_count");
@@ -226,9 +226,9 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         var give = free - Math.Max(slack, pages - free);
         if (give <= 0)
             return false;
-        db.Run($"PRAGMA incremental_vacuum({Math.Min(give, atMost)})");
+        db.Run($"PRAGMA incremental_vacuum({Math.Min(give, max)})");
         _gave = true;
-        return give > atMost;
+        return give > max;
     }
 
     /// <summary>

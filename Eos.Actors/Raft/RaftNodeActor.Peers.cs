@@ -68,8 +68,8 @@ internal sealed partial class RaftNodeActor
     /// <summary>A member that waits for a snapshot may not know who belongs to the group.</summary>
     private bool MayBeMember(MemberId member) => State.NeedsSnapshot || State.Membership.Knows(member);
 
-    private string? Against(Hello hello, bool isMet) =>
-        MayBeMember(hello.Member) ? _traces.Against(hello.Member, hello.Trace, isMet, TraceOf(hello.Member)) : null;
+    private string? Validate(Hello hello, bool isMet) =>
+        MayBeMember(hello.Member) ? _traces.Validate(hello.Member, hello.Trace, isMet, TraceOf(hello.Member)) : null;
 
     /// <summary>Who has no vote may have come with a new folder: it has promised nothing yet.</summary>
     private void Heard(Hello hello)

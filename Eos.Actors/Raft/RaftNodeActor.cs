@@ -56,7 +56,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
             _log.Info("{0}: {1}", parts.Self, text)
         );
         _traces = new MemberTraces(files.Log.Contents.Traces, files.Log.Trace);
-        _peers = new PeerTable(Context, Mine, Against, Heard, text => _log.Warning("{0}: {1}", parts.Self, text));
+        _peers = new PeerTable(Context, Mine, Validate, Heard, text => _log.Warning("{0}: {1}", parts.Self, text));
         _leadership = Leadership();
         _changed = _runner.Now;
         _digestTold = files.Start.AppliedUpTo;
@@ -90,7 +90,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     private void Farewell()
     {
         var self = Self;
-        var patience = Qdb.HandOverTimeout;
+        var timeout = Qdb.HandOverTimeout;
         var shutdown = CoordinatedShutdown.Get(Context.System);
         shutdown.AddTask(CoordinatedShutdown.PhaseServiceStop, $"{Qdb.Group}: another leads", () =>
             Ask(new RaftNodeProtocol.Retire())
@@ -101,7 +101,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         {
             try
             {
-                if (await self.Ask<object>(message, patience).ConfigureAwait(false) is NotDone no)
+                if (await self.Ask<object>(message, timeout).ConfigureAwait(false) is NotDone no)
                     _log.Debug("{0}: {1}", _parts.Self, no.Why);
             }
             catch (AskTimeoutException)
@@ -310,15 +310,15 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
             MemberStatuses.Log(s, now),
             s.Membership,
             new MemberHealth(_runner.Trouble, stopped, (ulong)_runner.Proposals.Count, _peers.Strangers),
-            MemberStatuses.Replicas(s, now, _peers.CardOf),
+            MemberStatuses.Replicas(s, now, _peers.InfoOf),
             [.. s.Membership.Voters.Concat(s.Membership.Observers).Select(m => new MemberPlace(m, EndpointsOf(m)))]
         );
     }
 
     private MemberEndpoints EndpointsOf(MemberId member)
     {
-        var card = member == _parts.Self ? _parts.Card : _peers.CardOf(member);
-        return card?.Endpoints ?? MemberEndpoints.None;
+        var info = member == _parts.Self ? _parts.Card : _peers.InfoOf(member);
+        return info?.Endpoints ?? MemberEndpoints.None;
     }
 
     private LeadershipChanged Leadership()

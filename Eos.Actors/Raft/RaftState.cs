@@ -152,8 +152,8 @@ public sealed record RaftState(
     public TimeSpan LogTime(Instant now)
     {
         var passed = now > LogTimeBase.At ? now - LogTimeBase.At : TimeSpan.Zero;
-        var most = 2 * Settings.Heartbeat;
-        return LogTimeBase.Time + (IsOnlyVoter && passed > most ? most : passed);
+        var max = 2 * Settings.Heartbeat;
+        return LogTimeBase.Time + (IsOnlyVoter && passed > max ? max : passed);
     }
 
     internal bool IsOnlyVoter => Membership.Voters.Count == 1 && IsVoter;

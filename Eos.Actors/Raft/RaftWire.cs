@@ -83,7 +83,7 @@ public static class RaftWire
         r => new MemberTrace(r.Text(1), r.UInt(2), new Term(r.UInt(3)), r.Part(4, Position))
     );
 
-    private static readonly Shape<RaftNodeProtocol.PeerCard> Card = new(
+    private static readonly Shape<RaftNodeProtocol.PeerCard> PeerInfoCodec = new(
         "raft-card",
         (v, w) =>
         {
@@ -238,7 +238,7 @@ public static class RaftWire
                     w.Text(4, m.Fingerprint);
                     w.UInt(5, m.Wire);
                     w.Text(6, m.Founders);
-                    w.Part(7, Card, m.Card);
+                    w.Part(7, PeerInfoCodec, m.Card);
                     w.Flag(8, m.Answer);
                     w.Part(9, Trace, m.Trace);
                     w.Part(10, Trace, m.Known);
@@ -250,7 +250,7 @@ public static class RaftWire
                     r.Text(4),
                     r.UInt32(5),
                     r.Text(6),
-                    r.Part(7, Card),
+                    r.Part(7, PeerInfoCodec),
                     r.Part(9, Trace),
                     r.OptionalPart(10, Trace),
                     r.Flag(8)

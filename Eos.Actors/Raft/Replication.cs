@@ -80,7 +80,7 @@ public static class Replication
         {
             Lead = s.Lead! with
             {
-                Peers = s.Lead.Peers.ToImmutableSortedDictionary(p => p.Key, p => Patience(s, p.Value, now)),
+                Peers = s.Lead.Peers.ToImmutableSortedDictionary(p => p.Key, p => ApplyTimeout(s, p.Value, now)),
             },
         };
         var step = FeedAll(s, now);
@@ -88,7 +88,7 @@ public static class Replication
     }
 
     /// <summary>What has been unanswered for too long is asked again.</summary>
-    private static Progress Patience(RaftState s, Progress p, Instant now)
+    private static Progress ApplyTimeout(RaftState s, Progress p, Instant now)
     {
         if (p.Waiting is not { } since || now - since < s.Settings.Heartbeat * 2)
             return p;

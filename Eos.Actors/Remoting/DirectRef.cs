@@ -10,7 +10,7 @@ namespace Eos.Remoting;
 /// <summary>An actor of another system. What it is told passes the <see cref="Lane"/> to that system.</summary>
 internal sealed class DirectRef : RemoteActorRef
 {
-    private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly RemoteTransport _remote;
     private readonly DirectLanes _lanes;
@@ -46,7 +46,7 @@ internal sealed class DirectRef : RemoteActorRef
             ActorRefs.Nobody,
             Props.None,
             Deploy.None
-        ).Ask<ActorIdentity>(new Identify(Lane.ProbeId), ProbePatience);
+        ).Ask<ActorIdentity>(new Identify(Lane.ProbeId), ProbeTimeout);
 
     protected override void TellInternal(object message, IActorRef sender)
     {

@@ -14,13 +14,13 @@ internal sealed class Lane
     public const string ProbeId = "lane";
 
     /// <summary>With so many, all pairs count as being in the engine.</summary>
-    private const int MostPairs = 4096;
+    private const int MaxPairs = 4096;
 
     /// <summary>
     /// Probes in a row without an echo that end the connections; of a new lane, the first one does. An engine that is
     /// called while it gives up the former connection may keep the new one open and never read it.
     /// </summary>
-    private const int MostUnanswered = 2;
+    private const int MaxUnanswered = 2;
 
     /// <summary>Heartbeats are held too, so this is far below the pause that they may make.</summary>
     private static readonly TimeSpan LongestHold = TimeSpan.FromMilliseconds(500);
@@ -85,7 +85,7 @@ internal sealed class Lane
     {
         lock (_sending)
         {
-            if (_inEngine.Count < MostPairs)
+            if (_inEngine.Count < MaxPairs)
                 _inEngine.Add(pair);
         }
     }
@@ -104,7 +104,7 @@ internal sealed class Lane
     }
 
     private bool IsClear(int pair) =>
-        _probed is { IsOpen: true } && _inEngine.Count < MostPairs && !_inEngine.Contains(pair);
+        _probed is { IsOpen: true } && _inEngine.Count < MaxPairs && !_inEngine.Contains(pair);
 
     private void Pass(Outgoing message)
     {
@@ -146,7 +146,7 @@ internal sealed class Lane
             _probed = echo.IsCompletedSuccessfully && link == EnginesLink ? link : null;
             Release();
             if (echo.IsCompletedSuccessfully)
-                _probesToBreak = MostUnanswered;
+                _probesToBreak = MaxUnanswered;
             else if (link is { IsOpen: true, IsBetweenNodes: true } && --_probesToBreak <= 0)
                 _links.ForEach(deaf => deaf.Break());
         }

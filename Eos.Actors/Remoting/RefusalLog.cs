@@ -10,7 +10,7 @@ namespace Eos.Remoting;
 internal sealed class RefusalLog(ILoggingAdapter log, IClock clock)
 {
     /// <summary>More callers than this are forgotten, and logged anew.</summary>
-    private const int MostRemembered = 1000;
+    private const int MaxRemembered = 1000;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
@@ -23,7 +23,7 @@ internal sealed class RefusalLog(ILoggingAdapter log, IClock clock)
         var now = clock.Now;
         if (_told.TryGetValue(line, out var last) && now - last < Interval)
             return;
-        if (_told.Count >= MostRemembered)
+        if (_told.Count >= MaxRemembered)
             _told.Clear();
         _told[line] = now;
         log.Warning("{0}", line);

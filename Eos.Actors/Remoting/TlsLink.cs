@@ -24,7 +24,7 @@ internal sealed class TlsLink : AssociationHandle
     private const int BatchSize = 64 << 10;
 
     /// <summary>Bytes that may wait for a slow receiver, in frames of the largest size.</summary>
-    private const long MostWaitingFrames = 4;
+    private const long MaxWaitingFrames = 4;
 
     /// <summary>Wait for the other side to close after this one has.</summary>
     private static readonly TimeSpan CloseWait = TimeSpan.FromSeconds(2);
@@ -103,10 +103,7 @@ internal sealed class TlsLink : AssociationHandle
     /// </summary>
     public override bool Write(ByteString payload)
     {
-        if (
-            Interlocked.Read(ref _waitingBytes) > MostWaitingFrames * _largestFrame
-            || !_outbox.Writer.TryWrite(payload)
-        )
+        if (Interlocked.Read(ref _waitingBytes) > MaxWaitingFrames * _largestFrame || !_outbox.Writer.TryWrite(payload))
             return false;
         Interlocked.Add(ref _waitingBytes, payload.Length);
         _metrics.Queued();

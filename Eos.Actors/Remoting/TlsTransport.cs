@@ -29,7 +29,7 @@ public sealed class TlsTransport : Transport
     private const int NoPort = 1;
 
     /// <summary>Accepted connections that may be unproven at the same time.</summary>
-    private const int MostUnproven = 256;
+    private const int MaxUnauthenticated = 256;
 
     /// <summary>A client with a retired key stays for one to two of these: `key retire` has to answer.</summary>
     private static readonly TimeSpan RetirementPause = TimeSpan.FromSeconds(5);
@@ -217,7 +217,7 @@ public sealed class TlsTransport : Transport
         var caller = "an unknown address";
         try
         {
-            if (Interlocked.Increment(ref _unproven) > MostUnproven)
+            if (Interlocked.Increment(ref _unproven) > MaxUnauthenticated)
                 throw new RefusedException("too many connections are being opened");
             var remote = (IPEndPoint)socket.RemoteEndPoint!;
             caller = remote.Address.ToString();

@@ -22,15 +22,15 @@ internal sealed class LinkedNodes
     /// <summary>Until the list is complete all of them count as running, so that no command gives one up.</summary>
     public RosterState AddTo(RosterState roster)
     {
-        var presumed = _isComplete ? [] : roster.Cards.Where(card => card.HasUplink).Select(card => card.Node);
+        var presumed = _isComplete ? [] : roster.NodeInfos.Where(info => info.HasUplink).Select(info => info.Node);
         return roster with { Living = roster.Living.Union(_runs.Keys.Concat(presumed)) };
     }
 
     /// <summary>Whether a run of each node with an uplink was heard.</summary>
     public bool HasAllOf(RosterState roster) =>
         !roster
-            .Cards.Where(card => card.HasUplink)
-            .Select(card => card.Place)
+            .NodeInfos.Where(info => info.HasUplink)
+            .Select(info => info.Place)
             .Except(_runs.Keys.Select(run => run.Place))
             .Any();
 }

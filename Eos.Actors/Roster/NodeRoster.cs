@@ -14,9 +14,9 @@ namespace Eos.Roster;
 /// and says on its card how far it is.
 /// </summary>
 /// <param name="self">The card without what changes while the node runs.</param>
-internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, FormatFile file, ILoggingAdapter log)
+internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, FormatFile file, ILoggingAdapter log)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly ClusterLook _look = new(client);
     private volatile RosterState? _last;
@@ -24,7 +24,7 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
     private int _format = file.Read();
     private string _problem = "";
 
-    public NodeCard Self => self;
+    public NodeInfo Self => self;
 
     /// <summary>This node's part of the roster, as its uplink has it. Null: it asks the group.</summary>
     public Func<RosterState>? Given { get; init; }
@@ -73,13 +73,13 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
 
     /// <summary>The roster of now. Null: the group does not answer.</summary>
     public async Task<RosterState?> ReadAsync() =>
-        await _look.TakeAsync(Patience).ConfigureAwait(false) is { } picture
+        await _look.TakeAsync(Timeout).ConfigureAwait(false) is { } picture
             ? Linked.AddTo(RosterState.From(picture))
             : null;
 
     /// <summary>False: the group has another version by now, or does not answer.</summary>
     private async Task<bool> WriteAsync(ulong? version, Rows rows) =>
-        await client.DoAsync(new SetConfiguration(version, rows, null), Patience).ConfigureAwait(false)
+        await client.DoAsync(new SetConfiguration(version, rows, null), Timeout).ConfigureAwait(false)
         is ConfigurationSet;
 
     /// <summary>True: the card in the group says how this node is.</summary>
@@ -99,7 +99,7 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
         }
         if (roster.SigningKeys is not { } signing)
         {
-            await new CapabilityKeyBook(client).LoadAsync(Patience).ConfigureAwait(false);
+            await new CapabilityKeyBook(client).LoadAsync(Timeout).ConfigureAwait(false);
             return false;
         }
         if (self.Levels.Check(roster.Format, "the instance") is { } unknown)
@@ -108,7 +108,7 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
         _last = roster;
         (_signing ??= new SigningKeys(signing)).Set(signing);
         Store(roster);
-        var card = self with
+        var info = self with
         {
             Format = Format,
             ClusterKeys = ring.Keys.Pins,
@@ -117,15 +117,19 @@ internal sealed class NodeRoster(KvClient client, NodeCard self, KeyRing ring, F
             Problem = _problem,
         };
         if (Member() is { } member)
-            card = card.WithMember(member);
+            info = info.WithMember(member);
 
         // A member whose disk is full may be unable to store its card. This node's health reports it anyway.
-        if (card.MemberTrouble.Length > 0 && roster.Cards.FirstOrDefault(old => old.Node == card.Node) is { } stored)
-            _last = roster with { Cards = roster.Cards.Replace(stored, card) };
+        if (
+            info.MemberTrouble.Length > 0
+            && roster.NodeInfos.FirstOrDefault(old => old.Node == info.Node) is { } stored
+        )
+            _last = roster with { NodeInfos = roster.NodeInfos.Replace(stored, info) };
 
         // Given rows are as old as their last change. Commands wait for a linked node until its card is as they want.
         var version = Given is null ? roster.Version : default(ulong?);
-        return roster.Cards.Contains(card) || await WriteAsync(version, RosterState.Write(card)).ConfigureAwait(false);
+        return roster.NodeInfos.Contains(info)
+            || await WriteAsync(version, RosterState.Write(info)).ConfigureAwait(false);
     }
 
     /// <summary>What the disk refuses is said on the card, and tried again at the next look.</summary>

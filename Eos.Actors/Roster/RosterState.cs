@@ -11,22 +11,26 @@ namespace Eos.Roster;
 
 /// <summary>The nodes of the instance, running or away, with its format and its keys, as the group has them.</summary>
 /// <param name="Version">Of the group's configuration. A change counts only on the version that it has seen.</param>
-/// <param name="Cards">Sorted by name.</param>
+/// <param name="NodeInfos">Sorted by name.</param>
 /// <param name="Living">The runs of nodes whose sessions hold, and on a gateway those whose uplinks do.</param>
-internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards, ImmutableHashSet<Incarnation> Living)
+internal sealed record RosterState(
+    ulong Version,
+    ImmutableArray<NodeInfo> NodeInfos,
+    ImmutableHashSet<Incarnation> Living
+)
 {
     /// <summary>The places of the group's members, with blanks between, as its leader has written them down.</summary>
     public const string MembersRow = "qdb/members";
 
     public const string RotationRow = "roster.rotation";
 
-    private const string CardPrefix = "roster.node.";
+    private const string InfoPrefix = "roster.node.";
     private const string FormatRow = Kv.SystemConfiguration.FormatKey;
 
     private static readonly Rows NoRows = ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal);
 
     /// <summary>Nodes look each second, and the rows stay the same object until they change.</summary>
-    private static readonly ConditionalWeakTable<object, Tuple<NodeCard[], KeyValuePair<string, string>[]>> Parsed = [];
+    private static readonly ConditionalWeakTable<object, Tuple<NodeInfo[], KeyValuePair<string, string>[]>> Parsed = [];
 
     /// <summary>The rows that every node follows.</summary>
     public static ImmutableArray<string> CommonRows { get; } =
@@ -56,27 +60,27 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
     /// <inheritdoc cref="MembersRow"/>
     public ImmutableArray<string> Members { get; init; } = [];
 
-    public IEnumerable<NodeCard> Running => Cards.Where(IsRunning);
+    public IEnumerable<NodeInfo> Running => NodeInfos.Where(IsRunning);
 
-    public IEnumerable<NodeCard> Away => Cards.Except(Running);
+    public IEnumerable<NodeInfo> Away => NodeInfos.Except(Running);
 
     /// <summary>The places of nodes that have a session, and have not written their card yet.</summary>
     public IEnumerable<string> Starting =>
-        Living.Except(Cards.Select(card => card.Node)).Select(node => node.Place).Order(StringComparer.Ordinal);
+        Living.Except(NodeInfos.Select(info => info.Node)).Select(node => node.Place).Order(StringComparer.Ordinal);
 
     /// <summary>The highest level of messages that all nodes know, also those that are away.</summary>
-    public int MessageLevel => Cards.Select(card => card.Levels.Messages.Highest).DefaultIfEmpty().Min();
+    public int MessageLevel => NodeInfos.Select(info => info.Levels.Messages.Highest).DefaultIfEmpty().Min();
 
-    public bool IsRunning(NodeCard card) => Living.Contains(card.Node);
+    public bool IsRunning(NodeInfo info) => Living.Contains(info.Node);
 
     public static RosterState From(ClusterPicture picture)
     {
         var rows = picture.Values;
-        var (cards, drains) = Parsed.GetValue(rows, _ =>
-            Tuple.Create(CardsOf(rows), InstanceRows.ReadSection(rows, NodeDrain.Section).ToArray())
+        var (infos, drains) = Parsed.GetValue(rows, _ =>
+            Tuple.Create(NodeInfosOf(rows), InstanceRows.ReadSection(rows, NodeDrain.Section).ToArray())
         );
         var living = picture.Living;
-        return new RosterState(picture.Version, [.. cards], living)
+        return new RosterState(picture.Version, [.. infos], living)
         {
             Format = int.Parse(rows.GetValueOrDefault(FormatRow, "0"), CultureInfo.InvariantCulture),
             Store = rows.GetValueOrDefault(StoreId.Row),
@@ -89,22 +93,22 @@ internal sealed record RosterState(ulong Version, ImmutableArray<NodeCard> Cards
         };
     }
 
-    public static string CardRowOf(string place) => CardPrefix + place;
+    public static string InfoRowOf(string place) => InfoPrefix + place;
 
-    public static Rows Write(NodeCard card) => NoRows.Add(CardRowOf(card.Place), card.ToString());
+    public static Rows Write(NodeInfo info) => NoRows.Add(InfoRowOf(info.Place), info.ToString());
 
-    public static Rows Forget(NodeCard card) => NoRows.Add(CardRowOf(card.Place), null);
+    public static Rows Forget(NodeInfo info) => NoRows.Add(InfoRowOf(info.Place), null);
 
     public static Rows WriteFormat(int format) => NoRows.Add(FormatRow, format.ToString(CultureInfo.InvariantCulture));
 
     public static Rows Write(KeyRotation rotation, CapabilityKeys signing) =>
         NoRows.Add(RotationRow, rotation.ToString()).Add(CapabilityKeyBook.Key, CapabilityKeyText.Write(signing));
 
-    private static NodeCard[] CardsOf(ImmutableSortedDictionary<string, string> rows) =>
+    private static NodeInfo[] NodeInfosOf(ImmutableSortedDictionary<string, string> rows) =>
         [
-            .. rows.Where(row => row.Key.StartsWith(CardPrefix, StringComparison.Ordinal))
-                .Select(row => NodeCard.Parse(row.Value))
-                .OfType<NodeCard>()
-                .OrderBy(card => card.Name, StringComparer.Ordinal),
+            .. rows.Where(row => row.Key.StartsWith(InfoPrefix, StringComparison.Ordinal))
+                .Select(row => NodeInfo.Parse(row.Value))
+                .OfType<NodeInfo>()
+                .OrderBy(info => info.Name, StringComparer.Ordinal),
         ];
 }

@@ -80,12 +80,12 @@ internal sealed record Conversion(LayoutId Layout, string Place)
             return (id, isKnown ? CodedLayout.Against(id) : new Refusal(Errno.Invalid, $"'{text}' is no layout"));
         }
 
-        var words = text.StartsWith("rs:", StringComparison.Ordinal) ? [text] : text.Split(':', 2);
-        var attributes = new Dictionary<string, string> { ["sys.forced.layout"] = words[0] };
-        if (words.Length > 1)
-            attributes["sys.forced.nstripes"] = words[1];
+        var parts = text.StartsWith("rs:", StringComparison.Ordinal) ? [text] : text.Split(':', 2);
+        var attributes = new Dictionary<string, string> { ["sys.forced.layout"] = parts[0] };
+        if (parts.Length > 1)
+            attributes["sys.forced.nstripes"] = parts[1];
 
-        var usual = new LayoutChoice(
+        var defaults = new LayoutChoice(
             LayoutType.Plain,
             1,
             now.Checksum,
@@ -94,7 +94,7 @@ internal sealed record Conversion(LayoutId Layout, string Place)
         );
         var (choice, refusal) = LayoutPolicy.FindSpace(
             new LayoutQuestion(
-                usual,
+                defaults,
                 RequestOptions.None,
                 attributes,
                 ImmutableDictionary<string, SpaceFacts>.Empty,

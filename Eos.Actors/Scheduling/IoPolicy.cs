@@ -54,14 +54,14 @@ public static class IoPolicy
     public static IoPlan Decide(IoQuestion q) =>
         new(
             uint.TryParse(
-                q.Asked.Bandwidth is { } own ? own : Word(q, "bandwidth"),
+                q.Asked.Bandwidth is { } own ? own : ValueOf(q, "bandwidth"),
                 NumberStyles.None,
                 CultureInfo.InvariantCulture,
                 out var rate
             )
                 ? rate
                 : 0,
-            q.Asked.IoType ?? Word(q, "iotype") ?? ""
+            q.Asked.IoType ?? ValueOf(q, "iotype") ?? ""
         );
 
     /// <summary>False: none of these keys of a space or a directory has a say in <see cref="Decide"/>.</summary>
@@ -97,7 +97,7 @@ public static class IoPolicy
             );
     }
 
-    private static string? Word(IoQuestion q, string policy)
+    private static string? ValueOf(IoQuestion q, string policy)
     {
         var way = q.Writes ? $"{policy}:w" : $"{policy}:r";
         return q.Attributes.GetValueOrDefault($"sys.forced.{way}")

@@ -78,14 +78,14 @@ public static class LayoutPolicy
         (choice, refusal) = WithSpace(q, forced, choice);
         foreach (var name in Names)
         {
-            var word = forced.GetValueOrDefault(name)
+            var text = forced.GetValueOrDefault(name)
                 ?? (passes ? null : Policy(q, choice.Space, name))
                 ?? q.Asked.Layout.GetValueOrDefault(name);
             if (name == "checksum" && q.Asked.ChecksumNoForce)
-                word = q.Asked.Layout.GetValueOrDefault(name) ?? word;
-            if (word is null)
+                text = q.Asked.Layout.GetValueOrDefault(name) ?? text;
+            if (text is null)
                 continue;
-            (choice, var bad) = With(choice, name, word);
+            (choice, var bad) = With(choice, name, text);
             refusal ??= bad;
         }
         choice = choice with

@@ -222,7 +222,7 @@ public static class Placement
     {
         if (request.Parities == 0)
             return "";
-        var (node, stripes) = StripePlacement.MostOnNode(candidates.Where(c => filesystems.Contains(c.Fs)));
+        var (node, stripes) = StripePlacement.MaxOnNode(candidates.Where(c => filesystems.Contains(c.Fs)));
         return stripes > request.Parities
             ? $"files can't be read without node {node}: it has {stripes} of {filesystems.Length} stripes, and "
                 + $"{request.Parities} may be lost"

@@ -104,7 +104,7 @@ public sealed record RequestOptions
         {
             if (!IsKey(key) || value.Length == 0)
                 continue;
-            refusal ??= Encryption.AgainstOption(key, value);
+            refusal ??= Encryption.ValidateOption(key, value);
             if (LayoutNames.TryGetValue(key, out var name))
                 options = options with { Layout = options.Layout.SetItem(name, value) };
             else if (With(options, key, value) is { } next)
@@ -186,9 +186,9 @@ public sealed record RequestOptions
 
     private static ImmutableArray<FsId>? Filesystems(string value)
     {
-        var words = value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return words.All(w => uint.TryParse(w, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-            ? [.. words.Select(w => new FsId(uint.Parse(w, CultureInfo.InvariantCulture)))]
+        var parts = value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return parts.All(w => uint.TryParse(w, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+            ? [.. parts.Select(w => new FsId(uint.Parse(w, CultureInfo.InvariantCulture)))]
             : null;
     }
 }

@@ -18,7 +18,7 @@ internal static class Strategies
     /// <summary>The golden ratio of 2^64: its multiples lie more evenly than chance would.</summary>
     private const ulong EvenStep = 0x9e3779b97f4a7c15;
 
-    private static readonly Dictionary<string, Strategy> ByWord = new()
+    private static readonly Dictionary<string, Strategy> ByName = new()
     {
         ["geo"] = Strategy.Weighted,
         ["geoscheduler"] = Strategy.Weighted,
@@ -35,9 +35,9 @@ internal static class Strategies
         ["fidrandom"] = Strategy.Random,
     };
 
-    public static IEnumerable<string> Words => ByWord.Keys;
+    public static IEnumerable<string> Names => ByName.Keys;
 
-    public static Strategy Parse(string word) => ByWord.GetValueOrDefault(word);
+    public static Strategy Parse(string text) => ByName.GetValueOrDefault(text);
 
     /// <summary>The filesystem for the n-th copy of a file.</summary>
     /// <param name="round">Grows by one each time that their group has its turn.</param>

@@ -23,7 +23,7 @@ internal static class StripePlacement
             .Select(group => group.Where(c => Placement.Fits(c, request)).OrderBy(c => c.Fs).ToList())
             .Where(fitting => fitting.Count >= request.Replicas)
             .Select(fitting => Spread(fitting, there, request));
-        var best = chosen.FirstOrDefault(all => MostOnNode(there.Concat(all)).Stripes <= request.Parities)
+        var best = chosen.FirstOrDefault(all => MaxOnNode(there.Concat(all)).Stripes <= request.Parities)
             ?? chosen.FirstOrDefault();
         if (best is null)
             return (
@@ -38,10 +38,10 @@ internal static class StripePlacement
     }
 
     /// <summary>The node with the most of them. Without any: no node, and 0.</summary>
-    public static (string Node, int Stripes) MostOnNode(IEnumerable<Candidate> stripes)
+    public static (string Node, int Stripes) MaxOnNode(IEnumerable<Candidate> stripes)
     {
-        var most = stripes.CountBy(c => c.Node).MaxBy(node => node.Value);
-        return (most.Key ?? "", most.Value);
+        var max = stripes.CountBy(c => c.Node).MaxBy(node => node.Value);
+        return (max.Key ?? "", max.Value);
     }
 
     /// <summary>

@@ -89,6 +89,6 @@ internal sealed record ShapingPolicy(
             ? new ShapingPolicy(Number(a), Number(b), Number(c), Number(d), state == "on")
             : None;
 
-        static ulong Number(string word) => ulong.TryParse(word, CultureInfo.InvariantCulture, out var n) ? n : 0;
+        static ulong Number(string part) => ulong.TryParse(part, CultureInfo.InvariantCulture, out var n) ? n : 0;
     }
 }

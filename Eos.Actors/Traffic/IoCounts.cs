@@ -61,7 +61,7 @@ internal struct IoCounts
 }
 
 /// <summary>How many calls there were, and of which sizes.</summary>
-internal record struct CallSizes(long Count, long Sum, long Least, long Most, double Squares)
+internal record struct CallSizes(long Count, long Sum, long Least, long Max, double Squares)
 {
     public readonly double Sigma =>
         Count == 0 ? 0 : Math.Sqrt(Math.Max(0, (Squares / Count) - Math.Pow((double)Sum / Count, 2)));
@@ -71,7 +71,7 @@ internal record struct CallSizes(long Count, long Sum, long Least, long Most, do
             Count + 1,
             Sum + size,
             Count == 0 ? size : Math.Min(Least, size),
-            Math.Max(Most, size),
+            Math.Max(Max, size),
             Squares + ((double)size * size)
         );
 }

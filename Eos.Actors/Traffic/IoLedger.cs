@@ -10,7 +10,7 @@ namespace Eos.Traffic;
 internal sealed class IoLedger
 {
     /// <summary>Clients name their applications: further keys are counted as <see cref="Other"/>.</summary>
-    private const int MostKeys = 20_000;
+    private const int MaxKeys = 20_000;
     private const string Other = "other";
 
     private readonly Scale[] _scales = [new(1, 300), new(60, 3600), new(900, 86_400)];
@@ -22,7 +22,7 @@ internal sealed class IoLedger
     {
         foreach (var given in keys)
         {
-            var key = _totals.Count < MostKeys || _totals.ContainsKey(given) ? given : given with { Name = Other };
+            var key = _totals.Count < MaxKeys || _totals.ContainsKey(given) ? given : given with { Name = Other };
             AddToTotal(key, counts);
             foreach (var scale in _scales)
                 CollectionsMarshal.GetValueRefOrAddDefault(scale.BinAt(now.Seconds), key, out _).Add(counts);

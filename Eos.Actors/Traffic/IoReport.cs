@@ -81,7 +81,7 @@ internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Clo
             where T : IFormattable => Add(key, number.ToString(format, CultureInfo.InvariantCulture));
 
         public ReportLine AddSpread(string key, CallSizes calls) =>
-            Add($"{key}_min", calls.Least).Add($"{key}_max", calls.Most).Add($"{key}_sigma", calls.Sigma, "F2");
+            Add($"{key}_min", calls.Least).Add($"{key}_max", calls.Max).Add($"{key}_sigma", calls.Sigma, "F2");
 
         public override string ToString() => _text.ToString();
     }

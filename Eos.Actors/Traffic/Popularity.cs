@@ -9,7 +9,7 @@ internal sealed class Popularity
     public const int Days = 7;
 
     /// <summary>Of one day. Beyond that the half that was read least is forgotten.</summary>
-    private const int MostDirectories = 50_000;
+    private const int MaxDirectories = 50_000;
     private const int SecondsOfDay = 86_400;
 
     private readonly SortedDictionary<long, Dictionary<string, (long Reads, long Bytes)>> _days = [];
@@ -23,8 +23,8 @@ internal sealed class Popularity
                 _days.Remove(old);
             _days[day] = counts = [];
         }
-        if (counts.Count >= MostDirectories)
-            _days[day] = counts = counts.OrderByDescending(c => c.Value).Take(MostDirectories / 2).ToDictionary();
+        if (counts.Count >= MaxDirectories)
+            _days[day] = counts = counts.OrderByDescending(c => c.Value).Take(MaxDirectories / 2).ToDictionary();
         for (var end = path.IndexOf('/'); end >= 0; end = path.IndexOf('/', end + 1))
         {
             ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(counts, path[..(end + 1)], out _);

@@ -13,7 +13,7 @@ internal sealed class ReportFiles(TrafficSettings settings)
     private const string Reports = "report";
 
     /// <summary>Bytes of the reports of one path. Beyond them the older half goes.</summary>
-    private const int MostOfPath = 256 << 10;
+    private const int MaxPerPath = 256 << 10;
 
     private string TotalsFile => Path.Combine(settings.Folder, "totals");
 
@@ -27,7 +27,7 @@ internal sealed class ReportFiles(TrafficSettings settings)
     {
         var file = FileOf(path);
         Append(file, lines);
-        if (new FileInfo(file).Length > MostOfPath && File.ReadAllLines(file) is var all)
+        if (new FileInfo(file).Length > MaxPerPath && File.ReadAllLines(file) is var all)
             File.WriteAllLines(file, all[(all.Length / 2)..]);
     }
 

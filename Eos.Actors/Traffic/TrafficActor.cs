@@ -79,14 +79,14 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
         Sample(); // what came before is judged by the settings of before
         _configuration = configuration;
         _policies = configuration.InForce;
-        Shape();
+        ApplyShaping();
     }
 
     private void Turn()
     {
         Sample();
         _loads = _book.TakeLoads(_plan, Step);
-        Shape();
+        ApplyShaping();
         ImmutableArray<Row> demand =
         [
             .. _loads
@@ -101,12 +101,12 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
         _others[demand.Node] = (
             Now,
             demand.Rows.ToDictionary(
-                row => new Flow(new TrafficKey(row.Keys[0], row.Keys[1]), row.Keys[2] == WordOf(isWrite: true)),
+                row => new Flow(new TrafficKey(row.Keys[0], row.Keys[1]), row.Keys[2] == DirectionName(isWrite: true)),
                 row => (int)row.Values[0]
             )
         );
 
-    private void Shape()
+    private void ApplyShaping()
     {
         foreach (var silent in _others.Where(other => Now - other.Value.At > DemandLife).ToList())
             _others.Remove(silent.Key);
@@ -166,7 +166,8 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
         }
     }
 
-    private static ImmutableArray<string> KeysOf(Flow flow) => [flow.Key.Kind, flow.Key.Name, WordOf(flow.IsWrite)];
+    private static ImmutableArray<string> KeysOf(Flow flow) =>
+        [flow.Key.Kind, flow.Key.Name, DirectionName(flow.IsWrite)];
 
     private void SaveTotals()
     {

@@ -9,7 +9,7 @@ internal sealed class TrafficBook(TrafficMeter meter)
 {
     /// <summary>Bytes of an answer, about: the rows that rank lowest are left out.</summary>
     private const int Room = 100_000;
-    private const int MostDurations = 2000;
+    private const int MaxDurations = 2000;
     private static readonly TimeSpan Lately = TimeSpan.FromMinutes(5);
 
     private readonly Popularity _popularity = new();
@@ -84,7 +84,7 @@ internal sealed class TrafficBook(TrafficMeter meter)
                 .Open.CountBy(one => (one.Facts.Writes, one.Facts.Fs, one.Facts.File, one.Facts.Path))
                 .OrderByDescending(one => one.Value)
                 .Select(one => new Row(
-                    [WordOf(one.Key.Writes), one.Key.Fs.ToString(), one.Key.File.ToString(), one.Key.Path],
+                    [DirectionName(one.Key.Writes), one.Key.Fs.ToString(), one.Key.File.ToString(), one.Key.Path],
                     [(ulong)one.Value]
                 )),
             _ => [],
@@ -131,11 +131,11 @@ internal sealed class TrafficBook(TrafficMeter meter)
 
     private void NoteDuration(IoReport report)
     {
-        if (_durations.Count >= MostDurations)
+        if (_durations.Count >= MaxDurations)
             _durations.Dequeue();
         var took = (ulong)Math.Max(0, (report.Closed - report.Opened).TotalMilliseconds);
         _durations.Enqueue(
-            (report.Closed, new Row([WordOf(report.Facts.Writes)], [took, (ulong)BytesOf(report.Counts)]))
+            (report.Closed, new Row([DirectionName(report.Facts.Writes)], [took, (ulong)BytesOf(report.Counts)]))
         );
     }
 }

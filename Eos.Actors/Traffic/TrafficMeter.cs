@@ -10,7 +10,7 @@ namespace Eos.Traffic;
 internal sealed class TrafficMeter(IClock clock)
 {
     /// <summary>Further ends are not counted: nobody is looking.</summary>
-    private const int MostWaiting = 1 << 18;
+    private const int MaxWaiting = 1 << 18;
 
     private readonly ConcurrentDictionary<TransferAccount, bool> _open = new();
     private readonly ConcurrentQueue<(TransferAccount Account, Instant At)> _ended = new();
@@ -53,7 +53,7 @@ internal sealed class TrafficMeter(IClock clock)
 
     private void Enqueue<T>(ConcurrentQueue<T> queue, T item)
     {
-        if (Interlocked.Increment(ref _waiting) <= MostWaiting)
+        if (Interlocked.Increment(ref _waiting) <= MaxWaiting)
             queue.Enqueue(item);
         else
             Interlocked.Decrement(ref _waiting);

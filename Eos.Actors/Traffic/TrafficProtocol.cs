@@ -56,11 +56,11 @@ internal static class TrafficProtocol
 
     public sealed record Row(ImmutableArray<string> Keys, ImmutableArray<ulong> Values);
 
-    public static string WordOf(bool isWrite) => isWrite ? "write" : "read";
+    public static string DirectionName(bool isWrite) => isWrite ? "write" : "read";
 
     private static readonly Shape<string> Key = new("traffic-key", (text, w) => w.Text(1, text), r => r.Text(1));
 
-    public static readonly Shape<Row> RowShape = new(
+    public static readonly Shape<Row> RowCodec = new(
         "traffic-row",
         (row, w) =>
         {
@@ -88,18 +88,18 @@ internal static class TrafficProtocol
                 (m, w) =>
                 {
                     w.Text(1, m.Node);
-                    w.Parts(2, RowShape, m.Rows);
+                    w.Parts(2, RowCodec, m.Rows);
                 },
-                r => new Answer(r.Text(1), r.Parts(2, RowShape))
+                r => new Answer(r.Text(1), r.Parts(2, RowCodec))
             ),
             Manifest.Create<Demand>(
                 "traffic.demand",
                 (m, w) =>
                 {
                     w.Text(1, m.Node);
-                    w.Parts(2, RowShape, m.Rows);
+                    w.Parts(2, RowCodec, m.Rows);
                 },
-                r => new Demand(r.Text(1), r.Parts(2, RowShape))
+                r => new Demand(r.Text(1), r.Parts(2, RowCodec))
             ),
         ];
 }

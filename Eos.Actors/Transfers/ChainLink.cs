@@ -136,7 +136,7 @@ internal sealed class ChainLink : IAsyncDisposable
         }
     }
 
-    private async Task SendAsync(Stream stream, TimeSpan patience, CancellationToken cancel)
+    private async Task SendAsync(Stream stream, TimeSpan timeout, CancellationToken cancel)
     {
         _taken.TrySetResult();
         while (true)
@@ -144,7 +144,7 @@ internal sealed class ChainLink : IAsyncDisposable
             var read = await _pipe.Reader.ReadAsync(cancel);
 
             // ends the whole transfer: not every stream heeds the token of a write
-            _broken.CancelAfter(patience);
+            _broken.CancelAfter(timeout);
             foreach (var piece in read.Buffer)
                 await stream.WriteAsync(piece, cancel);
             _broken.CancelAfter(Timeout.InfiniteTimeSpan);

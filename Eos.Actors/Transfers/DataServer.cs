@@ -30,7 +30,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         if ((opened.Refusal ?? SignedCapability.Compare(opened.Capability!, operation)) is { } refusal)
             return Refused(refusal);
         var capability = opened.Capability!;
-        var position = place ?? UsualPlace(capability, operation);
+        var position = place ?? DefaultPlace(capability, operation);
         if (position < 0 || position >= capability.Places.Length)
             return Elsewhere;
         var grant = new ChainGrant(capability, text, position);
@@ -82,7 +82,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
     private static TransferOutcome<Admission> Refused(Refusal refusal) =>
         new(null, new TransferRefusal(refusal.Why, refusal.Text));
 
-    private int UsualPlace(Capability capability, CapabilityOperation operation) =>
+    private int DefaultPlace(Capability capability, CapabilityOperation operation) =>
         operation == CapabilityOperation.Write
             ? 0
             : Math.Max(0, capability.Places.ToList().FindIndex(place => _parts.Find(place.Fs) is not null));

@@ -54,8 +54,8 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
         {
             for (var at = 0L; at < source.Length; )
             {
-                var most = (int)Math.Min(buffer.Length, source.Length - at);
-                var read = await source.ReadAsync(buffer.AsMemory(0, most), at, CancellationToken.None);
+                var max = (int)Math.Min(buffer.Length, source.Length - at);
+                var read = await source.ReadAsync(buffer.AsMemory(0, max), at, CancellationToken.None);
                 var bytes = new ReadOnlySequence<byte>(buffer.AsMemory(0, read));
                 ThrowIfRefused(await target.WriteAsync(at, bytes, CancellationToken.None));
                 at += read;

@@ -113,11 +113,11 @@ public sealed class FileReader : IAsyncDisposable
     /// <summary>Reads at the offset; 0 only at the end of the file.</summary>
     public async Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
-        var most = (int)Math.Clamp(Length - at, 0, into.Length);
-        if (most == 0)
+        var max = (int)Math.Clamp(Length - at, 0, into.Length);
+        if (max == 0)
             return default;
         var began = Stopwatch.GetTimestamp();
-        var read = await TransferStep.Run(_replica.ReadAsync(into[..most], at, cancel).AsTask());
+        var read = await TransferStep.Run(_replica.ReadAsync(into[..max], at, cancel).AsTask());
         _gate.Meter.Read(read.Value);
         await _from.MovedAsync(isWrite: false, at, read.Value, began, cancel);
         await _pacer.WentAsync(read.Value, cancel);
@@ -181,8 +181,8 @@ public sealed class FileReader : IAsyncDisposable
             var at = part.First;
             while (at <= part.Last)
             {
-                var most = (int)Math.Min(part.Last + 1 - at, buffer.Length);
-                var read = await _replica.ReadAsync(buffer.AsMemory(0, most), at, cancel);
+                var max = (int)Math.Min(part.Last + 1 - at, buffer.Length);
+                var read = await _replica.ReadAsync(buffer.AsMemory(0, max), at, cancel);
                 foreach (var sum in sums)
                     sum.Append(buffer.AsSpan(0, read));
                 _gate.Meter.Read(read);

@@ -63,7 +63,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private bool IsHead => _here.Position == 0;
 
     /// <summary>Only the head judges the client's pace, and ends the update for all.</summary>
-    private TimeSpan Patience => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
+    private TimeSpan WaitTimeout => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
 
     internal static async Task<FileUpdater> OpenAsync(
         DataServerParts parts,
@@ -98,7 +98,7 @@ public sealed class FileUpdater : IAsyncDisposable
     /// <summary>Makes the changes that the source has; see <see cref="UpdateFrames"/>.</summary>
     public async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
-        using var bytes = new PatientReader(source, Patience, cancel);
+        using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
         return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, StoreAsync, CutAsync, cancel));
     }
 
@@ -192,7 +192,7 @@ public sealed class FileUpdater : IAsyncDisposable
 
     private async Task ReceiveAllAsync(long at, PipeReader source, CancellationToken cancel)
     {
-        using var bytes = new PatientReader(source, Patience, cancel);
+        using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
         while (true)
         {
             var read = await bytes.ReadAsync();

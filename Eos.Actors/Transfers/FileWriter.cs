@@ -63,7 +63,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     private ChecksumType SumType => _here.TakesStripe ? StripeMark.Checksum : _here.Capability.Content.Checksum.Type;
 
     /// <summary>How long the sender may be silent. Only the head judges the client's pace.</summary>
-    private TimeSpan Patience => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
+    private TimeSpan WaitTimeout => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
 
     /// <summary>Bytes that it has.</summary>
     public long Length => _size;
@@ -180,7 +180,7 @@ public sealed partial class FileWriter : IAsyncDisposable
 
         Task KeepAsync(ReadOnlySequence<byte> bytes)
         {
-            if (list.WrittenCount + bytes.Length > PartJoin.MostListBytes)
+            if (list.WrittenCount + bytes.Length > PartJoin.MaxListBytes)
                 throw new EosException(Errno.TooBig, "the list of parts is too long");
             list.Write(bytes.ToArray());
             return Task.CompletedTask;
@@ -193,7 +193,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        using var bytes = new PatientReader(source, Patience, cancel);
+        using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
         while (true)
         {
             var read = await bytes.ReadAsync();

@@ -10,7 +10,7 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class OrderBook
 {
-    private const int MostRemembered = 10_000;
+    private const int MaxRemembered = 10_000;
 
     private readonly Dictionary<Key, Pending> _pending = [];
     private readonly Dictionary<Key, OrderResult> _results = [];
@@ -64,7 +64,7 @@ internal sealed class OrderBook
         pending.Asker.Tell(result);
         _results[key] = result;
         _oldestFirst.Enqueue(key);
-        if (_oldestFirst.Count > MostRemembered)
+        if (_oldestFirst.Count > MaxRemembered)
             _results.Remove(_oldestFirst.Dequeue());
     }
 

@@ -9,7 +9,7 @@ namespace Eos.Transfers;
 internal static class PartJoin
 {
     /// <summary>Of the capabilities for 10 000 parts.</summary>
-    public const int MostListBytes = 32 << 20;
+    public const int MaxListBytes = 32 << 20;
 
     /// <summary>The parts that a list names: a capability to read in each line.</summary>
     public static List<Capability> Parse(ReadOnlySpan<byte> list, CapabilityKeys keys, Instant now) =>

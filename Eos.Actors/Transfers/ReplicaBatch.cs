@@ -15,12 +15,12 @@ internal static class ReplicaBatch
     public const int FullBytes = 512 << 10;
 
     /// <summary>A longer one is refused.</summary>
-    public const int MostBytes = 2 * FullBytes;
+    public const int MaxBytes = 2 * FullBytes;
 
     /// <summary>More than fit into a full batch, since each has a capability.</summary>
-    private const int MostEntries = 8192;
+    private const int MaxEntries = 8192;
 
-    private static readonly Shape<Entry> EntryShape = new(
+    private static readonly Shape<Entry> EntryCodec = new(
         "batch-entry",
         (v, w) =>
         {
@@ -33,7 +33,7 @@ internal static class ReplicaBatch
         r => new Entry(r.Text(1), (int)r.UInt(2), (Settlement?)r.Optional(3), r.At(4), r.Bytes(5))
     );
 
-    private static readonly Shape<Outcome> OutcomeShape = new(
+    private static readonly Shape<Outcome> OutcomeCodec = new(
         "batch-outcome",
         (v, w) =>
         {
@@ -47,15 +47,15 @@ internal static class ReplicaBatch
 
     public static readonly Shape<ImmutableArray<Entry>> Entries = new(
         "batch",
-        (v, w) => w.Parts(1, EntryShape, v),
-        r => r.Parts(1, EntryShape)
+        (v, w) => w.Parts(1, EntryCodec, v),
+        r => r.Parts(1, EntryCodec)
     );
 
     /// <summary>In the order of the entries.</summary>
     public static readonly Shape<ImmutableArray<Outcome>> Outcomes = new(
         "batch-outcomes",
-        (v, w) => w.Parts(1, OutcomeShape, v),
-        r => r.Parts(1, OutcomeShape)
+        (v, w) => w.Parts(1, OutcomeCodec, v),
+        r => r.Parts(1, OutcomeCodec)
     );
 
     /// <exception cref="EosException">EINVAL: the bytes are no batch.</exception>
@@ -63,9 +63,9 @@ internal static class ReplicaBatch
     {
         try
         {
-            return Entries.Decode(bytes) is { Length: <= MostEntries } entries
+            return Entries.Decode(bytes) is { Length: <= MaxEntries } entries
                 ? entries
-                : throw new InvalidDataException($"it has more than {MostEntries} entries");
+                : throw new InvalidDataException($"it has more than {MaxEntries} entries");
         }
         catch (Exception malformed) when (malformed is not OutOfMemoryException)
         {

@@ -95,7 +95,7 @@ internal sealed class ReplicaReader : IFileBytes
             return;
         }
         _own = disk.Open(capability.File, capability.Open);
-        CheckAgainstCapability(_own);
+        ValidateCapability(_own);
     }
 
     /// <summary>
@@ -267,7 +267,7 @@ internal sealed class ReplicaReader : IFileBytes
     /// <summary>
     /// A replica whose size or checksum is not what the directory recorded is broken, whatever it says of itself.
     /// </summary>
-    private void CheckAgainstCapability(IStoredBytes stored)
+    private void ValidateCapability(IStoredBytes stored)
     {
         if (StoredBytesRules.WhyBroken(stored, _here.Capability.Content) is { } why)
             throw Broken(why);

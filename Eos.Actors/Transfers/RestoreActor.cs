@@ -18,7 +18,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private readonly RestoreQueue _queue;
     private readonly OrderBook _orders = new();
     private readonly HashSet<(FileId, RestoreTask)> _known = [];
-    private readonly List<(FileId File, IActorRef Door)> _askers = [];
+    private readonly List<(FileId File, IActorRef Endpoint)> _askers = [];
 
     /// <summary>A finding that comes during a repair may be about what that has stored.</summary>
     private readonly Dictionary<FileId, FilesystemProtocol.FoundBad> _foundMeanwhile = [];
@@ -168,8 +168,8 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 
     private void AnswerAskers(FileId file)
     {
-        foreach (var (_, door) in _askers.Where(asker => asker.File == file))
-            door.Tell(new FilesystemProtocol.RepairEnded());
+        foreach (var (_, endpoint) in _askers.Where(asker => asker.File == file))
+            endpoint.Tell(new FilesystemProtocol.RepairEnded());
         _askers.RemoveAll(asker => asker.File == file);
     }
 
@@ -231,7 +231,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             LogFailure(x);
         if (order is { Kind: OrderKind.Repair, Token: 0 })
             ReportGuess(x);
-        if (order.Mends && x.Outcome == RestoreOutcome.Seen)
+        if (order.IsRepair && x.Outcome == RestoreOutcome.Seen)
             ReportFault(x);
     }
 

@@ -49,7 +49,7 @@ internal sealed class RestoreWork(
         {
             job.Cancel.ThrowIfCancellationRequested();
             if (job.Target is not null)
-                return new RestoreEnd(job, await MendAndYieldAsync(job, null));
+                return new RestoreEnd(job, await RepairAndYieldAsync(job, null));
 
             if (job.Task == RestoreTask.Correct)
                 return new RestoreEnd(job, RestoreOutcome.Corrected)
@@ -63,7 +63,7 @@ internal sealed class RestoreWork(
                 job.Rate,
                 job.Cancel
             );
-            return new RestoreEnd(job, await MendAndYieldAsync(job, verdict.Kind)) { Verdict = verdict };
+            return new RestoreEnd(job, await RepairAndYieldAsync(job, verdict.Kind)) { Verdict = verdict };
         }
         catch (Exception) when (job.Cancel.IsCancellationRequested)
         {
@@ -106,22 +106,22 @@ internal sealed class RestoreWork(
             _ => RestoreTask.Look,
         };
 
-    private async Task<RestoreOutcome> MendAndYieldAsync(RestoreJob job, ReplicaFault? fault)
+    private async Task<RestoreOutcome> RepairAndYieldAsync(RestoreJob job, ReplicaFault? fault)
     {
         var capability = job.Grant.Capability;
         if (!capability.IsBackground || job.IsLarge)
-            return await MendAsync(job, fault);
+            return await RepairAsync(job, fault);
 
         CopyGathering.Group? group = null;
         if (Gathering is { } gathering && capability.Content.Size <= Capability.SmallBytes)
             job = job with { Gather = () => (group = gathering.Join()).Gathered };
         var began = Throttle.Now;
-        var outcome = await MendAsync(job, fault);
+        var outcome = await RepairAsync(job, fault);
         await (group?.YieldAsync() ?? gate.Meter.Throttle.YieldAsync(began, CancellationToken.None).AsTask());
         return outcome;
     }
 
-    private async Task<RestoreOutcome> MendAsync(RestoreJob job, ReplicaFault? fault)
+    private async Task<RestoreOutcome> RepairAsync(RestoreJob job, ReplicaFault? fault)
     {
         switch (job.Task)
         {

@@ -9,8 +9,8 @@ internal static class SizeLimits
     /// <exception cref="EosException">EFBIG, EDQUOT.</exception>
     public static void Check(Capability capability, ulong size)
     {
-        if (capability.Content.MaxSize is > 0 and var most && size > most)
-            throw new EosException(Errno.FileTooLarge, $"at most {most} bytes are allowed here");
+        if (capability.Content.MaxSize is > 0 and var max && size > max)
+            throw new EosException(Errno.FileTooLarge, $"at most {max} bytes are allowed here");
         if (size > capability.Allowed)
             throw new EosException(
                 Errno.QuotaExceeded,

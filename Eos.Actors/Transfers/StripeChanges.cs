@@ -84,8 +84,8 @@ internal sealed class StripeChanges : IFileChanges
         if (at >= Length || into.IsEmpty)
             return 0;
         var group = at / GroupSize;
-        var most = (int)Math.Min(into.Length, Math.Min((group + 1) * GroupSize, Length) - at);
-        return IsChanged(group) ? _scratch.Read(into.Span[..most], at) : await _old.ReadAsync(into[..most], at, cancel);
+        var max = (int)Math.Min(into.Length, Math.Min((group + 1) * GroupSize, Length) - at);
+        return IsChanged(group) ? _scratch.Read(into.Span[..max], at) : await _old.ReadAsync(into[..max], at, cancel);
     }
 
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long at, CancellationToken cancel)

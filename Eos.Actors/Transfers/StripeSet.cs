@@ -13,7 +13,7 @@ namespace Eos.Transfers;
 internal sealed class StripeSet : IDisposable
 {
     private readonly ErasureCode _code;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
     private readonly Action<ChainGrant, Exception> _failed;
     private readonly List<StripeSource> _sources;
     private readonly HashSet<int> _late = [];
@@ -21,19 +21,19 @@ internal sealed class StripeSet : IDisposable
     private readonly byte[][] _computed;
 
     /// <param name="places">Where stripes are, the best first.</param>
-    /// <param name="patience">A place that takes longer counts as slow.</param>
+    /// <param name="timeout">A place that takes longer counts as slow.</param>
     /// <param name="failed">Is told of each place that could not give its stripe.</param>
     public StripeSet(
         IPeers peers,
         IFilesystemGate gate,
         IEnumerable<ChainGrant> places,
         LayoutId layout,
-        TimeSpan patience,
+        TimeSpan timeout,
         Action<ChainGrant, Exception> failed
     )
     {
         _code = ErasureCode.Create(layout.Needed, layout.Parities);
-        _patience = patience;
+        _timeout = timeout;
         _failed = failed;
         _sources = [.. places.Select(place => new StripeSource(peers, gate, place))];
         _stripes = new Memory<byte>[_code.Total];
@@ -146,8 +146,8 @@ internal sealed class StripeSet : IDisposable
                 if (running.Count == 0)
                     throw TooFew(found.Count, last);
 
-                var patience = waiting.Count > 0 ? _patience : Timeout.InfiniteTimeSpan;
-                var ready = await FirstAsync(running, patience, cancel);
+                var timeout = waiting.Count > 0 ? _timeout : Timeout.InfiniteTimeSpan;
+                var ready = await FirstAsync(running, timeout, cancel);
                 if (ready is not null)
                 {
                     running.Remove(ready);
@@ -224,13 +224,13 @@ internal sealed class StripeSet : IDisposable
     /// <summary>The first that has ended; null: none has in this time.</summary>
     private static async Task<Task<Answer>?> FirstAsync(
         IReadOnlyCollection<Task<Answer>> running,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken cancel
     )
     {
         try
         {
-            return await Task.WhenAny(running).WaitAsync(patience, cancel);
+            return await Task.WhenAny(running).WaitAsync(timeout, cancel);
         }
         catch (TimeoutException)
         {

@@ -12,7 +12,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
 
     /// <summary>Ends before the head takes this place for dead.</summary>
-    private TimeSpan Patience => settings.PeerTimeout / 2 < LongestWait ? settings.PeerTimeout / 2 : LongestWait;
+    private TimeSpan Timeout => settings.PeerTimeout / 2 < LongestWait ? settings.PeerTimeout / 2 : LongestWait;
 
     /// <summary>Of the older bytes, once they are prepared.</summary>
     public BlockHoles Holes { get; private set; } = BlockHoles.None;
@@ -38,7 +38,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
                 if (newer is not null)
                     throw new EosException(Errno.Busy, $"file {capability.File} was changed since it was opened");
             var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
-            await to.Gate.RepairAsync(to.Grant, kind, Patience, cancel);
+            await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
             if (to.Gate.Disk.IsUnsettled(capability.File, capability.Updates!.Value))
                 throw new EosException(Errno.TryAgain, $"the repair of file {capability.File} is not accepted yet");
             record = await ExamineAsync(cancel);
@@ -66,7 +66,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         }
         catch (DiskFault fault) when (fault.OfBasis is { } kind)
         {
-            await to.Gate.RepairAsync(to.Grant, kind, Patience, cancel);
+            await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
             step();
         }
     }

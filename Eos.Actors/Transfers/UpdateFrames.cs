@@ -36,7 +36,7 @@ public static class UpdateFrames
 
     /// <summary>Makes all changes of a stream. EINVAL: it ends in the middle of one, or is none.</summary>
     internal static async Task ApplyAsync(
-        PatientReader from,
+        IdleTimeoutReader from,
         Func<long, ReadOnlySequence<byte>, CancellationToken, Task> write,
         Func<long, CancellationToken, Task> setLength,
         CancellationToken cancel

@@ -28,7 +28,7 @@ internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts parts) : 
 
     public void End(TransferId transfer) => gate.End(transfer);
 
-    Task IFilesystemGate.RepairAsync(ChainGrant update, ReplicaFault fault, TimeSpan patience, CancellationToken cancel)
+    Task IFilesystemGate.RepairAsync(ChainGrant update, ReplicaFault fault, TimeSpan timeout, CancellationToken cancel)
     {
         var capability = update.Capability;
         var basis = capability with
@@ -42,6 +42,6 @@ internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts parts) : 
             Grant = capability.Grant with { Expires = parts.Clock.Now + CapabilityGrant.UsualLife },
         };
         var text = SignedCapability.Sign(basis, parts.Keys().Current);
-        return gate.RepairAsync(new ChainGrant(basis, text, update.Position), fault, patience, cancel);
+        return gate.RepairAsync(new ChainGrant(basis, text, update.Position), fault, timeout, cancel);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class GatewayChoice(string self)
     private const int Wanted = 2;
 
     /// <summary>Heartbeats in a row without a receipt after which another gateway is tried.</summary>
-    private const int MostUnanswered = 2;
+    private const int MaxUnanswered = 2;
 
     /// <summary>Heartbeats for which it stays behind the others.</summary>
     private const int Rest = 60;
@@ -43,7 +43,7 @@ internal sealed class GatewayChoice(string self)
         foreach (var gateway in Chosen.Where(gateway => gateway.Unanswered > 0))
         {
             gateway.Answers = false;
-            if (gateway.Unanswered >= MostUnanswered)
+            if (gateway.Unanswered >= MaxUnanswered)
                 _restsUntil[gateway.Place] = _heartbeats + Rest;
         }
         Choose();

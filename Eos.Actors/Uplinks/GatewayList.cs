@@ -9,21 +9,21 @@ namespace Eos.Uplinks;
 /// <param name="HasOld">One of them knows no uplinks, and sees only the disks of members.</param>
 internal sealed record GatewayList(ImmutableArray<string> Places, bool HasOld)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>A gateway counts when its run has written its card.</summary>
     public static GatewayList From(RosterState roster)
     {
-        var cards = roster.Running.Where(card => roster.Gateways.Contains(card.Place)).ToList();
+        var infos = roster.Running.Where(info => roster.Gateways.Contains(info.Place)).ToList();
         return new GatewayList(
-            [.. cards.Select(card => card.Place)],
-            cards.Exists(card => card.Levels.Messages.Highest < UplinkProtocol.Level)
+            [.. infos.Select(info => info.Place)],
+            infos.Exists(info => info.Levels.Messages.Highest < UplinkProtocol.Level)
         );
     }
 
     /// <summary>Asks the group. None: no gateway runs, or the group does not answer.</summary>
     public static async Task<GatewayList> ReadAsync(ClusterLook look) =>
-        await look.TakeAsync(Patience).ConfigureAwait(false) is { } picture
+        await look.TakeAsync(Timeout).ConfigureAwait(false) is { } picture
             ? From(RosterState.From(picture))
             : new GatewayList([], HasOld: false);
 }

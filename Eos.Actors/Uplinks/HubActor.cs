@@ -47,7 +47,7 @@ internal sealed record HubParts(
 internal sealed class HubActor : ReceiveActor, IWithTimers
 {
     /// <summary>Nodes and filesystems in one message, which stays far below the largest frame.</summary>
-    private const int MostInRelay = 2_000;
+    private const int MaxInRelay = 2_000;
 
     private readonly HubParts _parts;
     private readonly Dictionary<Incarnation, HubNode> _nodes = [];
@@ -233,7 +233,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         {
             some.Add(report);
             size += 1 + report.Changed.Length;
-            if (size < MostInRelay)
+            if (size < MaxInRelay)
                 continue;
             yield return new Relay(some.DrainToImmutable());
             size = 0;

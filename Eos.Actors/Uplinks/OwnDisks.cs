@@ -10,7 +10,7 @@ namespace Eos.Uplinks;
 internal sealed class OwnDisks(Incarnation node, TimeSpan interval)
 {
     /// <summary>A filesystem that has left out so many reports hangs, or has stopped.</summary>
-    private const int MostMissed = 2;
+    private const int MaxMissed = 2;
 
     private readonly Dictionary<FsId, (IActorRef Actor, Instant Heard)> _disks = [];
     private Instant? _measured;
@@ -49,7 +49,7 @@ internal sealed class OwnDisks(Incarnation node, TimeSpan interval)
     public void NoteSilent(Instant now)
     {
         foreach (var (fs, disk) in _disks)
-            if (now - disk.Heard > (MostMissed + 1) * interval && Ledger.Find(fs) is not null)
+            if (now - disk.Heard > (MaxMissed + 1) * interval && Ledger.Find(fs) is not null)
                 Ledger.Set(fs, null);
     }
 

@@ -55,8 +55,8 @@ internal sealed class RowShares
     private IEnumerable<Row> OwnRowsOf(DiskLedger node)
     {
         var rows = node.Filesystems.SelectMany(fs => _ofFilesystems.GetValueOrDefault(fs.Value) ?? []);
-        var key = RosterState.CardRowOf(node.Node.Place);
-        return _picture.Values.TryGetValue(key, out var card) ? rows.Append(new Row(key, card)) : rows;
+        var key = RosterState.InfoRowOf(node.Node.Place);
+        return _picture.Values.TryGetValue(key, out var info) ? rows.Append(new Row(key, info)) : rows;
     }
 
     private static bool IsCommon(string row, string section, string key) =>

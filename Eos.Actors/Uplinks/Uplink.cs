@@ -22,7 +22,7 @@ internal sealed record UplinkParts(
 /// <summary>The uplink of a node with disks only, as the rest of the node sees it. Thread-safe.</summary>
 internal sealed class Uplink
 {
-    private static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile RosterState? _roster;
@@ -35,7 +35,7 @@ internal sealed class Uplink
         CoordinatedShutdown
             .Get(system)
             .AddTask(CoordinatedShutdown.PhaseClusterLeave, "leave the gateways", () =>
-                Actor.Ask<Akka.Done>(new UplinkActor.Leave(), LeavePatience)
+                Actor.Ask<Akka.Done>(new UplinkActor.Leave(), LeaveTimeout)
             );
     }
 

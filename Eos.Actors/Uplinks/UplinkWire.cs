@@ -9,7 +9,7 @@ namespace Eos.Uplinks;
 /// <summary>The bytes of <see cref="UplinkProtocol"/>.</summary>
 internal static class UplinkWire
 {
-    private static readonly Shape<NodeReport> ReportShape = new(
+    private static readonly Shape<NodeReport> ReportCodec = new(
         "node-report",
         (v, w) =>
         {
@@ -34,20 +34,20 @@ internal static class UplinkWire
         }
     );
 
-    private static readonly Shape<NodeRows> RowsShape = new(
+    private static readonly Shape<NodeRows> RowsCodec = new(
         "node-rows",
         (v, w) =>
         {
             w.UInt(1, v.Version);
             w.UInt(2, v.Digest);
             w.Map(3, v.Values);
-            w.Parts(4, GatewayWire.LineShape, v.Gateways.Places);
+            w.Parts(4, GatewayWire.LineCodec, v.Gateways.Places);
             w.Flag(5, v.Gateways.HasOld);
         },
-        r => new NodeRows(r.UInt(1), r.UInt(2), r.Map(3), new(r.Parts(4, GatewayWire.LineShape), r.Flag(5)))
+        r => new NodeRows(r.UInt(1), r.UInt(2), r.Map(3), new(r.Parts(4, GatewayWire.LineCodec), r.Flag(5)))
     );
 
-    private static readonly Shape<Gap> GapShape = new(
+    private static readonly Shape<Gap> GapCodec = new(
         "node-gap",
         (v, w) =>
         {
@@ -64,36 +64,36 @@ internal static class UplinkWire
                 "uplink.heartbeat",
                 (m, w) =>
                 {
-                    w.Part(1, ReportShape, m.Report);
+                    w.Part(1, ReportCodec, m.Report);
                     w.UInt(2, m.Digest);
-                    w.Parts(3, TrafficProtocol.RowShape, m.Demand);
+                    w.Parts(3, TrafficProtocol.RowCodec, m.Demand);
                     w.UInt(4, m.Number);
                 },
-                r => new Heartbeat(r.UInt(4), r.Part(1, ReportShape), r.UInt(2), r.Parts(3, TrafficProtocol.RowShape))
+                r => new Heartbeat(r.UInt(4), r.Part(1, ReportCodec), r.UInt(2), r.Parts(3, TrafficProtocol.RowCodec))
             ),
             Manifest.Create<Receipt>(
                 "uplink.receipt",
                 (m, w) =>
                 {
                     w.UInt(1, m.Has);
-                    w.Part(2, RowsShape, m.Rows);
-                    w.Parts(3, TrafficProtocol.RowShape, m.Demand);
+                    w.Part(2, RowsCodec, m.Rows);
+                    w.Parts(3, TrafficProtocol.RowCodec, m.Demand);
                     w.UInt(4, m.GapAt);
                 },
-                r => new Receipt(r.UInt(1), r.OptionalPart(2, RowsShape), r.Parts(3, TrafficProtocol.RowShape))
+                r => new Receipt(r.UInt(1), r.OptionalPart(2, RowsCodec), r.Parts(3, TrafficProtocol.RowCodec))
                 {
                     GapAt = r.UInt(4),
                 }
             ),
             Manifest.Create<Relay>(
                 "uplink.relay",
-                (m, w) => w.Parts(1, ReportShape, m.Reports),
-                r => new Relay(r.Parts(1, ReportShape))
+                (m, w) => w.Parts(1, ReportCodec, m.Reports),
+                r => new Relay(r.Parts(1, ReportCodec))
             ),
             Manifest.Create<Gaps>(
                 "uplink.gaps",
-                (m, w) => w.Parts(1, GapShape, m.Nodes),
-                r => new Gaps(r.Parts(1, GapShape))
+                (m, w) => w.Parts(1, GapCodec, m.Nodes),
+                r => new Gaps(r.Parts(1, GapCodec))
             ),
         ];
 

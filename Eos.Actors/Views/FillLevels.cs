@@ -48,23 +48,23 @@ internal static class FillLevels
         var groups = OfGroups(places, space).FindAll(group => !blocked.Contains(group.Name));
         var hasBoth = Part("min_threshold") > 0 && Part("max_threshold") > 0;
         var least = Part(hasBoth ? "min_threshold" : "threshold");
-        var most = Part(hasBoth ? "max_threshold" : "threshold");
+        var max = Part(hasBoth ? "max_threshold" : "threshold");
         switch (Text("engine"))
         {
             case "minmax":
-                return hasBoth && least <= most
-                    ? new FillPlan(groups, least, most, null)
+                return hasBoth && least <= max
+                    ? new FillPlan(groups, least, max, null)
                     : new FillPlan(groups, 0, 1, null);
             case "freespace":
                 // free bytes, as a level that grows when they shrink
                 var mean = Math.Max(1, groups.Select(group => group.Capacity - group.Used).DefaultIfEmpty().Average());
                 return FillPlan.Around(
                     groups.ConvertAll(group => group with { Used = group.Used - group.Capacity, Capacity = mean }),
-                    most,
+                    max,
                     least
                 );
             default:
-                return FillPlan.Around(groups, least, most);
+                return FillPlan.Around(groups, least, max);
         }
 
         string Text(string key) => SpaceKeys.TextOf(places.View.Configuration, space, $"groupbalancer.{key}");

@@ -26,7 +26,7 @@ public static class FsKeys
         "max.wopen",
     ];
 
-    private static readonly HashSet<string> Words =
+    private static readonly HashSet<string> TextKeys =
     [
         "altxs_sync",
         "proxygroup",
@@ -51,12 +51,16 @@ public static class FsKeys
             return ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
                 ? null
                 : Invalid($"{key} is a number, not '{value}'");
-        return Words.Contains(key) && !value.Any(char.IsControl) ? null : Invalid($"not an allowed parameter: '{key}'");
+        return TextKeys.Contains(key) && !value.Any(char.IsControl)
+            ? null
+            : Invalid($"not an allowed parameter: '{key}'");
     }
 
     /// <summary>Whether it is a filesystem's key at all.</summary>
     public static bool IsKey(string key) =>
-        key is FsConfiguration.StatusKey or FsConfiguration.HeadroomKey || Numbers.Contains(key) || Words.Contains(key);
+        key is FsConfiguration.StatusKey or FsConfiguration.HeadroomKey
+        || Numbers.Contains(key)
+        || TextKeys.Contains(key);
 
     /// <summary>
     /// The value set for one filesystem, which is entered into the configuration with its uuid if it had registered

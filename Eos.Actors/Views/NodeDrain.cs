@@ -20,9 +20,9 @@ internal sealed record NodeDrain(Instant Since, string DataPlace)
         var drains = ImmutableDictionary.CreateBuilder<string, NodeDrain>();
         foreach (var (place, text) in section)
         {
-            var words = text.Split(' ');
-            if (long.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out var since))
-                drains[place] = new NodeDrain(new Instant(since), words.ElementAtOrDefault(1) ?? "");
+            var parts = text.Split(' ');
+            if (long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var since))
+                drains[place] = new NodeDrain(new Instant(since), parts.ElementAtOrDefault(1) ?? "");
         }
         return drains.ToImmutable();
     }

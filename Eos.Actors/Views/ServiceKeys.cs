@@ -10,16 +10,15 @@ internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
 {
     public static readonly ValueRule Switch = OneOf("on", "off");
 
-    public static ValueRule OneOf(params string[] words) =>
-        new($"{string.Join(", ", words[..^1])} or {words[^1]}", words.Contains);
+    public static ValueRule OneOf(params string[] parts) =>
+        new($"{string.Join(", ", parts[..^1])} or {parts[^1]}", parts.Contains);
 
-    public static ValueRule Whole(int least, int most = int.MaxValue) =>
-        new(most == int.MaxValue ? $"a number from {least}" : $"a number from {least} to {most}", text =>
-            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= least && n <= most
+    public static ValueRule Whole(int least, int max = int.MaxValue) =>
+        new(max == int.MaxValue ? $"a number from {least}" : $"a number from {least} to {max}", text =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= least && n <= max
         );
 
-    public static ValueRule Decimal(double most) =>
-        new($"a number from 0 to {most}", text => ParseDecimal(text) <= most);
+    public static ValueRule Decimal(double max) => new($"a number from 0 to {max}", text => ParseDecimal(text) <= max);
 
     /// <summary>Null: it is no number, or has a sign.</summary>
     public static double? ParseDecimal(string text) =>

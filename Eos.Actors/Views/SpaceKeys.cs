@@ -85,7 +85,7 @@ public static class SpaceKeys
         ["inspector.price.disk.tbyear"] = ValueRule.Decimal(1e9),
         ["inspector.price.tape.tbyear"] = ValueRule.Decimal(1e9),
         ["inspector.price.currency"] = ValueRule.Whole(0, 5),
-        ["scheduler.type"] = ValueRule.OneOf([.. Strategies.Words]),
+        ["scheduler.type"] = ValueRule.OneOf([.. Strategies.Names]),
     };
 
     private static readonly string[] Families =
@@ -116,7 +116,7 @@ public static class SpaceKeys
         "scitoken",
     ];
 
-    private static readonly HashSet<string> Words =
+    private static readonly HashSet<string> TextKeys =
     [
         "status",
         "cachespace",
@@ -176,7 +176,7 @@ public static class SpaceKeys
                 ? null
                 : Invalid($"'{key}' is a number, not '{value}'");
         return
-            Words.Contains(key)
+            TextKeys.Contains(key)
             || Families.Any(f => key.StartsWith(f, StringComparison.Ordinal) && key.Length > f.Length)
                 && key.All(IsOfKey)
             ? null

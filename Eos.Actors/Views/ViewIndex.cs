@@ -23,12 +23,12 @@ internal sealed record ViewIndex(
     public ViewIndex Change(FsId id, ViewState.Heard? before, ViewState.Heard? after) =>
         new(
             SpaceMembers.Change(Spaces, before, after),
-            after is null || IsUsual(after) ? Unusual.Remove(id) : Unusual.Add(id),
+            after is null || IsNormal(after) ? Unusual.Remove(id) : Unusual.Add(id),
             before?.Pulse == after?.Pulse ? ByPulse : Move(id, before?.Pulse, after?.Pulse)
         );
 
     /// <summary>While its node is heard it takes files, and neither services nor health have a word on it.</summary>
-    private static bool IsUsual(ViewState.Heard fs) =>
+    private static bool IsNormal(ViewState.Heard fs) =>
         fs is { Pulse: not null, IsOn: true, IsLost: false, Report: { Missing.IsEmpty: true, Broken.IsEmpty: true } }
         && fs.Report.Health
             is { Boot: FstProtocol.BootStatus.Booted, Error: Errno.None, Swept: true, IsComparing: false }

@@ -13,7 +13,7 @@ namespace Eos.Wire;
 public sealed class FieldReader
 {
     /// <summary>Fields for which a reader keeps room from one message to the next.</summary>
-    private const int MostKept = 4096;
+    private const int MaxKept = 4096;
 
     private static readonly FieldReader Nothing = new(ReadOnlyMemory<byte>.Empty);
 
@@ -47,13 +47,13 @@ public sealed class FieldReader
         return value;
     }
 
-    private T ReadPart<T>(Field field, Shape<T> shape) =>
-        (_inner ??= new FieldReader(ReadOnlyMemory<byte>.Empty)).ReadWhole(Slice(field), shape);
+    private T ReadPart<T>(Field field, Shape<T> codec) =>
+        (_inner ??= new FieldReader(ReadOnlyMemory<byte>.Empty)).ReadWhole(Slice(field), codec);
 
-    private T ReadWhole<T>(ReadOnlyMemory<byte> body, Shape<T> shape)
+    private T ReadWhole<T>(ReadOnlyMemory<byte> body, Shape<T> codec)
     {
         Open(body);
-        var value = shape.Read(this);
+        var value = codec.Read(this);
         Close();
         return value;
     }
@@ -113,7 +113,7 @@ public sealed class FieldReader
     {
         _body = default;
         _count = Closed;
-        if (_found.Length > MostKept)
+        if (_found.Length > MaxKept)
             _found = [];
     }
 
@@ -283,16 +283,16 @@ public sealed class FieldReader
 
     private void Note(int field, string kind) => _contract?.Field(field, kind);
 
-    private void Note<T>(int field, Shape<T> shape, string suffix = "")
+    private void Note<T>(int field, Shape<T> codec, string suffix = "")
     {
         if (_contract is not null)
-            Describe(_contract, field, shape, suffix);
+            Describe(_contract, field, codec, suffix);
     }
 
-    private static void Describe<T>(WireContract contract, int field, Shape<T> shape, string suffix)
+    private static void Describe<T>(WireContract contract, int field, Shape<T> codec, string suffix)
     {
-        contract.Field(field, shape.Name + suffix);
-        contract.Describe(shape.Name, r => shape.Read(r));
+        contract.Field(field, codec.Name + suffix);
+        contract.Describe(codec.Name, r => codec.Read(r));
     }
 
     private ReadOnlyMemory<byte> Slice(Field field) => _body.Slice((int)(field.Value >> 32), (int)(uint)field.Value);

@@ -23,10 +23,10 @@ public sealed class FieldWriter(int room = 256)
     /// <summary>
     /// Forgets what is written, to be used again; false if its buffer has become too large to be kept.
     /// </summary>
-    internal bool Clear(int mostRoom)
+    internal bool Clear(int maxCapacity)
     {
         _length = 0;
-        return _buffer.Length <= mostRoom;
+        return _buffer.Length <= maxCapacity;
     }
 
     public void UInt(int field, ulong value)
@@ -135,12 +135,12 @@ public sealed class FieldWriter(int room = 256)
     /// <summary>A number before all fields, for bytes that say themselves what they are.</summary>
     public void Kind(uint kind) => Varint(kind);
 
-    private void Nested<T>(int field, Shape<T> shape, T value)
+    private void Nested<T>(int field, Shape<T> codec, T value)
     {
         Tag(field, WireKind.Bytes);
         Reserve(1); // enough for the length of most
         var start = _length;
-        shape.Write(value, this);
+        codec.Write(value, this);
         var size = _length - start;
         var more = VarintSize((ulong)size) - 1;
         if (more > 0)

@@ -33,15 +33,15 @@ public abstract record Manifest(string Name, Type Type)
     public static Manifest Create<T>(string name, Action<T, FieldWriter> write, Func<FieldReader, T> read)
         where T : class => new Typed<T>(new Shape<T>(name, write, read));
 
-    private sealed record Typed<T>(Shape<T> Shape) : Manifest(Shape.Name, typeof(T))
+    private sealed record Typed<T>(Shape<T> Codec) : Manifest(Codec.Name, typeof(T))
         where T : class
     {
-        public override byte[] Encode(object message) => Shape.Encode((T)message);
+        public override byte[] Encode(object message) => Codec.Encode((T)message);
 
-        public override void Write(object message, FieldWriter writer) => Shape.Write((T)message, writer);
+        public override void Write(object message, FieldWriter writer) => Codec.Write((T)message, writer);
 
-        public override object Decode(ReadOnlyMemory<byte> body) => Shape.Decode(body);
+        public override object Decode(ReadOnlyMemory<byte> body) => Codec.Decode(body);
 
-        internal override void Describe(WireContract contract) => contract.Describe(Name, r => Shape.Read(r));
+        internal override void Describe(WireContract contract) => contract.Describe(Name, r => Codec.Read(r));
     }
 }

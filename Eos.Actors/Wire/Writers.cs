@@ -6,7 +6,7 @@ namespace Eos.Wire;
 internal static class Writers
 {
     /// <summary>In bytes: enough for the batches of a busy log.</summary>
-    private const int MostRoom = 1 << 20;
+    private const int MaxCapacity = 1 << 20;
 
     [ThreadStatic]
     private static FieldWriter? _spare;
@@ -20,7 +20,7 @@ internal static class Writers
 
     public static void Return(FieldWriter writer)
     {
-        if (writer.Clear(MostRoom))
+        if (writer.Clear(MaxCapacity))
             _spare = writer;
     }
 }

@@ -105,7 +105,7 @@ internal static class Notices
     /// <summary>Sends the text, and reads lines until one begins as that of success or that of failure.</summary>
     private static async Task ExchangeAsync(
         WorkflowAction.Notice notice,
-        int usualPort,
+        int defaultPort,
         string text,
         string success,
         string failure,
@@ -113,7 +113,7 @@ internal static class Notices
     )
     {
         using var connection = new TcpClient();
-        await connection.ConnectAsync(notice.Place, notice.Port > 0 ? notice.Port : usualPort, cancel);
+        await connection.ConnectAsync(notice.Place, notice.Port > 0 ? notice.Port : defaultPort, cancel);
         await connection.GetStream().WriteAsync(Encoding.UTF8.GetBytes(text), cancel);
         using var lines = new StreamReader(connection.GetStream());
         while ((await lines.ReadLineAsync(cancel))?.TrimStart('\0') is { } line)

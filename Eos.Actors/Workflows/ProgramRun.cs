@@ -9,7 +9,7 @@ namespace Eos.Workflows;
 internal static class ProgramRun
 {
     /// <summary>Characters of each output that are kept: the last ones.</summary>
-    private const int MostKept = 128 << 10;
+    private const int MaxKept = 128 << 10;
 
     /// <summary>For the rest of the output: a child of the program may keep the pipes open.</summary>
     private static readonly TimeSpan AfterExit = TimeSpan.FromSeconds(1);
@@ -77,8 +77,8 @@ internal static class ProgramRun
         try
         {
             while (await from.ReadAsync(buffer, cancel) is var read and > 0)
-                if (text.Append(buffer, 0, read).Length > 2 * MostKept)
-                    text.Remove(0, MostKept);
+                if (text.Append(buffer, 0, read).Length > 2 * MaxKept)
+                    text.Remove(0, MaxKept);
         }
         catch (OperationCanceledException)
         {

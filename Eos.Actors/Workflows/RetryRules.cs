@@ -37,9 +37,9 @@ internal static class RetryRules
         var isInterrupted = (Errno)outcome.Code == Errno.Interrupted;
         return (WorkflowNames.Retried, TimeSpan.FromSeconds(isInterrupted ? 0 : Number("delay", delay)));
 
-        uint Number(string part, uint usual) =>
+        uint Number(string part, uint defaultValue) =>
             uint.TryParse(attributes.GetValueOrDefault($"{key}.retry.{part}"), CultureInfo.InvariantCulture, out var n)
                 ? n
-                : usual;
+                : defaultValue;
     }
 }

@@ -52,33 +52,33 @@ internal abstract record WorkflowAction
             Timeout = TimeSpan.FromMilliseconds(Number(timeout, 2000, 3_600_000)),
         };
 
-        static int Number(string text, int usual, int most) =>
-            text.Length == 0 ? usual
-            : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n > 0 && n <= most ? n
-            : throw Invalid($"'{text}' is no number of 1 to {most}");
+        static int Number(string text, int defaultValue, int max) =>
+            text.Length == 0 ? defaultValue
+            : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n > 0 && n <= max ? n
+            : throw Invalid($"'{text}' is no number of 1 to {max}");
     }
 
     /// <summary>Words end at blanks, but not between quotes. This comes before placeholders are filled in.</summary>
     private static ImmutableArray<string> Split(string text)
     {
-        var words = ImmutableArray.CreateBuilder<string>();
-        var (word, quote) = (default(StringBuilder), default(char?));
+        var args = ImmutableArray.CreateBuilder<string>();
+        var (arg, quote) = (default(StringBuilder), default(char?));
         foreach (var c in text + " ")
         {
             if (quote is null && char.IsWhiteSpace(c))
             {
-                if (word is not null)
-                    words.Add(word.ToString());
-                word = null;
+                if (arg is not null)
+                    args.Add(arg.ToString());
+                arg = null;
                 continue;
             }
-            word ??= new StringBuilder();
+            arg ??= new StringBuilder();
             if (c == quote || (quote is null && c is '"' or '\''))
                 quote = quote is null ? c : null;
             else
-                word.Append(c);
+                arg.Append(c);
         }
-        return quote is null ? words.ToImmutable() : throw Invalid("a quote is not closed");
+        return quote is null ? args.ToImmutable() : throw Invalid("a quote is not closed");
     }
 
     private static EosException Invalid(string text) => new(Errno.Invalid, text);

@@ -25,10 +25,10 @@ internal sealed record WorkflowCaller(uint Uid, uint Gid, TransferClient Client)
 
     public static WorkflowCaller Parse(string text) =>
         text.Split('&').Select(Uri.UnescapeDataString).ToArray()
-            is [var u, var g, var name, var host, var proof, var app]
+            is [var u, var g, var name, var host, var credentials, var app]
         && uint.TryParse(u, CultureInfo.InvariantCulture, out var uid)
         && uint.TryParse(g, CultureInfo.InvariantCulture, out var gid)
-            ? new WorkflowCaller(uid, gid, new TransferClient(name, host, proof, app))
+            ? new WorkflowCaller(uid, gid, new TransferClient(name, host, credentials, app))
             : Unknown;
 }
 

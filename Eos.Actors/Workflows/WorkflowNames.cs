@@ -9,7 +9,7 @@ internal static class WorkflowNames
 {
     public const string Prefix = "sys.workflow.",
         Sync = "sync::",
-        Usual = "default",
+        Default = "default",
         None = "none";
 
     /// <summary>Events.</summary>
@@ -63,7 +63,7 @@ internal static class WorkflowNames
         text.Length is > 0 and <= LongestName && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
 
     /// <summary>Why a directory can't have this attribute; null: it can, or it is none of a workflow.</summary>
-    public static Refusal? Against(string key, string value)
+    public static Refusal? Validate(string key, string value)
     {
         if (!key.StartsWith(Prefix, StringComparison.Ordinal))
             return null;
@@ -104,6 +104,6 @@ internal sealed record WorkflowSwitches(ImmutableSortedDictionary<string, string
     /// <summary>How long entries that have ended are kept.</summary>
     public TimeSpan Keep => TimeSpan.FromSeconds(Number("wfe.keeptime", 604_800));
 
-    private int Number(string key, int usual) =>
-        int.TryParse(Keys.GetValueOrDefault(key), CultureInfo.InvariantCulture, out var n) && n > 0 ? n : usual;
+    private int Number(string key, int defaultValue) =>
+        int.TryParse(Keys.GetValueOrDefault(key), CultureInfo.InvariantCulture, out var n) && n > 0 ? n : defaultValue;
 }

@@ -9,10 +9,10 @@ namespace Eos.Workflows;
 internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : IDisposable
 {
     /// <summary>Outcomes of synchronous actions that are kept for clients that ask again.</summary>
-    private const int MostRemembered = 10_000;
+    private const int MaxRemembered = 10_000;
 
     private readonly CancellationTokenSource _end = new();
-    private readonly SemaphoreSlim _places = new(settings.MostAtOnce);
+    private readonly SemaphoreSlim _places = new(settings.MaxConcurrent);
     private readonly Dictionary<string, Task<WorkflowOutcome>> _runs = [];
     private readonly Queue<string> _order = new();
 
@@ -34,7 +34,7 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         {
             if (_runs.TryGetValue(job.Id, out var run))
                 return run;
-            while (_order.Count >= MostRemembered && _runs[_order.Peek()].IsCompleted)
+            while (_order.Count >= MaxRemembered && _runs[_order.Peek()].IsCompleted)
                 _runs.Remove(_order.Dequeue());
             _order.Enqueue(job.Id);
             return _runs[job.Id] = RunInTurnAsync(job);
@@ -45,18 +45,18 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
     public async Task<WorkflowOutcome> RunAsync(WorkflowJob job, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var patience = settings.Timeout;
+        var timeout = settings.Timeout;
         try
         {
             var action = WorkflowAction.Parse(job.Action);
-            limit.CancelAfter(patience = (action as WorkflowAction.Notice)?.Timeout ?? patience);
+            limit.CancelAfter(timeout = (action as WorkflowAction.Notice)?.Timeout ?? timeout);
             return await RunAsync(action, job with { Host = host }, limit.Token);
         }
         catch (OperationCanceledException)
         {
             return cancel.IsCancellationRequested
                 ? WorkflowOutcome.Failed(Errno.Interrupted, "it was interrupted")
-                : WorkflowOutcome.Failed(Errno.TimedOut, $"it has not ended within {patience.TotalSeconds} s");
+                : WorkflowOutcome.Failed(Errno.TimedOut, $"it has not ended within {timeout.TotalSeconds} s");
         }
         catch (EosException wrong)
         {
@@ -100,13 +100,13 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
             default:
                 if (settings.TapeProgram.Length == 0)
                     return WorkflowOutcome.Failed(Errno.NotSupported, "eos.workflow.tape-program is not set");
-                string[] words =
+                string[] args =
                 [
                     job.Event.Name.Replace(WorkflowNames.Sync, ""),
                     job.Event.Path,
                     job.Fill("<eos::wfe::version>"),
                 ];
-                return await ProgramRun.RunAsync(settings.TapeProgram, words, job, cancel);
+                return await ProgramRun.RunAsync(settings.TapeProgram, args, job, cancel);
         }
     }
 }

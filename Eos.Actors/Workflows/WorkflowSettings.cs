@@ -5,12 +5,12 @@ namespace Eos.Workflows;
 /// <summary>How a node runs actions: `eos.workflow` in eos.reference.conf.</summary>
 /// <param name="Programs">The folder of those that actions name.</param>
 /// <param name="TapeProgram">Empty: there is no tape system.</param>
-/// <param name="MostAtOnce">Synchronous actions that run at one node.</param>
+/// <param name="MaxConcurrent">Synchronous actions that run at one node.</param>
 internal sealed record WorkflowSettings(
     string Programs,
     string TapeProgram,
     TimeSpan Timeout,
-    int MostAtOnce,
+    int MaxConcurrent,
     string MailServer,
     string MailSender
 )
@@ -26,7 +26,7 @@ internal sealed record WorkflowSettings(
             s.Text("mail-sender")
         );
         ArgumentOutOfRangeException.ThrowIfLessThan(settings.Timeout, TimeSpan.FromSeconds(1), "timeout");
-        ArgumentOutOfRangeException.ThrowIfLessThan(settings.MostAtOnce, 1, "max-concurrent");
+        ArgumentOutOfRangeException.ThrowIfLessThan(settings.MaxConcurrent, 1, "max-concurrent");
         return Uri.TryCreate($"smtp://{settings.MailServer}", UriKind.Absolute, out _)
             ? settings
             : throw new ArgumentException($"mail-server: '{settings.MailServer}' is no host with a port");

@@ -8,25 +8,40 @@ internal static class AccessCommand
     public static Command Build(Session session) =>
         new("access", "Manage access to the instance: bans, allow lists, redirects, stalls and rate limits.")
         {
-            Words(session, "ban", "Ban a user, group, host, domain or token.", "user|group|host|domain|token NAME"),
-            Words(session, "unban", "Remove a ban.", "user|group|host|domain|token NAME"),
-            Words(
+            VerbWithArguments(
+                session,
+                "ban",
+                "Ban a user, group, host, domain or token.",
+                "user|group|host|domain|token NAME"
+            ),
+            VerbWithArguments(session, "unban", "Remove a ban.", "user|group|host|domain|token NAME"),
+            VerbWithArguments(
                 session,
                 "allow",
                 "Add an entry to an allow list. Only allowed clients can then use the instance.",
                 "user|group|host|domain|token NAME. A client must be on one of these lists and connect from "
                     + "an allowed domain. With `domain -`, either condition is sufficient."
             ),
-            Words(session, "unallow", "Remove an entry from an allow list.", "user|group|host|domain|token NAME"),
-            Words(
+            VerbWithArguments(
+                session,
+                "unallow",
+                "Remove an entry from an allow list.",
+                "user|group|host|domain|token NAME"
+            ),
+            VerbWithArguments(
                 session,
                 "set",
                 "Redirect, stall (delay) or rate-limit client requests.",
                 "redirect HOST[:PORT[:MS]] [r|w|ENOENT|ENONET|ENETUNREACH] | stall SECONDS [type] | limit N "
                     + "rate:user|group:NAME:COUNTER | limit N threads:NAME"
             ),
-            Words(session, "rm", "Remove a redirect, stall or limit.", "redirect [type] | stall [type] | limit KEY"),
-            Words(
+            VerbWithArguments(
+                session,
+                "rm",
+                "Remove a redirect, stall or limit.",
+                "redirect [type] | stall [type] | limit KEY"
+            ),
+            VerbWithArguments(
                 session,
                 "stallhosts",
                 "Select the hosts that are stalled or exempt from stalls.",
@@ -42,7 +57,7 @@ internal static class AccessCommand
             ),
         };
 
-    private static Command Words(Session session, string verb, string description, string usage) =>
+    private static Command VerbWithArguments(Session session, string verb, string description, string usage) =>
         Reports.Verb(
             session,
             "access",

@@ -31,7 +31,7 @@ internal static class AclCommand
         {
             Description = "Accepted for compatibility with CERN EOS; changes are always synchronous.",
         };
-        var words = new Argument<string[]>("rule path")
+        var arguments = new Argument<string[]>("rule path")
         {
             Arity = new ArgumentArity(1, 2),
             Description =
@@ -50,12 +50,12 @@ internal static class AclCommand
             front,
             position,
             locked,
-            words,
+            arguments,
         };
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var typed = parsed.GetValue(words)!;
+                var typed = parsed.GetValue(arguments)!;
                 var ofSys = parsed.GetValue(sys);
                 var ofUser = parsed.GetValue(user);
                 if (ofSys && ofUser)

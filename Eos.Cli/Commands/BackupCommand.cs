@@ -46,7 +46,7 @@ internal static class BackupCommand
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                string[] words = parsed.GetValue(folder) is { Length: > 0 } path ? [Path.GetFullPath(path)] : [];
+                string[] args = parsed.GetValue(folder) is { Length: > 0 } path ? [Path.GetFullPath(path)] : [];
                 var options = new Dictionary<string, string>
                 {
                     ["job"] = $"{Guid.NewGuid():n}",
@@ -57,7 +57,7 @@ internal static class BackupCommand
                 using var progress = new ProgressLine(session);
                 while (true)
                 {
-                    var report = await session.Client.AdministerAsync("backup", verb, words, options, cancel);
+                    var report = await session.Client.AdministerAsync("backup", verb, args, options, cancel);
                     if (report.Records is [var only] && only.ValueOf("running") is { Length: > 0 } place)
                     {
                         options["node"] = place;

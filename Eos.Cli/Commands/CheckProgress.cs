@@ -28,7 +28,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
     private static readonly TimeSpan ReleaseWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>Beyond so many bytes the stored position stays, so that no difference is lost.</summary>
-    private const int MostBytes = 32 << 10;
+    private const int MaxBytes = 32 << 10;
 
     private readonly string _key = slots.Length == 0 ? Key : $"{Key}.{slots}";
     private readonly Guid _run = Guid.NewGuid();
@@ -67,7 +67,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
 
         _noted = clock.Now;
         var (files, directories) = (Earlier.Files + part.Files, Earlier.Directories + part.Directories);
-        if (_bytes <= MostBytes)
+        if (_bytes <= MaxBytes)
             _last = new Position(part.At, files, directories, [.. _differences], _noted.Seconds);
         if (_last is not null)
             _storing = StoreAsync(Held(_last), cancel);
@@ -141,7 +141,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
 
     private void Add(IEnumerable<string> differences)
     {
-        foreach (var text in differences.TakeWhile(_ => _bytes <= MostBytes))
+        foreach (var text in differences.TakeWhile(_ => _bytes <= MaxBytes))
         {
             _differences.Add(text);
             _bytes += Encoding.UTF8.GetByteCount(text);

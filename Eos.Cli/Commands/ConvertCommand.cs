@@ -39,7 +39,7 @@ internal static class ConvertCommand
     private static Command OfFile(Session session, string name, Func<string, string> say)
     {
         var path = new Argument<string>("path");
-        var words = new Argument<string[]>("how")
+        var arguments = new Argument<string[]>("how")
         {
             Arity = new ArgumentArity(0, 4),
             Description =
@@ -57,14 +57,14 @@ internal static class ConvertCommand
         )
         {
             path,
-            words,
+            arguments,
             waits,
             rewrites,
         };
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var how = parsed.GetValue(words) ?? [];
+                var how = parsed.GetValue(arguments) ?? [];
                 if (how.Length == 0 && !parsed.GetValue(rewrites))
                     throw new EosException(Errno.Invalid, "a conversion needs a layout, or --rewrite");
 

@@ -117,8 +117,8 @@ internal static class CpCommand
                 {
                     Streams = parsed.GetValue(streams),
                     Appends = parsed.GetValue(append),
-                    Pacer = parsed.GetValue(rate) is { } most
-                        ? new Pacer((ulong)Math.Max(1, most * 1e6), TimeSpan.Zero)
+                    Pacer = parsed.GetValue(rate) is { } max
+                        ? new Pacer((ulong)Math.Max(1, max * 1e6), TimeSpan.Zero)
                         : null,
                 };
                 var copier = new FileCopier(session.Client, session.Terminal, rules);

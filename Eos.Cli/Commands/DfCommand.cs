@@ -58,7 +58,7 @@ internal static class DfCommand
                                     Size(s.Sums.Capacity),
                                     Size(s.Sums.Used),
                                     Size(s.Sums.FreeRw),
-                                    $"{FsWords.Filled(s.Sums.Used, s.Sums.Capacity).ToString("0", CultureInfo.InvariantCulture)}%",
+                                    $"{FsStatusNames.Filled(s.Sums.Used, s.Sums.Capacity).ToString("0", CultureInfo.InvariantCulture)}%",
                                     s.Sums.Files.ToString(CultureInfo.InvariantCulture),
                                     mounted,
                                 }
@@ -76,7 +76,7 @@ internal static class DfCommand
     private static Pairs Record(SpaceView space, string instance, string mounted, ulong directories)
     {
         var sums = space.Sums;
-        var filled = FsWords.Filled(sums.Used, sums.Capacity);
+        var filled = FsStatusNames.Filled(sums.Used, sums.Capacity);
         return new Pairs { IsRow = true }
             .Add("instance", instance)
             .Add("size", sums.Capacity)

@@ -14,7 +14,7 @@ internal static class EntryCommands
 {
     public static IEnumerable<Command> All(Session session) => [Link(session, "symlink"), Touch(session), Tag(session)];
 
-    public static Command Link(Session session, string word)
+    public static Command Link(Session session, string arg)
     {
         var link = new Argument<string>("link");
         var target = new Argument<string>("target")
@@ -24,7 +24,7 @@ internal static class EntryCommands
                 + "file or directory id (fid:, cid:).",
         };
         var replace = new Option<bool>("-f") { Description = "Replace an existing file or link." };
-        var command = new Command(word, "Create a symbolic link.") { replace, link, target };
+        var command = new Command(arg, "Create a symbolic link.") { replace, link, target };
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -41,11 +41,11 @@ internal static class EntryCommands
     private static async Task<GatewayProtocol.Report> LockAsync(
         Session session,
         bool locks,
-        string[] words,
+        string[] args,
         CancellationToken cancel
     )
     {
-        var path = session.Path(words[0]);
+        var path = session.Path(args[0]);
         try
         {
             return await AskAsync();
@@ -57,7 +57,7 @@ internal static class EntryCommands
         }
 
         Task<GatewayProtocol.Report> AskAsync() =>
-            session.Client.AdministerAsync("file", locks ? "lock" : "unlock", [path, .. words[1..]], cancel: cancel);
+            session.Client.AdministerAsync("file", locks ? "lock" : "unlock", [path, .. args[1..]], cancel: cancel);
     }
 
     public static Command Touch(Session session)
@@ -91,8 +91,8 @@ internal static class EntryCommands
             {
                 if (parsed.GetValue(locks) || parsed.GetValue(unlocks))
                 {
-                    var words = parsed.GetValue(paths)!;
-                    var report = await LockAsync(session, parsed.GetValue(locks), words, cancel);
+                    var args = parsed.GetValue(paths)!;
+                    var report = await LockAsync(session, parsed.GetValue(locks), args, cancel);
                     Reports.Print(session, session.Options.Form, report);
                     return 0;
                 }

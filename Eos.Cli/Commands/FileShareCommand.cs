@@ -11,7 +11,7 @@ namespace Eos.Cli.Commands;
 /// </summary>
 internal static class FileShareCommand
 {
-    private const string UsualLife = "28d";
+    private const string DefaultLifetime = "28d";
 
     /// <summary>For all but root.</summary>
     private static readonly TimeSpan LongestLife = TimeSpan.FromDays(90);
@@ -24,7 +24,7 @@ internal static class FileShareCommand
             Arity = ArgumentArity.ZeroOrOne,
             Description =
                 "The lifetime of the link: a number followed by s, min, h, d, w, mo or y (default: "
-                + $"{UsualLife}). The maximum is 90d, except for root.",
+                + $"{DefaultLifetime}). The maximum is 90d, except for root.",
         };
         var http = new Option<string?>("--http")
         {
@@ -42,7 +42,7 @@ internal static class FileShareCommand
             async (parsed, cancel) =>
             {
                 var target = session.Path(parsed.GetValue(path)!);
-                var text = parsed.GetValue(lifetime) ?? UsualLife;
+                var text = parsed.GetValue(lifetime) ?? DefaultLifetime;
                 var life =
                     LongSpan.Parse(text) is { } span && span > TimeSpan.Zero
                         ? span
@@ -68,7 +68,7 @@ internal static class FileShareCommand
                     $"[ expires ]: {expires.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}"
                 );
                 session.Out.WriteLine(
-                    $"[ http ]: http://{parsed.GetValue(http) ?? Usual(session)}{HttpUrl.Escape(file.Path)}?authz={Uri.EscapeDataString(token)}"
+                    $"[ http ]: http://{parsed.GetValue(http) ?? DefaultEndpoint(session)}{HttpUrl.Escape(file.Path)}?authz={Uri.EscapeDataString(token)}"
                 );
                 return 0;
             }
@@ -82,7 +82,7 @@ internal static class FileShareCommand
     /// <summary>
     /// The host that is asked, with the port that `eos.http.mgm-port` has where nothing is configured.
     /// </summary>
-    private static string Usual(Session session)
+    private static string DefaultEndpoint(Session session)
     {
         var place = session.Options.Endpoints[0];
         return $"{place[..place.LastIndexOf(':')]}:{new Settings(Settings.Reference, "eos.http").Int("mgm-port")}";

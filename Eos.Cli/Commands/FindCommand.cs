@@ -38,7 +38,7 @@ internal static class FindCommand
                     session.Terminal.RequireLocalFiles();
                     var isPlain =
                         !action.IsAsked(parsed)
-                        && output.Style(parsed) is null or { Shape: FindShape.Path, Keys.IsEmpty: true };
+                        && output.Style(parsed) is null or { OutputFormat: FindFormat.Path, Keys.IsEmpty: true };
                     return LocalFind.Run(session, form, typed, isPlain ? query : null, output.Style(parsed) is null);
                 }
                 await RootUrl.RequireOwnAsync(session, [typed], cancel);

@@ -93,13 +93,13 @@ internal sealed class FindOutput
             return null;
         return new FindStyle
         {
-            Shape =
-                parsed.GetValue(_fileInfo) ? FindShape.FileInfo
-                : parsed.GetValue(_du) ? FindShape.Du
-                : parsed.GetValue(_childCount) ? FindShape.ChildCount
-                : parsed.GetValue(_treeCount) ? FindShape.TreeCount
-                : parsed.GetValue(_format) is not null ? FindShape.Format
-                : FindShape.Path,
+            OutputFormat =
+                parsed.GetValue(_fileInfo) ? FindFormat.FileInfo
+                : parsed.GetValue(_du) ? FindFormat.Du
+                : parsed.GetValue(_childCount) ? FindFormat.ChildCount
+                : parsed.GetValue(_treeCount) ? FindFormat.TreeCount
+                : parsed.GetValue(_format) is not null ? FindFormat.Format
+                : FindFormat.Path,
             Keys = parsed.GetValue(_format) is { } format
                 ? [.. format.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)]
                 :

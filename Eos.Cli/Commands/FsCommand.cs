@@ -83,7 +83,7 @@ internal static class FsCommand
         Session session,
         Func<FsView, bool> isMeant,
         CancellationToken cancel,
-        FsTables.Kind kind = FsTables.Kind.Usual
+        FsTables.Kind kind = FsTables.Kind.Default
     )
     {
         var rows = (await session.Client.FilesystemsAsync(cancel)).Rows.Where(isMeant).OrderBy(f => f.Id).ToList();
@@ -138,7 +138,7 @@ internal static class FsCommand
                 var kind = forms
                     .Where(f => parsed.GetValue(f.Option))
                     .Select(f => f.Kind)
-                    .DefaultIfEmpty(FsTables.Kind.Usual)
+                    .DefaultIfEmpty(FsTables.Kind.Default)
                     .First();
                 if (parsed.GetValue(brief))
                     rows = [.. rows.Select(Brief)];
@@ -158,19 +158,19 @@ internal static class FsCommand
             },
         };
 
-    private static bool Matches(FsView fs, IReadOnlyCollection<string> words)
+    private static bool Matches(FsView fs, IReadOnlyCollection<string> args)
     {
         var id = fs.Report.Identity;
-        return words.Count == 0
-            || words.Contains(id.Id.ToString())
+        return args.Count == 0
+            || args.Contains(id.Id.ToString())
             || ViewFields.IsMeant(
-                words,
+                args,
                 $"{id.Host}:{id.Port}",
                 id.Path,
                 id.Group,
-                FsWords.ToWord(fs.Report.Status),
-                FsWords.ToWord(fs.Active),
-                FsWords.ToWord(fs.Report.Health.Boot)
+                FsStatusNames.NameOf(fs.Report.Status),
+                FsStatusNames.NameOf(fs.Active),
+                FsStatusNames.NameOf(fs.Report.Health.Boot)
             );
     }
 }

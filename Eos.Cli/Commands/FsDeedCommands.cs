@@ -35,16 +35,16 @@ internal static class FsDeedCommands
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var word = parsed.GetValue(which)!;
+                var arg = parsed.GetValue(which)!;
                 var isResync = parsed.GetValue(namespaces);
                 var options = new[] { disk, namespaces, replaced }
                     .Where(parsed.GetValue)
                     .Select(o => KeyValuePair.Create(o.Name.TrimStart('-'), ""))
                     .ToList();
                 IEnumerable<string> names =
-                    word == "*" && isResync
+                    arg == "*" && isResync
                         ? (await session.Client.FilesystemsAsync(cancel)).Rows.Select(f => f.Id.ToString())
-                        : [word];
+                        : [arg];
                 foreach (var name in names)
                 foreach (
                     var line in (await session.Client.AdministerAsync("fs", "boot", [name], options, cancel)).Lines
@@ -165,7 +165,7 @@ internal static class FsDeedCommands
     private static async Task<int> RunAsync(
         Session session,
         string verb,
-        string[] words,
+        string[] args,
         string[] options,
         CancellationToken cancel
     )
@@ -173,7 +173,7 @@ internal static class FsDeedCommands
         Report report = await session.Client.AdministerAsync(
             "fs",
             verb,
-            words,
+            args,
             options.Select(o => KeyValuePair.Create(o, "")),
             cancel
         );

@@ -14,17 +14,17 @@ internal static class GeoschedCommand
                 "geosched",
                 "show",
                 "List the filesystems by group and geotag.",
-                [Words("`tree`, optionally followed by a group.")]
+                [Arguments("`tree`, optionally followed by a group.")]
             ),
             Reports.Verb(
                 session,
                 "geosched",
                 "disabled",
                 "Exclude geotags from the placement of new replicas.",
-                [Words("`show`, or `add` or `rm` followed by GEOTAG plct GROUP. Use * to match all.")]
+                [Arguments("`show`, or `add` or `rm` followed by GEOTAG plct GROUP. Use * to match all.")]
             ),
         };
 
-    private static Argument<string[]> Words(string description) =>
+    private static Argument<string[]> Arguments(string description) =>
         new("words") { Arity = ArgumentArity.OneOrMore, Description = description };
 }

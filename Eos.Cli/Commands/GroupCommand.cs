@@ -75,7 +75,7 @@ internal static class GroupCommand
 
     private static Command List(Session session)
     {
-        var words = new Argument<string[]>("match")
+        var arguments = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,
             Description = "Filter by a substring of the name.",
@@ -83,7 +83,7 @@ internal static class GroupCommand
         var io = new Option<bool>("--io", "--IO") { Description = "Show I/O load and stream counts." };
         var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
         var silent = new Option<bool>("-s") { Description = "Suppress output." };
-        var list = new Command("ls", "List groups.") { words, io, filesystems, silent };
+        var list = new Command("ls", "List groups.") { arguments, io, filesystems, silent };
         foreach (var option in FsCommand.Accepted())
             list.Add(option);
         var printing = Printing.OptionsOf(list);
@@ -92,7 +92,7 @@ internal static class GroupCommand
             {
                 var form = printing.Form(parsed, session);
                 var rows = (await session.Client.GroupsAsync(cancel))
-                    .Rows.Where(g => IsMeant(parsed.GetValue(words) ?? [], g.Name))
+                    .Rows.Where(g => IsMeant(parsed.GetValue(arguments) ?? [], g.Name))
                     .ToList();
                 if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                     return 0;

@@ -126,10 +126,10 @@ internal static class IoCommand
             },
         };
 
-        Command Verb(string words, string description, Option[]? flags = null)
+        Command Verb(string args, string description, Option[]? flags = null)
         {
-            var command = new Command(words.Split(' ')[^1], description);
-            Reports.Fill(session, command, Noun, $"shaping {words}", [], flags ?? []);
+            var command = new Command(args.Split(' ')[^1], description);
+            Reports.Fill(session, command, Noun, $"shaping {args}", [], flags ?? []);
             return command;
         }
     }

@@ -36,15 +36,15 @@ internal static class LogCommands
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var word = parsed.GetValue(level)!;
+                var arg = parsed.GetValue(level)!;
                 var where = parsed.GetValue(node);
-                var isGet = word == "get" || word == "this" && where is null;
-                string[] words = (word, where) switch
+                var isGet = arg == "get" || arg == "this" && where is null;
+                string[] args = (arg, where) switch
                 {
                     ("get", _) => [where ?? "*"],
                     ("this", null) => ["."],
                     ("this", _) => [where, "."],
-                    _ => [word, where ?? "*"],
+                    _ => [arg, where ?? "*"],
                 };
                 IEnumerable<KeyValuePair<string, string>> options = parsed.GetValue(filter) is { } sources
                     ? [KeyValuePair.Create("filter", sources)]
@@ -52,7 +52,7 @@ internal static class LogCommands
                 Reports.Print(
                     session,
                     form,
-                    await session.Client.AdministerAsync("debug", isGet ? "get" : "set", words, options, cancel)
+                    await session.Client.AdministerAsync("debug", isGet ? "get" : "set", args, options, cancel)
                 );
                 return 0;
             }

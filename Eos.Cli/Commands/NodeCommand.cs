@@ -90,7 +90,7 @@ internal static class NodeCommand
             "nodesview",
             node.Name,
             node.Geotag,
-            FsWords.ToWord(node.Active),
+            FsStatusNames.NameOf(node.Active),
             node.Status,
             Seconds(node).ToString(CultureInfo.InvariantCulture),
             Text(node.Sums.Filesystems),
@@ -103,7 +103,7 @@ internal static class NodeCommand
         return new Pairs { IsRow = true }
             .Add("type", "nodesview")
             .Add("hostport", node.Name)
-            .Add("status", FsWords.ToWord(node.Active))
+            .Add("status", FsStatusNames.NameOf(node.Active))
             .Add("cfg.status", node.Status)
             .Add("heartbeatdelta", Seconds(node))
             .Add("nofs", s.Filesystems)
@@ -152,7 +152,7 @@ internal static class NodeCommand
 
     private static Command List(Session session)
     {
-        var words = new Argument<string[]>("match")
+        var arguments = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,
             Description = "Filter by a substring of host:port.",
@@ -163,14 +163,14 @@ internal static class NodeCommand
         var brief = new Option<bool>("-b") { Description = "Print host names without the domain." };
         var system = new Option<bool>("--sys") { Description = "Show process and host statistics." };
         var faults = new Option<bool>("--fsck") { Description = "Show fsck error counts." };
-        var list = new Command("ls", "List nodes.") { words, io, system, faults, filesystems, silent, brief };
+        var list = new Command("ls", "List nodes.") { arguments, io, system, faults, filesystems, silent, brief };
         var printing = Printing.OptionsOf(list);
         list.SetAction(
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
                 var rows = (await session.Client.NodesAsync(cancel))
-                    .Rows.Where(n => IsMeant(parsed.GetValue(words) ?? [], n.Name))
+                    .Rows.Where(n => IsMeant(parsed.GetValue(arguments) ?? [], n.Name))
                     .ToList();
                 if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                     return 0;

@@ -59,10 +59,10 @@ internal static class NsCacheCommand
             ),
         };
 
-    private static Command Verb(Session session, string verb, string description, Argument[] words, Option[] flags)
+    private static Command Verb(Session session, string verb, string description, Argument[] arguments, Option[] flags)
     {
         var command = new Command(verb, description);
-        Reports.Fill(session, command, "ns", $"cache {verb}", words, flags);
+        Reports.Fill(session, command, "ns", $"cache {verb}", arguments, flags);
         return command;
     }
 }

@@ -17,7 +17,7 @@ internal static class NsCheckCommand
             Description = "Resume an interrupted check from this position.",
             HelpName = "position",
         };
-        var anew = new Option<bool>("--anew")
+        var restart = new Option<bool>("--anew")
         {
             Description = "Start from the root instead of resuming an interrupted check.",
         };
@@ -38,7 +38,7 @@ internal static class NsCheckCommand
         )
         {
             after,
-            anew,
+            restart,
             slots,
             storeEvery,
         };
@@ -57,7 +57,7 @@ internal static class NsCheckCommand
                     ? TimeSpan.FromSeconds(seconds)
                     : CheckProgress.StoreEvery;
                 var stored = new CheckProgress(session.Client, session.Clock, range, interval);
-                await stored.LoadAsync(goesOn: named.Length == 0 && !parsed.GetValue(anew), cancel);
+                await stored.LoadAsync(goesOn: named.Length == 0 && !parsed.GetValue(restart), cancel);
                 var done = await CheckAsync(
                     session,
                     named,

@@ -38,7 +38,7 @@ internal static class NsCommand
                 ]
             ),
             Refused(session, "mutex"),
-            WithWords(session, "drain", "Show or set drain limits.", "`list`, or `set KEY=VALUE`."),
+            WithArguments(session, "drain", "Show or set drain limits.", "`list`, or `set KEY=VALUE`."),
             Tracker(session),
             Refused(session, "behaviour"),
         };
@@ -65,8 +65,15 @@ internal static class NsCommand
             "Cancel running jobs and release their files. The services retry the jobs later."
         );
         Reports.Fill(session, clear, "ns", "tracker clear", [], [Name()]);
-        var words = new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = "`list`." };
-        var tracker = Reports.Verb(session, "ns", "tracker", "List files that have a running job.", [words], [Name()]);
+        var arguments = new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = "`list`." };
+        var tracker = Reports.Verb(
+            session,
+            "ns",
+            "tracker",
+            "List files that have a running job.",
+            [arguments],
+            [Name()]
+        );
         tracker.Add(clear);
         return tracker;
 
@@ -75,14 +82,14 @@ internal static class NsCommand
     }
 
     private static Command Refused(Session session, string verb) =>
-        WithWords(session, verb, "Not supported.", "Ignored.");
+        WithArguments(session, verb, "Not supported.", "Ignored.");
 
-    private static Command WithWords(Session session, string verb, string description, string words) =>
+    private static Command WithArguments(Session session, string verb, string description, string args) =>
         Reports.Verb(
             session,
             "ns",
             verb,
             description,
-            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = words }]
+            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = args }]
         );
 }

@@ -27,8 +27,8 @@ internal static class NsMasterCommand
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var words = new[] { log, clear, enable, disable }.Count(parsed.GetValue);
-                if (words + (parsed.GetValue(node) is null ? 0 : 1) > 1)
+                var args = new[] { log, clear, enable, disable }.Count(parsed.GetValue);
+                if (args + (parsed.GetValue(node) is null ? 0 : 1) > 1)
                     throw new EosException(
                         Errno.Invalid,
                         "ns master takes one of: a node, --log, --log-clear, --enable, --disable"

@@ -106,14 +106,14 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
     /// <summary>What EOS does not have.</summary>
     private IEnumerable<(string Key, string Value)> Own =>
         [
-            .. CompactionWords.Select(w => ($"ns.compact.{w.Key}", w.Value)),
+            .. CompactionFields.Select(w => ($"ns.compact.{w.Key}", w.Value)),
             ("ns.directories.awake", Figure(s, "ns.directories.awake")),
             ("ns.requests.running", Figure(s, "ns.requests.running")),
             ("ns.requests.waiting", Figure(s, "ns.requests.waiting")),
         ];
 
     /// <summary>`uid=all gid=all status=wait waitstart=12 interval=60 ratio=3.4:1`.</summary>
-    private Pairs CompactionRow => CompactionWords.Aggregate(All, (row, word) => row.Add(word.Key, word.Value));
+    private Pairs CompactionRow => CompactionFields.Aggregate(All, (row, text) => row.Add(text.Key, text.Value));
 
     private static Pairs All => new Pairs().Add("uid", "all").Add("gid", "all");
 
@@ -221,17 +221,17 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
         : "booted";
 
     /// <summary>`status=wait waitstart=12 …`, and at its end why the last run failed, in quotes.</summary>
-    private IEnumerable<(string Key, string Value)> CompactionWords
+    private IEnumerable<(string Key, string Value)> CompactionFields
     {
         get
         {
             var failed = compaction.IndexOf(Failed, StringComparison.Ordinal);
-            var words = (failed < 0 ? compaction : compaction[..failed])
+            var parts = (failed < 0 ? compaction : compaction[..failed])
                 .Split(' ', StringSplitOptions.RemoveEmptyEntries)
                 .Select(w => w.Split('=', 2))
                 .Where(w => w.Length == 2);
-            foreach (var word in words)
-                yield return (word[0], word[1]);
+            foreach (var text in parts)
+                yield return (text[0], text[1]);
             if (failed >= 0)
                 yield return ("failed", compaction[(failed + Failed.Length)..].TrimEnd('"'));
         }

@@ -325,21 +325,21 @@ internal static class ReplicaCommands
                 return All;
             if (!text.StartsWith('%'))
                 throw new EosException(Errno.Invalid, $"'{text}' are no tags: %size%checksum%nrep");
-            var words = text.Split('%', StringSplitOptions.RemoveEmptyEntries);
+            var args = text.Split('%', StringSplitOptions.RemoveEmptyEntries);
             if (
-                words.FirstOrDefault(w =>
+                args.FirstOrDefault(w =>
                     w is not ("size" or "checksum" or "nrep" or "output" or "silent" or "force")
                 ) is
                 { } unknown
             )
                 throw new EosException(Errno.Invalid, $"there is no tag %{unknown}");
-            var isAll = !words.Any(w => w is "size" or "checksum" or "nrep");
+            var isAll = !args.Any(w => w is "size" or "checksum" or "nrep");
             return new(
-                isAll || words.Contains("size"),
-                isAll || words.Contains("checksum"),
-                isAll || words.Contains("nrep"),
-                words.Contains("output"),
-                words.Contains("silent")
+                isAll || args.Contains("size"),
+                isAll || args.Contains("checksum"),
+                isAll || args.Contains("nrep"),
+                args.Contains("output"),
+                args.Contains("silent")
             );
         }
     }

@@ -28,19 +28,19 @@ internal static class Reports
     }
 
     /// <summary>Makes `verb` a sub-command that sends `noun verb words… --options` and prints what comes.</summary>
-    /// <param name="words">Arguments in order; each gives as many words as it was given.</param>
+    /// <param name="arguments">Arguments in order; each gives as many words as it was given.</param>
     /// <param name="flags">Options without a value; sent by their names without dashes.</param>
     public static Command Verb(
         Session session,
         string noun,
         string verb,
         string description,
-        Argument[]? words = null,
+        Argument[]? arguments = null,
         Option[]? flags = null
     )
     {
         var command = new Command(verb, description);
-        Fill(session, command, noun, verb, words ?? [], flags ?? []);
+        Fill(session, command, noun, verb, arguments ?? [], flags ?? []);
         return command;
     }
 
@@ -51,13 +51,13 @@ internal static class Reports
         Command command,
         string noun,
         string verb,
-        Argument[] words,
+        Argument[] operands,
         Option[] flags,
         Func<Report, bool>? isProvisional = null
     )
     {
-        foreach (var word in words)
-            command.Arguments.Add(word);
+        foreach (var arg in operands)
+            command.Arguments.Add(arg);
         foreach (var flag in flags)
             command.Options.Add(flag);
         // a command's own -m is no form of output
@@ -66,7 +66,7 @@ internal static class Reports
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var arguments = words.SelectMany(w => parsed.GetResult(w)?.Tokens.Select(t => t.Value) ?? []);
+                var arguments = operands.SelectMany(w => parsed.GetResult(w)?.Tokens.Select(t => t.Value) ?? []);
                 var options = flags
                     .Where(f => parsed.GetResult(f) is { Implicit: false })
                     .Select(f =>

@@ -95,11 +95,11 @@ internal static class RosterCommands
         command.SetAction(
             async (parsed, cancel) =>
             {
-                string[] words = node is null ? [] : [parsed.GetValue(node)!];
+                string[] args = node is null ? [] : [parsed.GetValue(node)!];
                 var options = new Dictionary<string, string>();
                 if (force is not null && parsed.GetValue(force))
                     options["force"] = "";
-                var report = await RepeatAsync(session, (noun, verb), words, options, cancel);
+                var report = await RepeatAsync(session, (noun, verb), args, options, cancel);
                 Reports.Print(session, printing.Form(parsed, session), report);
                 return 0;
             }
@@ -111,7 +111,7 @@ internal static class RosterCommands
     private static async Task<Gateway.GatewayProtocol.Report> RepeatAsync(
         Session session,
         (string Noun, string Verb) name,
-        string[] words,
+        string[] args,
         Dictionary<string, string> options,
         CancellationToken cancel
     )
@@ -120,7 +120,7 @@ internal static class RosterCommands
         var clock = Stopwatch.StartNew();
         for (var told = ""; ; await Task.Delay(Pause, cancel))
         {
-            var report = await session.Client.AdministerAsync(name.Noun, name.Verb, words, options, cancel);
+            var report = await session.Client.AdministerAsync(name.Noun, name.Verb, args, options, cancel);
             if (report.Records is not [var step] || step.ValueOf("waiting") is not { Length: > 0 } awaited)
                 return report;
 

@@ -59,13 +59,13 @@ internal static class S3Command
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var words = command
-                    .Arguments.Select(word => parsed.GetResult(word)!.Tokens[0].Value)
+                var args = command
+                    .Arguments.Select(arg => parsed.GetResult(arg)!.Tokens[0].Value)
                     .Prepend(command.Name);
                 var given = options(parsed)
                     .Where(one => one.Value is not null)
                     .Select(one => KeyValuePair.Create(one.Key, one.Value!));
-                var report = await session.Client.AdministerAsync("s3", "key", words, given, cancel);
+                var report = await session.Client.AdministerAsync("s3", "key", args, given, cancel);
                 Reports.Print(session, printing.Form(parsed, session), report);
                 return 0;
             }

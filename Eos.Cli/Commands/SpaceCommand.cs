@@ -127,13 +127,13 @@ internal static class SpaceCommand
             ),
         };
 
-    private static Command OfGroups(Session session, string verb, string description, string words) =>
+    private static Command OfGroups(Session session, string verb, string description, string args) =>
         Reports.Verb(
             session,
             "space",
             verb,
             description,
-            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = words }],
+            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = args }],
             [
                 new Option<bool>("--detail") { Description = "Print one line per group or filesystem." },
                 new Option<bool>("--all", "--failed") { Description = ArgumentTexts.NoEffect },
@@ -157,7 +157,7 @@ internal static class SpaceCommand
             HumanSize.Format((long)s.CapacityRw),
             Key(space, "nominalsize"),
             HumanSize.Format((long)s.FreeRw),
-            Text(FsWords.Filled(s.Used, s.Capacity)),
+            Text(FsStatusNames.Filled(s.Used, s.Capacity)),
             Key(space, "quota"),
             Key(space, "balancer"),
             Key(space, "balancer.threshold"),
@@ -205,7 +205,7 @@ internal static class SpaceCommand
 
     private static Command List(Session session)
     {
-        var words = new Argument<string[]>("match")
+        var arguments = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,
             Description = "Filter by a substring of the name.",
@@ -213,7 +213,7 @@ internal static class SpaceCommand
         var io = new Option<bool>("--io") { Description = "Show I/O load and stream counts." };
         var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
         var silent = new Option<bool>("-s") { Description = "Suppress output." };
-        var list = new Command("ls", "List spaces.") { words, io, filesystems, silent };
+        var list = new Command("ls", "List spaces.") { arguments, io, filesystems, silent };
         foreach (var option in FsCommand.Accepted())
             list.Add(option);
         var printing = Printing.OptionsOf(list);
@@ -222,7 +222,7 @@ internal static class SpaceCommand
             {
                 var form = printing.Form(parsed, session);
                 var rows = (await session.Client.SpacesAsync(cancel))
-                    .Rows.Where(s => IsMeant(parsed.GetValue(words) ?? [], s.Name))
+                    .Rows.Where(s => IsMeant(parsed.GetValue(arguments) ?? [], s.Name))
                     .ToList();
                 if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                     return 0;

@@ -35,13 +35,13 @@ internal static class TestCommand
 
     private static Command Verb(
         Session session,
-        string word,
+        string arg,
         string description,
         Func<Session, string, int, CancellationToken, Task> one
     )
     {
         var count = new Argument<int>("N");
-        var command = new Command(word, description) { count };
+        var command = new Command(arg, description) { count };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
@@ -51,7 +51,7 @@ internal static class TestCommand
                 if (n is < 1 or > 1_000_000)
                     throw new EosException(Errno.Invalid, "test: N must be 1 to 1000000");
                 var top = session.Path("test");
-                if (word == "mkdir")
+                if (arg == "mkdir")
                     await session.Client.MakeDirectoryAsync(top, parents: true, cancel: cancel);
                 var started = TimeProvider.System.GetTimestamp();
                 await Parallel.ForAsync(
@@ -66,12 +66,12 @@ internal static class TestCommand
                             token
                         )
                 );
-                if (word == "rmdir")
+                if (arg == "rmdir")
                     await session.Client.RemoveDirectoryAsync(top, cancel);
                 var seconds = TimeProvider.System.GetElapsedTime(started).TotalSeconds;
                 var rate = Width * n / Math.Max(seconds, 1e-6);
                 var row = new Pairs()
-                    .Add("test", word)
+                    .Add("test", arg)
                     .Add("operations", Width * n)
                     .Add("seconds", seconds)
                     .Add("rate", rate);
@@ -79,7 +79,7 @@ internal static class TestCommand
                     session.Out.WriteLine(
                         string.Create(
                             CultureInfo.InvariantCulture,
-                            $"test {word}: {Width} x {n} in {seconds:0.00} s, {rate:0} a second"
+                            $"test {arg}: {Width} x {n} in {seconds:0.00} s, {rate:0} a second"
                         )
                     );
                 return 0;

@@ -27,35 +27,40 @@ internal static class VidCommand
                     Flag("-n", "Show numeric user and group ids."),
                 ]
             ),
-            Words(
+            VerbWithArguments(
                 session,
                 "set",
                 "Set an identity mapping, role membership, sudo privilege or client geotag.",
                 "membership UID -uids a,b | -gids a,b | +sudo | -sudo; map -sss|-unix|-https|… PATTERN vuid:U "
                     + "vgid:G; geotag ADDRESS-PREFIX TAG"
             ),
-            Words(session, "rm", "Remove a rule.", "A KEY from `vid ls`, or membership UID"),
-            Words(session, "enable", "Enable an authentication protocol.", "krb5|gsi|https|sss|unix|grpc|ztn"),
-            Words(
+            VerbWithArguments(session, "rm", "Remove a rule.", "A KEY from `vid ls`, or membership UID"),
+            VerbWithArguments(
+                session,
+                "enable",
+                "Enable an authentication protocol.",
+                "krb5|gsi|https|sss|unix|grpc|ztn"
+            ),
+            VerbWithArguments(
                 session,
                 "disable",
                 "Disable an authentication protocol. Its clients are mapped to the user nobody.",
                 "krb5|gsi|https|sss|unix|grpc|ztn"
             ),
-            Words(
+            VerbWithArguments(
                 session,
                 "add",
                 "Add a trusted proxy host. The user identities that it reports are accepted without credentials.",
                 "gateway HOST [protocol]"
             ),
-            Words(session, "remove", "Remove a trusted proxy host.", "gateway HOST [protocol]"),
-            Words(
+            VerbWithArguments(session, "remove", "Remove a trusted proxy host.", "gateway HOST [protocol]"),
+            VerbWithArguments(
                 session,
                 "publicaccesslevel",
                 "Limit the directory depth that unauthenticated clients can access.",
                 "LEVEL: unauthenticated clients have no access at this depth or deeper."
             ),
-            Words(
+            VerbWithArguments(
                 session,
                 "tokensudo",
                 "Select the connections on which the bearer of a token acts as the user named in it.",
@@ -63,7 +68,7 @@ internal static class VidCommand
             ),
         };
 
-    private static Command Words(Session session, string verb, string description, string usage) =>
+    private static Command VerbWithArguments(Session session, string verb, string description, string usage) =>
         Reports.Verb(
             session,
             "vid",

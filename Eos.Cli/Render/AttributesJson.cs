@@ -4,7 +4,7 @@ namespace Eos.Cli.Render;
 internal static class AttributesJson
 {
     /// <summary>Dots beyond this depth stay in the last name: readers of JSON limit the depth.</summary>
-    private const int MostLevels = 32;
+    private const int MaxLevels = 32;
 
     /// <summary>`{"attr":{"get":[{"user":{"run":"7"}}]},"errormsg":"","retc":"0"}`.</summary>
     public static string Write(string verb, IEnumerable<KeyValuePair<string, string>> attributes, string? path) =>
@@ -15,7 +15,7 @@ internal static class AttributesJson
             json.WriteStartArray(verb);
             foreach (var (key, value) in attributes)
             {
-                var names = key.Split('.', MostLevels);
+                var names = key.Split('.', MaxLevels);
                 foreach (var name in names)
                 {
                     json.WriteStartObject();

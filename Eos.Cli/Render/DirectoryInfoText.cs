@@ -53,7 +53,7 @@ internal static class DirectoryInfoText
             .Add("ino", directory.Id.Value)
             .Add("pid", directory.Parent.Value)
             .Add("pxid", directory.Parent.Value.ToString("x8", CultureInfo.InvariantCulture))
-            .AddWord("etag", Etag(info))
+            .AddToken("etag", Etag(info))
             .Add("detached", 0);
         foreach (var (key, value) in directory.Attributes)
             pairs.Add("xattrn", key).Add("xattrv", value);

@@ -90,8 +90,8 @@ internal static class FileInfoJson
             json.WriteString("schedgroup", view.Report.Identity.Group);
             json.WriteString("mountpoint", view.Report.Identity.Path);
             json.WriteString("fstpath", FileFields.PhysicalPath(view, info.File.Id, seen));
-            json.WriteString("configstatus", FsWords.ToWord(view.Report.Status));
-            json.WriteString("active", FsWords.ToWord(view.Active));
+            json.WriteString("configstatus", FsStatusNames.NameOf(view.Report.Status));
+            json.WriteString("active", FsStatusNames.NameOf(view.Active));
         }
         json.WriteEndObject();
     }

@@ -93,7 +93,7 @@ internal static class FileInfoText
             .Add("pxid", info.Parent.Value.ToString("x8", CultureInfo.InvariantCulture))
             .Add("xstype", content.Checksum.Type.Name())
             .Add("xs", content.Checksum.Hex is { Length: > 0 } hex ? hex : "0")
-            .AddWord("etag", FileFields.Etag(file))
+            .AddToken("etag", FileFields.Etag(file))
             .Add("detached", info.IsDetached ? 1 : 0)
             .Add("layout", content.Layout.TypeName)
             .Add("nstripes", content.Layout.Stripes)
@@ -133,10 +133,10 @@ internal static class FileInfoText
                     view.Report.Identity.Host,
                     view.Report.Identity.Group,
                     view.Report.Identity.Path,
-                    FsWords.ToWord(view.Report.Health.Boot),
-                    FsWords.ToWord(view.Report.Status),
+                    FsStatusNames.NameOf(view.Report.Health.Boot),
+                    FsStatusNames.NameOf(view.Report.Status),
                     "nodrain",
-                    FsWords.ToWord(view.Active),
+                    FsStatusNames.NameOf(view.Active),
                     view.Report.Identity.Geotag,
                 ],
         ];

@@ -18,10 +18,10 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
     public string Line(TreeRow row)
     {
         var path = PathOf(row);
-        if (style.Shape == FindShape.Du)
+        if (style.OutputFormat == FindFormat.Du)
             return $"{Number(Size(row)), 16}  {PlainText.Name(path)}";
         var keys = string.Concat(Values(row).Select(v => $" {Shown(v.Key)}={Text(v.Key, v.Value)}"));
-        if (style.Shape != FindShape.Path)
+        if (style.OutputFormat != FindFormat.Path)
             return $"path={PlainText.Quoted(path)}{keys}";
         return PlainText.Name(path)
             + (keys.Length == 0 && row.Kind == EntryKind.Link ? " -> " + PlainText.Name(row.Target) : keys);
@@ -31,12 +31,12 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
     public Pairs Pairs(TreeRow row)
     {
         var pairs = new Pairs().Add("path", PathOf(row)).Add("type", TypeOf(row));
-        if (style.Shape == FindShape.Du)
+        if (style.OutputFormat == FindFormat.Du)
             pairs.Add("size", Size(row));
         foreach (var (key, value) in Values(row).Where(v => v.Key != "type"))
         {
             if (key == EntityTag)
-                pairs.AddWord(key, value);
+                pairs.AddToken(key, value);
             else
                 pairs.Add(Shown(key), value);
         }
@@ -45,7 +45,7 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
 
     /// <summary>The attribute of `-p` goes by its own name.</summary>
     private string Shown(string key) =>
-        style.Shape == FindShape.Path && IsAttribute(key) ? key[AttributePrefix.Length..] : key;
+        style.OutputFormat == FindFormat.Path && IsAttribute(key) ? key[AttributePrefix.Length..] : key;
 
     /// <summary>
     /// Attributes are in quotes, but for that of `-p`, which ends the line; an entity tag has its own.
@@ -53,7 +53,7 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
     private string Text(string key, string value) =>
         key == EntityTag ? value
         : !IsAttribute(key) ? PlainText.Value(value)
-        : style.Shape == FindShape.Path ? PlainText.OneLine(value)
+        : style.OutputFormat == FindFormat.Path ? PlainText.OneLine(value)
         : PlainText.Quoted(value);
 
     private static bool IsAttribute(string key) => key.StartsWith(AttributePrefix, StringComparison.Ordinal);
@@ -65,10 +65,10 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
     }
 
     private IEnumerable<(string Key, string Value)> Values(TreeRow row) =>
-        style.Shape switch
+        style.OutputFormat switch
         {
-            FindShape.ChildCount => [("ndirs", Number(row.Counts.Directories)), ("nfiles", Number(row.Counts.Files))],
-            FindShape.TreeCount => [("ndirs", Number(row.Tree.Directories)), ("nfiles", Number(row.Tree.Files))],
+            FindFormat.ChildCount => [("ndirs", Number(row.Counts.Directories)), ("nfiles", Number(row.Counts.Files))],
+            FindFormat.TreeCount => [("ndirs", Number(row.Tree.Directories)), ("nfiles", Number(row.Tree.Files))],
             _ => style.Keys.SelectMany(k => Value(row, k)),
         };
 

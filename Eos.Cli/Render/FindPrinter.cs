@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Render;
 
 /// <summary>What a line of `find` is.</summary>
-internal enum FindShape
+internal enum FindFormat
 {
     Path = 0,
     Format = 1,
@@ -21,15 +21,15 @@ internal sealed record FindStyle
 {
     private static readonly string[] OfFilesystems = ["online", "partition", "hosts"];
 
-    public FindShape Shape { get; init; }
+    public FindFormat OutputFormat { get; init; }
     public ImmutableArray<string> Keys { get; init; } = [];
     public bool Url { get; init; }
 
-    public bool DirectoriesOnly => Shape is FindShape.ChildCount or FindShape.TreeCount;
-    public bool NeedsViews => Shape == FindShape.FileInfo || Keys.Any(OfFilesystems.Contains);
+    public bool DirectoriesOnly => OutputFormat is FindFormat.ChildCount or FindFormat.TreeCount;
+    public bool NeedsViews => OutputFormat == FindFormat.FileInfo || Keys.Any(OfFilesystems.Contains);
 
     /// <summary>The path alone does not need what is known of the entry.</summary>
-    public bool NeedsRecords(Form form) => Shape != FindShape.Path || !Keys.IsEmpty || form != Form.Human;
+    public bool NeedsRecords(Form form) => OutputFormat != FindFormat.Path || !Keys.IsEmpty || form != Form.Human;
 }
 
 /// <summary>Prints what was found, as it comes.</summary>
@@ -44,10 +44,10 @@ internal abstract class FindPrinter(TextWriter output)
         ImmutableArray<FsView> views,
         string endpoint
     ) =>
-        (style.Shape, form) switch
+        (style.OutputFormat, form) switch
         {
-            (FindShape.FileInfo, Form.Json) => new JsonInfos(output, views),
-            (FindShape.FileInfo, _) => new Infos(output, views),
+            (FindFormat.FileInfo, Form.Json) => new JsonInfos(output, views),
+            (FindFormat.FileInfo, _) => new Infos(output, views),
             (_, Form.Json) => new Envelope(output, new FindFields(style, views, endpoint)),
             _ => new Lines(output, form, new FindFields(style, views, endpoint)),
         };

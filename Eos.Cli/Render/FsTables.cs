@@ -10,7 +10,7 @@ internal static class FsTables
     /// <summary>Which columns, and which filesystems.</summary>
     public enum Kind
     {
-        Usual = 1,
+        Default = 1,
         Long = 2,
         Errors = 3,
         Drain = 4,
@@ -18,7 +18,7 @@ internal static class FsTables
         Fsck = 6,
     }
 
-    private static readonly Column[] Usual =
+    private static readonly Column[] Default =
     [
         new("host"),
         new("port", true),
@@ -36,7 +36,7 @@ internal static class FsTables
 
     private static readonly Column[] Long =
     [
-        .. Usual,
+        .. Default,
         new("alias host"),
         new("alias port", true),
         new("uuid"),
@@ -124,7 +124,7 @@ internal static class FsTables
             Kind.Drain => Table.Draw(Drain, [.. rows.Where(fs => DrainOf(fs).State != "nodrain").Select(DrainCells)]),
             Kind.Io => Table.Draw(Io, [.. rows.Select(IoCells)]),
             Kind.Fsck => Table.Draw(Fsck, [.. rows.Select(FsckCells)]),
-            _ => Table.Draw(Usual, [.. rows.Select(Cells)]),
+            _ => Table.Draw(Default, [.. rows.Select(Cells)]),
         };
 
     /// <summary>The keys of EOS's `fs ls -m`, in EOS's order, and behind them what was found wrong.</summary>
@@ -145,8 +145,8 @@ internal static class FsTables
             .Add("schedgroup", id.Group)
             .Add("stat.alias.host", "")
             .Add("stat.alias.port", "")
-            .Add("stat.boot", FsWords.ToWord(report.Health.Boot))
-            .Add("configstatus", FsWords.ToWord(report.Status))
+            .Add("stat.boot", FsStatusNames.NameOf(report.Health.Boot))
+            .Add("configstatus", FsStatusNames.NameOf(report.Status))
             .Add("headroom", usage.Headroom)
             .Add("stat.errc", (int)report.Health.Error)
             .Add("stat.errmsg", report.Health.Text)
@@ -173,7 +173,7 @@ internal static class FsTables
             .Add("local.drain.timeleft", SecondsLeft(fs))
             .Add("graceperiod", Key(keys, "graceperiod"))
             .Add("drainperiod", Key(keys, "drainperiod"))
-            .Add("stat.active", FsWords.ToWord(fs.Active))
+            .Add("stat.active", FsStatusNames.NameOf(fs.Active))
             .Add("scaninterval", Key(keys, "scaninterval"))
             .Add("scan_rain_interval", Key(keys, "scan_rain_interval"))
             .Add("scanreruninterval", keys["scanreruninterval"])
@@ -181,7 +181,7 @@ internal static class FsTables
             .Add("stat.disk.iops", 0L)
             .Add("stat.disk.bw", 0.0)
             .Add("stat.geotag", id.Geotag)
-            .Add("stat.health", FsWords.Health(report))
+            .Add("stat.health", FsStatusNames.Health(report))
             .Add("stat.health.redundancy_factor", 1L)
             .Add("stat.health.drives_failed", 0L)
             .Add("stat.health.drives_total", 1L)
@@ -208,12 +208,12 @@ internal static class FsTables
             identity.Path,
             identity.Group,
             identity.Geotag,
-            FsWords.ToWord(report.Health.Boot),
-            FsWords.ToWord(report.Status),
+            FsStatusNames.NameOf(report.Health.Boot),
+            FsStatusNames.NameOf(report.Status),
             DrainOf(fs).State,
-            Text(FsWords.Filled(report.Usage.Used, report.Usage.Capacity)),
-            FsWords.ToWord(fs.Active),
-            FsWords.Health(report),
+            Text(FsStatusNames.Filled(report.Usage.Used, report.Usage.Capacity)),
+            FsStatusNames.NameOf(fs.Active),
+            FsStatusNames.Health(report),
         ];
     }
 
@@ -259,8 +259,8 @@ internal static class FsTables
             fs.Report.Identity.Host,
             fs.Id.ToString(),
             fs.Report.Identity.Path,
-            FsWords.ToWord(fs.Report.Health.Boot),
-            FsWords.ToWord(fs.Report.Status),
+            FsStatusNames.NameOf(fs.Report.Health.Boot),
+            FsStatusNames.NameOf(fs.Report.Status),
             DrainOf(fs).State,
             Text((int)fs.Report.Health.Error),
             fs.Report.Health.Text,
@@ -285,7 +285,7 @@ internal static class FsTables
             "0",
             Text((ulong)load.OpenForRead),
             Text((ulong)load.OpenForWrite),
-            Text(FsWords.Filled(usage.Used, usage.Capacity)),
+            Text(FsStatusNames.Filled(usage.Used, usage.Capacity)),
             HumanSize.Format((long)usage.Used),
             HumanSize.Format((long)usage.Capacity),
             Text(usage.Replicas),

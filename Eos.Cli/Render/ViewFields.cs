@@ -53,8 +53,8 @@ internal static class ViewFields
     }
 
     /// <summary>Whether a row is meant by one of the words; none means all.</summary>
-    public static bool IsMeant(IReadOnlyCollection<string> words, params IEnumerable<string> names) =>
-        words.Count == 0 || names.Any(name => words.Any(word => name.Contains(word, StringComparison.Ordinal)));
+    public static bool IsMeant(IReadOnlyCollection<string> parts, params IEnumerable<string> names) =>
+        parts.Count == 0 || names.Any(name => parts.Any(text => name.Contains(text, StringComparison.Ordinal)));
 
     public static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);
 

@@ -10,13 +10,13 @@ internal static class Confirmation
     /// <param name="question">What would happen, and what is to be typed.</param>
     /// <param name="option">Says the same on the command line.</param>
     /// <exception cref="EosException">EINVAL: it is not meant, or nobody can be asked.</exception>
-    public static void Ask(Session session, string what, string question, string word, string option)
+    public static void Ask(Session session, string what, string question, string text, string option)
     {
         if (!session.Terminal.InputIsTerminal || session.Options.Batch)
             throw new EosException(Errno.Invalid, $"{what} needs {option} where nobody can be asked");
         session.Out.Write(question);
         session.Out.Flush();
-        if (Console.ReadLine()?.Trim() != word)
+        if (Console.ReadLine()?.Trim() != text)
             throw new EosException(Errno.Invalid, $"{what}: aborted");
     }
 }

@@ -42,10 +42,10 @@ internal sealed record GlobalOptions
     public string? KeyFile { get; init; }
 
     /// <summary>Where a node of this machine usually has its socket.</summary>
-    public const string UsualSocket = $"{UsualSocketFolder}/socket";
+    public const string DefaultSocket = $"{DefaultSocketFolder}/socket";
 
     /// <summary>It is there also while the node's service starts or restarts, so that a command waits for it.</summary>
-    public const string UsualSocketFolder = "/run/eos";
+    public const string DefaultSocketFolder = "/run/eos";
 
     /// <summary>Unix sockets of nodes of this machine, tried in turn; none: the network is used.</summary>
     public IReadOnlyList<string> Sockets { get; init; } = [];
@@ -75,7 +75,7 @@ internal sealed record GlobalOptions
             return [];
         if (variable is not null)
             return variable.Split(',', StringSplitOptions.RemoveEmptyEntries);
-        return !knowsNetwork && isThere(UsualSocketFolder) ? [UsualSocket] : [];
+        return !knowsNetwork && isThere(DefaultSocketFolder) ? [DefaultSocket] : [];
     }
 
     public Claim Claim { get; init; } = Claim.Nobody;

@@ -25,7 +25,7 @@ internal sealed class Pairs
         Number = 1,
 
         /// <summary>Of this product, not of a user: printed as it stands.</summary>
-        Word = 2,
+        Token = 2,
 
         /// <summary>In quotes always.</summary>
         Quoted = 3,
@@ -50,7 +50,7 @@ internal sealed class Pairs
     public Pairs AddNumber(string key, string text) => Put(key, text, Kind.Number);
 
     /// <summary>A word of this product that may have quotes of its own, such as an entity tag.</summary>
-    public Pairs AddWord(string key, string text) => Put(key, text, Kind.Word);
+    public Pairs AddToken(string key, string text) => Put(key, text, Kind.Token);
 
     /// <summary>A value that EOS puts in quotes whatever it is.</summary>
     public Pairs AddQuoted(string key, string text) => Put(key, text, Kind.Quoted);
@@ -81,7 +81,7 @@ internal sealed class Pairs
                 .Append(
                     kind switch
                     {
-                        Kind.Number or Kind.Word => text,
+                        Kind.Number or Kind.Token => text,
                         Kind.Quoted => PlainText.Quoted(text),
                         _ when IsRow => PlainText.Cell(text),
                         _ => PlainText.Value(text),

@@ -16,8 +16,8 @@ internal static partial class Posix
     /// Null if all words are what was typed. Of bytes that are no UTF-8 the runtime makes U+FFFD, and names that differ
     /// would become the same one.
     /// </summary>
-    public static EosException? WordsAreUnicode(IReadOnlyList<string> words) =>
-        words.Any(w => w.Contains('\uFFFD'))
+    public static EosException? ArgumentsAreUnicode(IReadOnlyList<string> args) =>
+        args.Any(w => w.Contains('\uFFFD'))
         && File.Exists(CommandLineFile)
         && !Utf8.IsValid(File.ReadAllBytes(CommandLineFile))
             ? new EosException(Errno.Invalid, "a word of the command is not valid UTF-8")

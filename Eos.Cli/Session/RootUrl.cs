@@ -103,7 +103,7 @@ internal static class RootUrl
         IPAddress.IsLoopback(address)
         || NetworkInterface
             .GetAllNetworkInterfaces()
-            .SelectMany(card => card.GetIPProperties().UnicastAddresses)
+            .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
             .Any(own => own.Address.Equals(address));
 
     private static async Task<IPAddress[]> ResolveAsync(Uri url, CancellationToken cancel)

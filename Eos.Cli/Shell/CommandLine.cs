@@ -23,10 +23,10 @@ internal sealed class CommandLine
     private readonly Command _root;
     private readonly HashSet<string> _names;
 
-    /// <param name="firstWord">
+    /// <param name="firstArgument">
     /// Of the only line that will run. If it names a command, no other is built: that saves a tenth of a short run.
     /// </param>
-    public CommandLine(Session session, string? firstWord = null)
+    public CommandLine(Session session, string? firstArgument = null)
     {
         _session = session;
         _root = new Command(
@@ -35,12 +35,12 @@ internal sealed class CommandLine
         );
         _root.Options.Add(new HelpOption("--help", "-?")); // -h is an option of commands (sizes for people)
         _globals.AddTo(_root);
-        var only = Nouns.Named(firstWord, session);
+        var only = Nouns.Named(firstArgument, session);
         foreach (var command in only is null ? Nouns.All(session) : [only])
             _root.Add(command);
         if (only is null && !session.Terminal.IsForProgram) // they change the session of who types
-            foreach (var word in ShellWords.All(session, this))
-                _root.Add(word);
+            foreach (var arg in ShellBuiltins.All(session, this))
+                _root.Add(arg);
         ArgumentTexts.Complete(_root);
         _names = [.. CommandNames];
         _root.SetAction((_, cancel) => new InteractiveShell(session, this).RunAsync(cancel));
@@ -56,7 +56,7 @@ internal sealed class CommandLine
         _root.Subcommands.SelectMany(c => c.Aliases.Prepend(c.Name)).Order(StringComparer.Ordinal);
 
     /// <summary>Names of the options and sub-commands that may follow the given command words.</summary>
-    public IEnumerable<string> WordsAfter(string command) =>
+    public IEnumerable<string> CandidatesAfter(string command) =>
         _root.Subcommands.FirstOrDefault(c => c.Name == command || c.Aliases.Contains(command)) is { } found
             ? found
                 .Subcommands.Select(c => c.Name)
@@ -65,11 +65,11 @@ internal sealed class CommandLine
             : [];
 
     /// <summary>What a line of words says, and what is wrong with it; null: nothing.</summary>
-    public (ParseResult Parsed, Refusal? Problem) Parse(IReadOnlyList<string> words, bool inShell)
+    public (ParseResult Parsed, Refusal? Problem) Parse(IReadOnlyList<string> args, bool inShell)
     {
         var spelled = IsExact
-            ? words
-            : EosSpelling.Translate(words, inShell ? null : word => !_names.Contains(word) && File.Exists(word));
+            ? args
+            : EosSpelling.Translate(args, inShell ? null : arg => !_names.Contains(arg) && File.Exists(arg));
         var parsed = _root.Parse(spelled, Plain);
         if (NotThereYet.Find(spelled) is { } missing)
             return (parsed, missing);
@@ -80,14 +80,14 @@ internal sealed class CommandLine
     /// Runs one line of words. <paramref name="inShell"/>: the connection and the identity stand already, and no shell
     /// starts in a shell.
     /// </summary>
-    public async Task<int> RunAsync(IReadOnlyList<string> words, bool inShell, CancellationToken cancel)
+    public async Task<int> RunAsync(IReadOnlyList<string> args, bool inShell, CancellationToken cancel)
     {
         var started = TimeProvider.System.GetTimestamp();
         try
         {
-            var typed = words;
-            (words, var token) = IsExact ? (words, null) : PathToken.Take(words);
-            var (parsed, problem) = Parse(words, inShell);
+            var typed = args;
+            (args, var token) = IsExact ? (args, null) : PathToken.Take(args);
+            var (parsed, problem) = Parse(args, inShell);
             _session.Options = _session.Standing with { Form = _globals.FormOf(parsed, _session.Standing) };
             if (problem is not null)
                 throw new EosException(problem.Why, problem.Text);
@@ -136,7 +136,7 @@ internal sealed class CommandLine
             return Failure.Report(
                 _session.Terminal,
                 _session.Options.Form,
-                Failure.OfLocal(words.FirstOrDefault() ?? "eos", local)
+                Failure.OfLocal(args.FirstOrDefault() ?? "eos", local)
             );
         }
         finally

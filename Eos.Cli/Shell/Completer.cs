@@ -11,11 +11,11 @@ namespace Eos.Cli.Shell;
 internal sealed class Completer(
     Session session,
     IReadOnlyList<string> commands,
-    Func<string, IEnumerable<string>> wordsAfter
+    Func<string, IEnumerable<string>> candidatesAfter
 )
 {
-    private const int MostNames = 2000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private const int MaxNames = 2000;
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Where the word begins, and what it can become, spelled as it must be typed. Nothing within two seconds is no
@@ -23,22 +23,22 @@ internal sealed class Completer(
     /// </summary>
     public async Task<(int Start, IReadOnlyList<string> Choices)> CompleteAsync(string line, CancellationToken cancel)
     {
-        var (start, word) = Words.Last(line);
-        if (!Words.TrySplit(line[..start], out var before, out _))
+        var (start, arg) = ArgumentSplitter.Last(line);
+        if (!ArgumentSplitter.TrySplit(line[..start], out var before, out _))
             return (start, []);
         if (before.Count == 0)
-            return (start, [.. commands.Where(c => c.StartsWith(word, StringComparison.Ordinal)).Select(c => c + " ")]);
+            return (start, [.. commands.Where(c => c.StartsWith(arg, StringComparison.Ordinal)).Select(c => c + " ")]);
         if (before[0] == "help")
-            return (start, Fitting(commands, word));
-        if (word.StartsWith('-'))
-            return (start, Fitting(wordsAfter(before[0]).Where(w => w.StartsWith('-')), word));
+            return (start, Fitting(commands, arg));
+        if (arg.StartsWith('-'))
+            return (start, Fitting(candidatesAfter(before[0]).Where(w => w.StartsWith('-')), arg));
         if (
             before.Count == 1
-            && Fitting(wordsAfter(before[0]).Where(w => !w.StartsWith('-')), word) is { Count: > 0 } subcommands
+            && Fitting(candidatesAfter(before[0]).Where(w => !w.StartsWith('-')), arg) is { Count: > 0 } subcommands
         )
             return (start, subcommands);
-        var isLocal = before[0] == "cp" && Copying.Place.Parse(word).Kind == Copying.PlaceKind.Local;
-        return (start, isLocal ? Local(word) : await RemoteAsync(word, cancel));
+        var isLocal = before[0] == "cp" && Copying.Place.Parse(arg).Kind == Copying.PlaceKind.Local;
+        return (start, isLocal ? Local(arg) : await RemoteAsync(arg, cancel));
     }
 
     /// <summary>The longest beginning that all choices share.</summary>
@@ -72,20 +72,20 @@ internal sealed class Completer(
         return text.ToString();
     }
 
-    private async Task<IReadOnlyList<string>> RemoteAsync(string word, CancellationToken cancel)
+    private async Task<IReadOnlyList<string>> RemoteAsync(string arg, CancellationToken cancel)
     {
-        var slash = word.LastIndexOf('/') + 1;
-        var folder = word[..slash];
-        var prefix = word[slash..];
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        patience.CancelAfter(Patience);
+        var slash = arg.LastIndexOf('/') + 1;
+        var folder = arg[..slash];
+        var prefix = arg[slash..];
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(Timeout);
         var found = new List<string>();
         try
         {
             await foreach (
                 var entry in session.Client.ListAsync(
                     session.Path(folder.Length > 0 ? folder : "."),
-                    cancel: patience.Token
+                    cancel: timeout.Token
                 )
             )
             {
@@ -94,8 +94,10 @@ internal sealed class Completer(
                     || (prefix.Length == 0 && entry.Name.StartsWith('.'))
                 )
                     continue;
-                found.Add(Words.Quote(folder + entry.Name) + (entry.Kind == EntryKind.Directory ? "/" : " "));
-                if (found.Count == MostNames)
+                found.Add(
+                    ArgumentSplitter.Quote(folder + entry.Name) + (entry.Kind == EntryKind.Directory ? "/" : " ")
+                );
+                if (found.Count == MaxNames)
                     break;
             }
         }
@@ -106,11 +108,11 @@ internal sealed class Completer(
         return found;
     }
 
-    private static List<string> Local(string word)
+    private static List<string> Local(string arg)
     {
-        var slash = word.LastIndexOf('/') + 1;
-        var folder = word[..slash];
-        var prefix = word[slash..];
+        var slash = arg.LastIndexOf('/') + 1;
+        var folder = arg[..slash];
+        var prefix = arg[slash..];
         try
         {
             return
@@ -122,8 +124,8 @@ internal sealed class Completer(
                         && (prefix.Length > 0 || !e.Name.StartsWith('.'))
                     )
                     .OrderBy(e => e.Name, StringComparer.Ordinal)
-                    .Take(MostNames)
-                    .Select(e => Words.Quote(folder + e.Name) + (e is DirectoryInfo ? "/" : " ")),
+                    .Take(MaxNames)
+                    .Select(e => ArgumentSplitter.Quote(folder + e.Name) + (e is DirectoryInfo ? "/" : " ")),
             ];
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
@@ -132,10 +134,9 @@ internal sealed class Completer(
         }
     }
 
-    private static List<string> Fitting(IEnumerable<string> words, string start) =>
+    private static List<string> Fitting(IEnumerable<string> args, string start) =>
         [
-            .. words
-                .Where(w => w.StartsWith(start, StringComparison.Ordinal))
+            .. args.Where(w => w.StartsWith(start, StringComparison.Ordinal))
                 .Distinct()
                 .Order(StringComparer.Ordinal)
                 .Select(w => w + " "),

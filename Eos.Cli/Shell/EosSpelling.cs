@@ -14,16 +14,16 @@ internal static class EosSpelling
     /// <param name="isScript">Whether a word that stands for a command is a file of commands.</param>
     public static IReadOnlyList<string> Translate(IReadOnlyList<string> line, Func<string, bool>? isScript = null)
     {
-        var words = CommentFirst(line);
-        var spelled = new List<string>(words.Count + 1);
-        var command = CommandAt(words);
-        for (var i = 0; i < command; i += 1 + ValuesOf(words[i]))
-            spelled.AddRange(OfGlobal([.. words.Take(command).Skip(i).Take(1 + ValuesOf(words[i]))]));
-        if (command == words.Count)
+        var args = CommentFirst(line);
+        var spelled = new List<string>(args.Count + 1);
+        var command = CommandAt(args);
+        for (var i = 0; i < command; i += 1 + ValuesOf(args[i]))
+            spelled.AddRange(OfGlobal([.. args.Take(command).Skip(i).Take(1 + ValuesOf(args[i]))]));
+        if (command == args.Count)
             return spelled;
-        if (isScript?.Invoke(words[command]) == true)
+        if (isScript?.Invoke(args[command]) == true)
             spelled.Add("source");
-        spelled.AddRange(OfVerb([.. words.Skip(command)]));
+        spelled.AddRange(OfVerb([.. args.Skip(command)]));
         return spelled;
     }
 
@@ -31,15 +31,15 @@ internal static class EosSpelling
     /// Where the command stands, behind the program's own options and their values; the number of words if there is
     /// none.
     /// </summary>
-    public static int CommandAt(IReadOnlyList<string> words)
+    public static int CommandAt(IReadOnlyList<string> args)
     {
         var at = 0;
-        while (at < words.Count && (words[at].StartsWith('-') || IsMgm(words[at])))
-            at += 1 + ValuesOf(words[at]);
-        return Math.Min(at, words.Count);
+        while (at < args.Count && (args[at].StartsWith('-') || IsMgm(args[at])))
+            at += 1 + ValuesOf(args[at]);
+        return Math.Min(at, args.Count);
     }
 
-    private static bool IsMgm(string word) => word.StartsWith("root://", StringComparison.Ordinal);
+    private static bool IsMgm(string arg) => arg.StartsWith("root://", StringComparison.Ordinal);
 
     /// <summary>How many words belong to an option of the program.</summary>
     private static int ValuesOf(string option) =>
@@ -62,40 +62,40 @@ internal static class EosSpelling
     /// <summary>
     /// `ls /eos --comment why` is `--comment why ls /eos`. `config save` has such an option of its own.
     /// </summary>
-    private static IReadOnlyList<string> CommentFirst(IReadOnlyList<string> words)
+    private static IReadOnlyList<string> CommentFirst(IReadOnlyList<string> args)
     {
-        var at = words.ToList().IndexOf("--comment");
-        var end = words.ToList().IndexOf("--");
-        if (at <= 0 || at + 1 >= words.Count || (end >= 0 && end < at))
-            return words;
-        var command = CommandAt(words);
-        if (command + 1 < at && words[command] == "config" && words[command + 1] == "save")
-            return words;
-        return [words[at], words[at + 1], .. words.Take(at), .. words.Skip(at + 2)];
+        var at = args.ToList().IndexOf("--comment");
+        var end = args.ToList().IndexOf("--");
+        if (at <= 0 || at + 1 >= args.Count || (end >= 0 && end < at))
+            return args;
+        var command = CommandAt(args);
+        if (command + 1 < at && args[command] == "config" && args[command + 1] == "save")
+            return args;
+        return [args[at], args[at + 1], .. args.Take(at), .. args.Skip(at + 2)];
     }
 
     /// <summary>
     /// `file tag path -12` takes a place away and has no option -1; words of `vid set` look like options and are none.
     /// </summary>
-    private static IEnumerable<string> OfVerb(string[] words) =>
-        words switch
+    private static IEnumerable<string> OfVerb(string[] args) =>
+        args switch
         {
             ["vid", "set", ..] =>
             [
                 "vid",
                 "set",
-                .. words[2..].Where(IsLong),
+                .. args[2..].Where(IsLong),
                 "--",
-                .. words[2..].Where(word => !IsLong(word)),
+                .. args[2..].Where(arg => !IsLong(arg)),
             ],
-            ["file", "tag", ..] when !words.Contains("--") => words.SelectMany(word =>
-                IsNumber(word) ? ["--", word] : (string[])[word]
+            ["file", "tag", ..] when !args.Contains("--") => args.SelectMany(arg =>
+                IsNumber(arg) ? ["--", arg] : (string[])[arg]
             ),
-            ["cp", ..] => words.Select(word => word.StartsWith("-d=", StringComparison.Ordinal) ? "-d" : word),
-            ["attr", "-r" or "-c" or "-rc" or "-cr", ..] => Behind(words),
+            ["cp", ..] => args.Select(arg => arg.StartsWith("-d=", StringComparison.Ordinal) ? "-d" : arg),
+            ["attr", "-r" or "-c" or "-rc" or "-cr", ..] => Behind(args),
             ["find" or "newfind" or "oldfind", ..] => Joined(
                 [
-                    .. words.Select(w =>
+                    .. args.Select(w =>
                         w is "-purge" or "-layoutstripes" or "-count" or "-maxdepth" or "-name" ? "-" + w : w
                     ),
                 ],
@@ -108,37 +108,37 @@ internal static class EosSpelling
                         _ => null,
                     }
             ),
-            _ => words,
+            _ => args,
         };
 
-    private static bool IsLong(string word) => word.StartsWith("--", StringComparison.Ordinal);
+    private static bool IsLong(string arg) => arg.StartsWith("--", StringComparison.Ordinal);
 
     /// <summary>`attr -r set …` is `attr set -r …`.</summary>
-    private static string[] Behind(string[] words)
+    private static string[] Behind(string[] args)
     {
-        var options = words.Skip(1).TakeWhile(word => word.StartsWith('-')).ToArray();
-        var rest = words[(1 + options.Length)..];
-        return rest.Length == 0 ? words : [words[0], rest[0], .. options, .. rest[1..]];
+        var options = args.Skip(1).TakeWhile(arg => arg.StartsWith('-')).ToArray();
+        var rest = args[(1 + options.Length)..];
+        return rest.Length == 0 ? args : [args[0], rest[0], .. options, .. rest[1..]];
     }
 
     /// <summary>Options whose value may look like an option stand in one word with it.</summary>
-    private static IEnumerable<string> Joined(string[] words, Func<string, string, string?> option)
+    private static IEnumerable<string> Joined(string[] args, Func<string, string, string?> option)
     {
-        for (var i = 0; i < words.Length; i++)
+        for (var i = 0; i < args.Length; i++)
         {
             if (
-                i + 1 < words.Length
-                && words[i + 1].Length > 1
-                && char.IsAsciiDigit(words[i + 1][1])
-                && option(words[i], words[i + 1]) is { } name
+                i + 1 < args.Length
+                && args[i + 1].Length > 1
+                && char.IsAsciiDigit(args[i + 1][1])
+                && option(args[i], args[i + 1]) is { } name
             )
-                yield return $"{name}={words[++i]}";
+                yield return $"{name}={args[++i]}";
             else
-                yield return words[i];
+                yield return args[i];
         }
     }
 
     /// <summary>Something like -12, which is no option.</summary>
-    public static bool IsNumber(string word) =>
-        word.Length > 1 && word[0] == '-' && word.AsSpan(1).IndexOfAnyExceptInRange('0', '9') < 0;
+    public static bool IsNumber(string arg) =>
+        arg.Length > 1 && arg[0] == '-' && arg.AsSpan(1).IndexOfAnyExceptInRange('0', '9') < 0;
 }

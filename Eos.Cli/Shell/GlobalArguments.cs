@@ -64,7 +64,7 @@ internal sealed class GlobalArguments
     {
         Description =
             "The Unix socket of a local node, which needs no key (EOS_SOCKET; can be a "
-            + $"comma-separated list). The default is {GlobalOptions.UsualSocket} if its directory "
+            + $"comma-separated list). The default is {GlobalOptions.DefaultSocket} if its directory "
             + "exists and neither --mgm nor --key is specified.",
         HelpName = "file",
     };

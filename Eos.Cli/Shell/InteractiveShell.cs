@@ -19,7 +19,7 @@ internal sealed class InteractiveShell(Session session, CommandLine commands)
         var lines = new ConsoleLines(
             session.Terminal,
             session.History,
-            new Completer(session, [.. commands.CommandNames], commands.WordsAfter)
+            new Completer(session, [.. commands.CommandNames], commands.CandidatesAfter)
         );
         var code = await new LineRunner(session, commands) { Heard = session.History.Add }.RunAsync(
             lines,
@@ -31,5 +31,5 @@ internal sealed class InteractiveShell(Session session, CommandLine commands)
     }
 
     private string Prompt =>
-        $"EOS Console [root://{session.Options.Endpoints[0].Split(':')[0]}] |{ShellWords.Shown(session.Directory)}> ";
+        $"EOS Console [root://{session.Options.Endpoints[0].Split(':')[0]}] |{ShellBuiltins.Shown(session.Directory)}> ";
 }

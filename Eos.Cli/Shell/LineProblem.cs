@@ -12,13 +12,12 @@ internal static class LineProblem
     /// Null if nothing is. The parser takes an option that it does not know for a path, and complains about the path
     /// that follows: here the option is the error, unless it stands behind `--`.
     /// </summary>
-    public static string? Find(ParseResult parsed, IReadOnlyList<string> words)
+    public static string? Find(ParseResult parsed, IReadOnlyList<string> args)
     {
         if (parsed.Action is HelpAction)
             return null;
-        var options = words
-            .TakeWhile(word => word != "--")
-            .Where(word => word.Length > 1 && word[0] == '-' && !EosSpelling.IsNumber(word))
+        var options = args.TakeWhile(arg => arg != "--")
+            .Where(arg => arg.Length > 1 && arg[0] == '-' && !EosSpelling.IsNumber(arg))
             .ToHashSet(StringComparer.Ordinal);
         var result = parsed.CommandResult;
         var unknown = result
@@ -35,20 +34,20 @@ internal static class LineProblem
             .FirstOrDefault(text => text is not null);
         if (problem is not null)
             return problem;
-        if (parsed.UnmatchedTokens.FirstOrDefault() is { } word)
-            return OfWord(word, result, verb);
+        if (parsed.UnmatchedTokens.FirstOrDefault() is { } arg)
+            return OfArgument(arg, result, verb);
         if (result.Command.Action is null)
             return $"{verb} needs one of {Below(result.Command)}";
         return $"usage: {CommandReference.Usage(result.Command, verb)}";
     }
 
-    private static string OfWord(string word, CommandResult result, string verb)
+    private static string OfArgument(string arg, CommandResult result, string verb)
     {
         if (result.Parent is null)
-            return $"there is no command '{word}'; 'eos help' lists them";
+            return $"there is no command '{arg}'; 'eos help' lists them";
         return result.Command.Subcommands.Count > 0 && result.Command.Action is null
-            ? $"{verb} has no command '{word}': there are {Below(result.Command)}"
-            : $"{verb}: '{word}' is one word too many; usage: {CommandReference.Usage(result.Command, verb)}";
+            ? $"{verb} has no command '{arg}': there are {Below(result.Command)}"
+            : $"{verb}: '{arg}' is one word too many; usage: {CommandReference.Usage(result.Command, verb)}";
     }
 
     private static string? OfSymbol(SymbolResult? symbol, string verb) =>

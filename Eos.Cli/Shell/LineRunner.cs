@@ -27,11 +27,11 @@ internal sealed class LineRunner(Session session, CommandLine commands)
     /// <summary>Runs one line and gives its exit code. An empty line or a comment changes nothing.</summary>
     private async Task<int> RunLineAsync(string line, int last, CancellationToken cancel)
     {
-        if (!Words.TrySplit(line, out var words, out var problem))
+        if (!ArgumentSplitter.TrySplit(line, out var args, out var problem))
             return Failure.Report(session.Terminal, session.Standing.Form, new EosException(Errno.Invalid, problem));
-        if (words.Count == 0 || words[0].StartsWith('#'))
+        if (args.Count == 0 || args[0].StartsWith('#'))
             return last;
-        if (words is ["quit" or "exit" or ".q"])
+        if (args is ["quit" or "exit" or ".q"])
         {
             session.HasEnded = true;
             return last;
@@ -41,7 +41,7 @@ internal sealed class LineRunner(Session session, CommandLine commands)
         session.Line = one; // Ctrl-C ends the command, not the shell
         try
         {
-            return await commands.RunAsync(words, inShell: true, one.Token);
+            return await commands.RunAsync(args, inShell: true, one.Token);
         }
         finally
         {

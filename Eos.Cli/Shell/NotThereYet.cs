@@ -27,11 +27,11 @@ internal static class NotThereYet
     };
 
     /// <summary>ENOTSUP if the line calls for one of them; null: it does not.</summary>
-    public static Refusal? Find(IReadOnlyList<string> words)
+    public static Refusal? Find(IReadOnlyList<string> args)
     {
-        var at = EosSpelling.CommandAt(words);
+        var at = EosSpelling.CommandAt(args);
         foreach (
-            var name in (string[])[string.Join(' ', words.Skip(at).Take(2)), string.Join(' ', words.Skip(at).Take(1))]
+            var name in (string[])[string.Join(' ', args.Skip(at).Take(2)), string.Join(' ', args.Skip(at).Take(1))]
         )
             if (Commands.TryGetValue(name, out var instead))
                 return new Refusal(

@@ -16,20 +16,19 @@ internal static class PathToken
     /// The words without it; the token is null if there is none. EINVAL: there are two, or one that can't be read
     /// stands for a path.
     /// </summary>
-    public static (IReadOnlyList<string> Words, string? Token) Take(IReadOnlyList<string> words)
+    public static (IReadOnlyList<string> Arguments, string? Token) Take(IReadOnlyList<string> args)
     {
         if (
-            words.ElementAtOrDefault(EosSpelling.CommandAt(words)) == "token"
-            || !words.Any(word => word.Contains(SignedToken.Prefix, StringComparison.Ordinal))
+            args.ElementAtOrDefault(EosSpelling.CommandAt(args)) == "token"
+            || !args.Any(arg => arg.Contains(SignedToken.Prefix, StringComparison.Ordinal))
         )
-            return (words, null);
+            return (args, null);
         string? token = null;
-        var plain = words
-            .Select(word =>
+        var plain = args.Select(arg =>
             {
-                var (path, found) = Split(word);
+                var (path, found) = Split(arg);
                 if (found is null)
-                    return word;
+                    return arg;
                 token =
                     token is null || token == found
                         ? found
@@ -41,35 +40,35 @@ internal static class PathToken
     }
 
     /// <summary>Whether a token stands for the path. <see cref="Take"/> drops the address before it.</summary>
-    public static bool StandsForPath(string word) => Whole(word) is not null;
+    public static bool StandsForPath(string arg) => Whole(arg) is not null;
 
-    private static (string Path, string? Token) Split(string word)
+    private static (string Path, string? Token) Split(string arg)
     {
-        if (Whole(word) is { } whole)
+        if (Whole(arg) is { } whole)
             return (
                 SignedToken.Peek(whole)?.Paths.FirstOrDefault()
                     ?? throw new EosException(Errno.Invalid, "the token that stands for a path can't be decoded"),
                 whole
             );
         for (
-            var at = word.IndexOf(Key, StringComparison.Ordinal);
+            var at = arg.IndexOf(Key, StringComparison.Ordinal);
             at > 0;
-            at = word.IndexOf(Key, at + 1, StringComparison.Ordinal)
+            at = arg.IndexOf(Key, at + 1, StringComparison.Ordinal)
         )
         {
-            if (word[at - 1] is not ('?' or '&'))
+            if (arg[at - 1] is not ('?' or '&'))
                 continue;
-            var end = word.IndexOf('&', at);
-            var before = word[..at];
-            var after = end < 0 ? "" : word[(end + 1)..];
-            return ((before + after).TrimEnd('?', '&'), word[(at + "authz=".Length)..(end < 0 ? word.Length : end)]);
+            var end = arg.IndexOf('&', at);
+            var before = arg[..at];
+            var after = end < 0 ? "" : arg[(end + 1)..];
+            return ((before + after).TrimEnd('?', '&'), arg[(at + "authz=".Length)..(end < 0 ? arg.Length : end)]);
         }
-        return (word, null);
+        return (arg, null);
     }
 
-    private static string? Whole(string word)
+    private static string? Whole(string arg)
     {
-        var path = RootUrl.PathOf(word) ?? word;
+        var path = RootUrl.PathOf(arg) ?? arg;
         return SignedToken.IsToken(path.TrimStart('/')) ? path.TrimStart('/') : null;
     }
 }

@@ -29,11 +29,11 @@ internal sealed class BackupReceiver(string place, NodeDisks disks, StateSetting
     /// <exception cref="IOException">Nothing of the backup is left.</exception>
     public Answer Receive(Order order)
     {
-        var member = order.Word(0);
+        var member = order.Argument(0);
         var made = Instant.Epoch + TimeSpan.FromTicks(NumberAt(1));
         var size = NumberAt(2);
         var offset = NumberAt(3);
-        var bytes = Convert.FromBase64String(order.Word(4));
+        var bytes = Convert.FromBase64String(order.Argument(4));
         var backups = new DiskBackups(disks, member, state);
         if (!_receiving.TryRemove(member, out var folder) || offset == 0)
             folder = offset == 0 ? backups.Begin(size) : throw new IOException("the receiving node has restarted");
@@ -53,7 +53,7 @@ internal sealed class BackupReceiver(string place, NodeDisks disks, StateSetting
             throw;
         }
 
-        long NumberAt(int index) => long.Parse(order.Word(index), CultureInfo.InvariantCulture);
+        long NumberAt(int index) => long.Parse(order.Argument(index), CultureInfo.InvariantCulture);
     }
 
     private static void Write(string file, byte[] bytes, long offset, bool isLast)

@@ -11,7 +11,7 @@ namespace Eos.Host;
 
 /// <summary>The backups of a node that has a member of the group: by its schedule, and by `eos backup`.</summary>
 internal sealed class Backups(
-    NodeCard self,
+    NodeInfo self,
     BackupSettings settings,
     StateSettings state,
     KvEngine engine,
@@ -31,10 +31,10 @@ internal sealed class Backups(
     private static readonly TimeSpan FirstGap = TimeSpan.FromMinutes(1);
 
     /// <summary>An order is answered after this time, also if its job goes on.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan LongestPauseAfterFailure = TimeSpan.FromMinutes(10),
-        CatchUpPatience = TimeSpan.FromSeconds(30),
+        CatchUpTimeout = TimeSpan.FromSeconds(30),
         Look = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
@@ -46,7 +46,7 @@ internal sealed class Backups(
     private string Key => $"{BackupNote.Prefix}{self.Place}/";
 
     /// <summary>Forgets the backups of a node that is gone.</summary>
-    public static Task ForgetAsync(GroupRows rows, NodeCard node) =>
+    public static Task ForgetAsync(GroupRows rows, NodeInfo node) =>
         rows.ChangeAsync($"{BackupNote.Prefix}{node.Place}/", notes =>
             notes.SetItem(OfFolder, null).SetItem(OfDisks, null)
         );
@@ -57,12 +57,12 @@ internal sealed class Backups(
     /// </summary>
     public async Task<Answer> RunAsync(Order order)
     {
-        var path = order.Word(0).Length > 0 ? order.Word(0) : settings.Folder;
+        var path = order.Argument(0).Length > 0 ? order.Argument(0) : settings.Folder;
         var job = Begin(
             order.Option("job"),
             path.Length == 0 && onDisks.IsEnabled ? JobOnDisks(order) : JobIn(path, order)
         );
-        return await Task.WhenAny(job, Task.Delay(Patience)) == job
+        return await Task.WhenAny(job, Task.Delay(Timeout)) == job
             ? await job
             : new Answer(self.Place, [AdminRecord.Empty.Add("running", self.Place)], []);
     }
@@ -222,7 +222,7 @@ internal sealed class Backups(
         using var timer = new PeriodicTimer(Look);
         for (var waited = TimeSpan.Zero; await OwnVersionAsync() < written; waited += Look)
         {
-            if (waited > CatchUpPatience)
+            if (waited > CatchUpTimeout)
                 throw new IOException("its member lags behind the metadata store: see 'eos qdb ls'");
             await timer.WaitForNextTickAsync();
         }

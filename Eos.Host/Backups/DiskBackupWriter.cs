@@ -30,7 +30,7 @@ internal sealed class DiskBackupWriter(
 
     /// <summary>The format of the instance allows such backups, and it has data disks.</summary>
     public bool IsEnabled =>
-        roster.Last.Format >= Levels.VerifiedMetadata && roster.Last.Cards.Any(card => card.DataPlace.Length > 0);
+        roster.Last.Format >= Levels.VerifiedMetadata && roster.Last.NodeInfos.Any(info => info.DataPlace.Length > 0);
 
     /// <summary>The backups of this member on the disks of its own node.</summary>
     public IEnumerable<string> ListLocal() => Local?.List().Select(backup => backup.Folder) ?? [];
@@ -77,7 +77,7 @@ internal sealed class DiskBackupWriter(
         var verdict = folder.VerifyPart();
         var known = await roster.ReadAsync() ?? roster.Last;
         var nodes = known
-            .Cards.Where(card => card.DataPlace.Length > 0 && card.Place != roster.Self.Place)
+            .NodeInfos.Where(info => info.DataPlace.Length > 0 && info.Place != roster.Self.Place)
             .OrderByDescending(known.IsRunning)
             .ToList();
         var first = Math.Max(0, known.Members.IndexOf(roster.Self.Place));
@@ -98,7 +98,7 @@ internal sealed class DiskBackupWriter(
     }
 
     /// <returns>The folder of the backup on that node.</returns>
-    private async Task<string> SendAsync(NodeCard node, string file, Instant now)
+    private async Task<string> SendAsync(NodeInfo node, string file, Instant now)
     {
         var self = ((ExtendedActorSystem)system).Provider.DefaultAddress;
         var receiver = system.ActorSelection($"{self.Protocol}://{self.System}@{node.Place}/user/{Name}");

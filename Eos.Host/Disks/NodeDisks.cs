@@ -27,7 +27,7 @@ internal sealed class NodeDisks(
     Dictionary<FsId, string> inFolder
 )
 {
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _changing = new(1);
 
@@ -195,7 +195,7 @@ internal sealed class NodeDisks(
             return;
         _running = _running.Remove(id);
         _paths.Remove(id);
-        await filesystem.Actor.GracefulStop(StopPatience);
+        await filesystem.Actor.GracefulStop(StopTimeout);
 
         // the guardian may hear of the end later, and until then refuses the name to a new actor
         var guardian = ((ExtendedActorSystem)system).Guardian;

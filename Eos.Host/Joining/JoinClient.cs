@@ -12,7 +12,7 @@ internal static class JoinClient
     private const int Tries = 20,
         LongestAnswer = 1 << 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10),
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10),
         Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The address that this machine has towards the node of the token.</summary>
@@ -23,7 +23,7 @@ internal static class JoinClient
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(url.IdnHost, url.Port, cancel).AsTask().WaitAsync(Patience, cancel);
+            await socket.ConnectAsync(url.IdnHost, url.Port, cancel).AsTask().WaitAsync(Timeout, cancel);
         }
         catch (Exception e) when (e is SocketException or TimeoutException)
         {
@@ -37,8 +37,8 @@ internal static class JoinClient
     /// <exception cref="EosException">It is refused, or not answered.</exception>
     public static async Task<JoinGrant> AskAsync(JoinToken token, JoinRequest request, CancellationToken cancel)
     {
-        using var http = DirectHttp.Client(Patience);
-        http.Timeout = Patience;
+        using var http = DirectHttp.Client(Timeout);
+        http.Timeout = Timeout;
         http.MaxResponseContentBufferSize = LongestAnswer;
         for (var tried = 1; ; tried++)
         {

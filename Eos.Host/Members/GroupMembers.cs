@@ -8,12 +8,12 @@ namespace Eos.Host;
 
 /// <summary>Who belongs to the group and who is to, as any node can read it, and as its leader changes it.</summary>
 /// <param name="member">This node's member; nobody where it has none.</param>
-internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVoters)
+internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVoters)
 {
     private const string Members = Roster.RosterState.MembersRow,
         Candidates = "qdb/candidates/";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Voters and observers, as the leader has last written them down.</summary>
     public async Task<ImmutableArray<string>> ReadAsync() =>
@@ -27,7 +27,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVot
 
     /// <summary>Whether one more member could get a vote.</summary>
     public async Task<bool> HasRoomAsync() =>
-        (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).Count() < mostVoters;
+        (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).Count() < maxVoters;
 
     public Task NominateAsync(string place) =>
         rows.ChangeAsync(Candidates, all => all.ContainsKey(place) ? all : all.Add(place, VoterRules.New));
@@ -69,7 +69,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVot
             status.Membership,
             candidates,
             upToDate.Select(r => r.Member).ToHashSet(),
-            mostVoters
+            maxVoters
         );
         if (next is var (change, other))
             await ChangeAsync(change, other);
@@ -111,7 +111,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int mostVot
     {
         try
         {
-            return await member.Ask<T>(question, Patience);
+            return await member.Ask<T>(question, Timeout);
         }
         catch (AskTimeoutException)
         {

@@ -8,7 +8,7 @@ namespace Eos.Host;
 /// <summary>Texts that nodes keep in the group, beside the configuration of the instance.</summary>
 internal sealed class GroupRows(KvClient client)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
     /// <summary>The rows below a prefix, by the rest of their keys.</summary>
     /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
@@ -35,7 +35,7 @@ internal sealed class GroupRows(KvClient client)
                 .ToImmutableSortedDictionary(row => prefix + row.Key, row => row.Value, StringComparer.Ordinal);
             if (changes.IsEmpty)
                 return;
-            switch (await client.DoAsync(new SetConfiguration(version, changes, null), Patience))
+            switch (await client.DoAsync(new SetConfiguration(version, changes, null), Timeout))
             {
                 case ConfigurationSet:
                     return;
@@ -54,14 +54,14 @@ internal sealed class GroupRows(KvClient client)
     public async Task<ulong> NextVersionAsync() =>
         await client.DoAsync(
             new SetConfiguration(null, ImmutableSortedDictionary<string, string?>.Empty, null),
-            Patience
+            Timeout
         )
             is ConfigurationSet set
             ? set.Version
             : throw Unanswered();
 
     private async Task<(ulong Version, ImmutableSortedDictionary<string, string> Rows)> LookAsync(string prefix) =>
-        await client.LookAsync(new ReadConfiguration(prefix, null), Patience)
+        await client.LookAsync(new ReadConfiguration(prefix, null), Timeout)
             is ConfigurationRead { Values: { } rows } read
             ? (
                 read.Version,

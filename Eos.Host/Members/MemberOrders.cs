@@ -21,14 +21,14 @@ internal sealed class MemberOrders(NodeNames names, GroupMembers members)
         if (await members.DescribeAsync() is not { } status)
             return null;
         if (order.Verb == "lead")
-            return await LeadAsync(order.Word(0), status);
+            return await LeadAsync(order.Argument(0), status);
         if (!status.Leadership.Serves)
             return null;
 
-        var cards = await names.ReadAsync();
+        var infos = await names.ReadAsync();
         if (order.Verb == "ls")
-            return List(status, cards.Cards, await members.ReadCandidatesAsync());
-        var member = new MemberId(NodeNames.Find(cards, order.Word(0))?.Place ?? order.Word(0));
+            return List(status, infos.NodeInfos, await members.ReadCandidatesAsync());
+        var member = new MemberId(NodeNames.Find(infos, order.Argument(0))?.Place ?? order.Argument(0));
         return Say(
             order.Verb == "add"
                 ? await AddAsync(member, order.Options.ContainsKey("observer"), status.Membership)
@@ -74,9 +74,9 @@ internal sealed class MemberOrders(NodeNames names, GroupMembers members)
         return $"{member} {text}";
     }
 
-    private async Task<Answer?> LeadAsync(string word, MemberStatus status)
+    private async Task<Answer?> LeadAsync(string arg, MemberStatus status)
     {
-        if (!await names.IsSelfAsync(word))
+        if (!await names.IsSelfAsync(arg))
             return null;
         if (!status.Leadership.Serves)
             await members.LeadAsync();
@@ -92,7 +92,7 @@ internal sealed class MemberOrders(NodeNames names, GroupMembers members)
 
     private Answer List(
         MemberStatus status,
-        IReadOnlyList<NodeCard> cards,
+        IReadOnlyList<NodeInfo> infos,
         IReadOnlyDictionary<string, string> candidates
     )
     {
@@ -111,7 +111,7 @@ internal sealed class MemberOrders(NodeNames names, GroupMembers members)
             var has = isLeader ? status.Log.Committed : replica?.Match ?? LogIndex.None;
             return AdminRecord
                 .Empty.Add("member", member.Value)
-                .Add("name", cards.FirstOrDefault(card => card.Place == member.Value)?.Name ?? "")
+                .Add("name", infos.FirstOrDefault(info => info.Place == member.Value)?.Name ?? "")
                 .Add("role", role)
                 .Add("state", standing == ReplicaStanding.UpToDate ? "up-to-date" : $"{standing}".ToLowerInvariant())
                 .Add("behind", status.Log.Committed.Value - Math.Min(status.Log.Committed.Value, has.Value))

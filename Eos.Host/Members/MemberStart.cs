@@ -11,7 +11,7 @@ namespace Eos.Host;
 /// Starts a node's member of the group, and repairs it. A member that finds damage restarts the node, because only a
 /// start replaces its files. A member with a damaged log leaves the group and joins it again with an empty folder.
 /// </summary>
-internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCard card)
+internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCard info)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
@@ -31,7 +31,7 @@ internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCar
 
     /// <summary>The data folder belongs to this process, so only an earlier incarnation can hold the log.</summary>
     private Task<QdbMember.Started> StartAsync() =>
-        QdbMember.StartAsync(system, folder.Qdb, card, OnStopped, inUse =>
+        QdbMember.StartAsync(system, folder.Qdb, info, OnStopped, inUse =>
             system.Log.Info("waits for the incarnation before, which still writes its state: {0}", inUse.What)
         );
 

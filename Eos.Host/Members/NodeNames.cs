@@ -11,7 +11,7 @@ internal sealed class NodeNames(NodeRoster roster)
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
 
-    public NodeCard Self => roster.Self;
+    public NodeInfo Self => roster.Self;
 
     /// <summary>Of `host:port`.</summary>
     public static string HostOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
@@ -21,11 +21,11 @@ internal sealed class NodeNames(NodeRoster roster)
         await roster.ReadAsync() ?? throw new EosException(Errno.TryAgain, "the metadata store does not answer");
 
     /// <exception cref="EosException">EINVAL: the word may mean other nodes too.</exception>
-    public async Task<bool> IsSelfAsync(string word) =>
-        Self.IsMeantBy(word) && Find(await ReadAsync(), word) is not null;
+    public async Task<bool> IsSelfAsync(string text) =>
+        Self.IsMeantBy(text) && Find(await ReadAsync(), text) is not null;
 
     /// <summary>Waits until a node that has just died is known to be away.</summary>
-    public async Task<bool> KeepsRunningAsync(NodeCard node)
+    public async Task<bool> KeepsRunningAsync(NodeInfo node)
     {
         using var timer = new PeriodicTimer(Look);
         for (var looks = 0; looks < LooksForEnd; looks++)
@@ -39,14 +39,14 @@ internal sealed class NodeNames(NodeRoster roster)
 
     /// <summary>Null: it means none.</summary>
     /// <exception cref="EosException">EINVAL: it may mean several.</exception>
-    public static NodeCard? Find(RosterState all, string word) =>
-        all.Cards.Where(card => card.IsMeantBy(word)).ToList() switch
+    public static NodeInfo? Find(RosterState all, string text) =>
+        all.NodeInfos.Where(info => info.IsMeantBy(text)).ToList() switch
         {
             [] => null,
             [var one] => one,
             var some => throw new EosException(
                 Errno.Invalid,
-                $"'{word}' may mean {string.Join(" or ", some.Select(card => card.Place))}: write one of these"
+                $"'{text}' may mean {string.Join(" or ", some.Select(info => info.Place))}: write one of these"
             ),
         };
 }

@@ -20,7 +20,7 @@ internal static class VoterRules
         Membership members,
         IReadOnlyDictionary<string, string> candidates,
         IReadOnlySet<MemberId> upToDate,
-        int mostVoters
+        int maxVoters
     )
     {
         foreach (var (place, state) in candidates)
@@ -30,7 +30,7 @@ internal static class VoterRules
         var ready = members.Observers.Where(member =>
             candidates.ContainsKey(member.Value) && upToDate.Contains(member)
         );
-        var possible = Math.Min(mostVoters, members.Voters.Count + ready.Count());
+        var possible = Math.Min(maxVoters, members.Voters.Count + ready.Count());
         var odd = possible - (possible + 1) % 2;
         return members.Voters.Count < odd ? (Change.Promote, ready.First()) : null;
     }

@@ -8,7 +8,7 @@ internal sealed record StatusLine(string Text)
     /// <summary>Null: it has no such key.</summary>
     public string? this[string key] =>
         Text.Split(' ')
-            .FirstOrDefault(word => word.StartsWith($"{key}=", StringComparison.Ordinal))
+            .FirstOrDefault(text => text.StartsWith($"{key}=", StringComparison.Ordinal))
             ?[(key.Length + 1)..];
 
     /// <summary>Null: there is no such file.</summary>

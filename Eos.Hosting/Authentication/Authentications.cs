@@ -55,7 +55,7 @@ internal sealed class Authentications
         var end = payload.Span.IndexOf((byte)0);
         var name = Encoding.ASCII.GetString(end < 0 ? payload.Span : payload.Span[..end]);
         var way = _all.FirstOrDefault(way => way.Name == name && way.Offer(login.IsSecure) is not null)
-            ?? throw new ProofException("this way of authentication is not offered here");
+            ?? throw new CredentialException("this way of authentication is not offered here");
         return await way.CheckAsync(payload, login, cancel) is { } identity ? await WithUserAsync(identity) : null;
     }
 
@@ -67,7 +67,7 @@ internal sealed class Authentications
     private static async Task<ClientIdentity> WithUserAsync(ClientIdentity identity)
     {
         // nobody has a number in EOS that machines seldom give to their user of that name
-        if (identity is { Proof: Proof.None or Proof.Proxy } or { Name: "nobody" })
+        if (identity is { Credentials: Proof.None or Proof.Proxy } or { Name: "nobody" })
             return identity;
         try
         {
@@ -80,7 +80,7 @@ internal sealed class Authentications
         }
         catch (TimeoutException)
         {
-            throw new ProofException("the server can't look up users now");
+            throw new CredentialException("the server can't look up users now");
         }
     }
 }

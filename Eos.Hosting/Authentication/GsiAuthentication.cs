@@ -65,11 +65,11 @@ internal sealed class GsiAuthentication : IAuthentication
                 (login.Handshake, login.Question) = Begin(message);
                 return Task.FromResult<ClientIdentity?>(null);
             case ShowsCertificate when handshake is not null:
-                return FindUser(message, handshake) is { Proof: Proof.Proxy } user
+                return FindUser(message, handshake) is { Credentials: Proof.Proxy } user
                     ? Task.FromResult<ClientIdentity?>(user)
-                    : throw new ProofException("the certificate has no name that rules can have");
+                    : throw new CredentialException("the certificate has no name that rules can have");
             default:
-                throw new ProofException("this message of gsi is not expected");
+                throw new CredentialException("this message of gsi is not expected");
         }
     }
 
@@ -78,10 +78,10 @@ internal sealed class GsiAuthentication : IAuthentication
     {
         var version = message[GsiPart.Version].Span;
         if (version.Length != 4 || BinaryPrimitives.ReadInt32BigEndian(version) < FirstVersion)
-            throw new ProofException("gsi needs a client of XRootD 4.9 or newer");
+            throw new CredentialException("gsi needs a client of XRootD 4.9 or newer");
         var challenge = GsiMessage.Parse(message[GsiPart.Main])[GsiPart.Challenge];
         if (challenge.Length > LongestChallenge)
-            throw new ProofException("this is no challenge of gsi");
+            throw new CredentialException("this is no challenge of gsi");
         var isPadded = !message[GsiPart.CryptoModule].Span.EndsWith("nopad"u8);
         var handshake = new GsiHandshake(new GsiExchange(), RandomNumberGenerator.GetBytes(ChallengeLength), isPadded);
         var inner = new GsiMessage(
@@ -113,7 +113,7 @@ internal sealed class GsiAuthentication : IAuthentication
             handshake.Exchange.Decrypt(message[GsiPart.Main].Span, exchange, handshake.IsPadded)
         );
         if (!GsiSignature.Recover(inner[GsiPart.SignedChallenge].Span, key).AsSpan().SequenceEqual(handshake.Challenge))
-            throw new ProofException("the client has signed another challenge");
+            throw new CredentialException("the client has signed another challenge");
 
         try
         {
@@ -121,7 +121,7 @@ internal sealed class GsiAuthentication : IAuthentication
         }
         catch (CryptographicException)
         {
-            throw new ProofException("the client's certificates can't be read");
+            throw new CredentialException("the client's certificates can't be read");
         }
     }
 
@@ -130,7 +130,7 @@ internal sealed class GsiAuthentication : IAuthentication
         var all = new X509Certificate2Collection();
         all.ImportFromPem(pem);
         var last = all.FirstOrDefault(one => one.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key))
-            ?? throw new ProofException("the client does not show the certificate of its key");
+            ?? throw new CredentialException("the client does not show the certificate of its key");
         return _server!.Users.Identify(Proof.Proxy, last, all);
     }
 
@@ -144,7 +144,7 @@ internal sealed class GsiAuthentication : IAuthentication
         }
         catch (Exception e) when (e is ArgumentException or CryptographicException)
         {
-            throw new ProofException("the client's public key can't be read");
+            throw new CredentialException("the client's public key can't be read");
         }
     }
 }

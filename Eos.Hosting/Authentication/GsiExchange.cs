@@ -53,13 +53,13 @@ internal sealed class GsiExchange
     /// <summary>Opens what the other side has encrypted by the common secret; its first bytes are the vector.</summary>
     /// <param name="other">The other side's text.</param>
     /// <param name="isPadded">The secret keeps the zeros that it begins with.</param>
-    /// <exception cref="ProofException">The numbers or the bytes are none.</exception>
+    /// <exception cref="CredentialException">The numbers or the bytes are none.</exception>
     public byte[] Decrypt(ReadOnlySpan<byte> encrypted, string other, bool isPadded)
     {
         var begin = other.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
         var end = other.IndexOf(End, StringComparison.Ordinal);
         if (begin < Begin.Length || end < begin || encrypted.Length < BlockLength)
-            throw new ProofException("the client's half of the key exchange is missing");
+            throw new CredentialException("the client's half of the key exchange is missing");
         try
         {
             var agreement = new DHBasicAgreement();
@@ -75,7 +75,7 @@ internal sealed class GsiExchange
         }
         catch (Exception e) when (e is ArgumentException or FormatException or CryptographicException)
         {
-            throw new ProofException($"the key exchange has failed: {e.Message}");
+            throw new CredentialException($"the key exchange has failed: {e.Message}");
         }
     }
 

@@ -29,17 +29,17 @@ internal sealed record GsiMessage(int Step, IReadOnlyList<(GsiPart Part, ReadOnl
     private const int HeadLength = 8,
         PartHeadLength = 8;
 
-    /// <exception cref="ProofException">The message breaks off, or has not this part.</exception>
+    /// <exception cref="CredentialException">The message breaks off, or has not this part.</exception>
     public ReadOnlyMemory<byte> this[GsiPart part] =>
         Parts.Any(one => one.Part == part)
             ? Parts.First(one => one.Part == part).Bytes
-            : throw new ProofException($"the client does not send its {part}");
+            : throw new CredentialException($"the client does not send its {part}");
 
-    /// <exception cref="ProofException">It is none.</exception>
+    /// <exception cref="CredentialException">It is none.</exception>
     public static GsiMessage Parse(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < HeadLength || !bytes.Span.StartsWith("gsi\0"u8))
-            throw new ProofException("this is no message of gsi");
+            throw new CredentialException("this is no message of gsi");
         var parts = new List<(GsiPart, ReadOnlyMemory<byte>)>();
         var left = bytes[HeadLength..];
         while (left.Length >= PartHeadLength && BinaryPrimitives.ReadInt32BigEndian(left.Span) is var part and not 0)
@@ -47,7 +47,7 @@ internal sealed record GsiMessage(int Step, IReadOnlyList<(GsiPart Part, ReadOnl
             var length = BinaryPrimitives.ReadInt32BigEndian(left.Span[4..]);
             left = left[PartHeadLength..];
             if (length < 0 || length > left.Length)
-                throw new ProofException("the message of gsi breaks off");
+                throw new CredentialException("the message of gsi breaks off");
             parts.Add(((GsiPart)part, left[..length]));
             left = left[length..];
         }

@@ -13,7 +13,7 @@ internal static class GsiSignature
     public static byte[] Sign(ReadOnlySpan<byte> text, AsymmetricKeyParameter privateKey) =>
         Run(text, privateKey, signs: true);
 
-    /// <exception cref="ProofException">Another key has signed it.</exception>
+    /// <exception cref="CredentialException">Another key has signed it.</exception>
     public static byte[] Recover(ReadOnlySpan<byte> signed, AsymmetricKeyParameter publicKey)
     {
         try
@@ -22,7 +22,7 @@ internal static class GsiSignature
         }
         catch (Exception e) when (e is InvalidCipherTextException or DataLengthException)
         {
-            throw new ProofException("the client's signature is not by its key");
+            throw new CredentialException("the client's signature is not by its key");
         }
     }
 

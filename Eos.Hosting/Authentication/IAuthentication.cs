@@ -15,7 +15,7 @@ internal interface IAuthentication
 
     /// <summary>Null: the client has to answer <see cref="ClientLogin.Question"/> first.</summary>
     /// <param name="payload">What the client sends, from the name on.</param>
-    /// <exception cref="ProofException">It proves nothing.</exception>
+    /// <exception cref="CredentialException">It proves nothing.</exception>
     Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel);
 }
 
@@ -34,7 +34,7 @@ internal sealed class ClientLogin(IPEndPoint address, bool isSecure)
 }
 
 /// <summary>Who a client says it is, and how that is proved.</summary>
-internal sealed record ClientIdentity(Proof Proof, string Name)
+internal sealed record ClientIdentity(Proof Credentials, string Name)
 {
     public static readonly ClientIdentity Nobody = new(Proof.None, "");
 
@@ -49,4 +49,4 @@ internal sealed record ClientIdentity(Proof Proof, string Name)
 }
 
 /// <summary>A client has not proved who it is. The text is for the client.</summary>
-internal sealed class ProofException(string text) : Exception(text);
+internal sealed class CredentialException(string text) : Exception(text);

@@ -25,7 +25,7 @@ internal sealed class KerberosAuthentication : IAuthentication
     public Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel)
     {
         if (payload.Length <= HeadLength)
-            throw new ProofException("there is no ticket");
+            throw new CredentialException("there is no ticket");
         var name = Keytab.ReadClient(payload.Span[HeadLength..], isForAnyKey: false);
         return Task.FromResult<ClientIdentity?>(new ClientIdentity(Proof.Kerberos, name));
     }
@@ -34,5 +34,6 @@ internal sealed class KerberosAuthentication : IAuthentication
     public ClientIdentity CheckNegotiate(string token) =>
         new(Proof.Kerberos, Keytab.ReadClient(NegotiateToken.ReadRequest(token), isForAnyKey: true));
 
-    private KerberosKeytab Keytab => _keytab?.Content ?? throw new ProofException("the server has no key of Kerberos");
+    private KerberosKeytab Keytab =>
+        _keytab?.Content ?? throw new CredentialException("the server has no key of Kerberos");
 }

@@ -26,7 +26,7 @@ internal sealed record KerberosKeytab(string Path, string Principal)
         {
             throw new InvalidDataException("krb5 needs the library libkrb5.so.3 (Debian package libkrb5-3)");
         }
-        catch (ProofException none)
+        catch (CredentialException none)
         {
             throw new InvalidDataException($"{path} has no key for krb5: {none.Message}");
         }
@@ -35,7 +35,7 @@ internal sealed record KerberosKeytab(string Path, string Principal)
     /// <summary>The user who has made the request: its name here, or else the whole name of its principal.</summary>
     /// <param name="request">An AP-REQ, which counts once.</param>
     /// <param name="isForAnyKey">It may be for another principal of the file.</param>
-    /// <exception cref="ProofException">Nobody has proved anything by it.</exception>
+    /// <exception cref="CredentialException">Nobody has proved anything by it.</exception>
     public string ReadClient(ReadOnlySpan<byte> request, bool isForAnyKey)
     {
         using var session = new Session(Path);
@@ -50,11 +50,11 @@ internal sealed record KerberosKeytab(string Path, string Principal)
         public Session(string path)
         {
             if (Krb5.CreateContext(out _context) != 0)
-                throw new ProofException("the configuration of Kerberos can't be read");
+                throw new CredentialException("the configuration of Kerberos can't be read");
             var error = Krb5.OpenKeytab(_context, $"FILE:{path}", out _keytab);
             if (error == 0)
                 return;
-            var refusal = new ProofException(TextOf(error));
+            var refusal = new CredentialException(TextOf(error));
             Krb5.FreeContext(_context);
             throw refusal;
         }
@@ -132,7 +132,7 @@ internal sealed record KerberosKeytab(string Path, string Principal)
         private void Check(int error)
         {
             if (error != 0)
-                throw new ProofException(TextOf(error));
+                throw new CredentialException(TextOf(error));
         }
 
         private string TextOf(int error)

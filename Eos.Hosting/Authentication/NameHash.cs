@@ -19,8 +19,8 @@ internal static class NameHash
             using (text.PushSequence())
             {
                 text.WriteObjectIdentifier(part.GetSingleElementType().Value!);
-                var words = (part.GetSingleElementValue() ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-                var letters = string.Join(' ', words).Select(c => char.IsAscii(c) ? char.ToLowerInvariant(c) : c);
+                var args = (part.GetSingleElementValue() ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+                var letters = string.Join(' ', args).Select(c => char.IsAscii(c) ? char.ToLowerInvariant(c) : c);
                 text.WriteCharacterString(UniversalTagNumber.UTF8String, string.Concat(letters));
             }
         }

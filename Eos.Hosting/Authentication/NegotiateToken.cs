@@ -9,7 +9,7 @@ internal static class NegotiateToken
     private const string Kerberos = "1.2.840.113554.1.2.2";
 
     /// <summary>The AP-REQ in it (RFC 4121, 4.1).</summary>
-    /// <exception cref="ProofException">There is none.</exception>
+    /// <exception cref="CredentialException">There is none.</exception>
     public static byte[] ReadRequest(string text)
     {
         try
@@ -24,7 +24,7 @@ internal static class NegotiateToken
         {
             // refused below
         }
-        throw new ProofException("the header Authorization has no ticket of Kerberos");
+        throw new CredentialException("the header Authorization has no ticket of Kerberos");
     }
 
     private static (string Mechanism, byte[] Token) Unwrap(byte[] wrapped)

@@ -14,8 +14,8 @@ internal sealed class UnixAuthentication : IAuthentication
     /// <param name="payload">`unix`, NUL, `user group`, NUL.</param>
     public Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel)
     {
-        var words = Encoding.UTF8.GetString(payload.Span).Split('\0');
-        var user = words.ElementAtOrDefault(1)?.Split(' ')[0] ?? "";
+        var parts = Encoding.UTF8.GetString(payload.Span).Split('\0');
+        var user = parts.ElementAtOrDefault(1)?.Split(' ')[0] ?? "";
         return Task.FromResult<ClientIdentity?>(new ClientIdentity(Proof.None, user));
     }
 }
@@ -51,6 +51,6 @@ internal sealed class TokenAuthentication(IssuerTokens? issuers) : IAuthenticati
         // a token of others would be refused with each request: the client goes another way
         return SignedToken.IsToken(token) || Macaroon.IsOne(token) || issuers?.KnowsIssuerOf(token) == true
             ? Task.FromResult<ClientIdentity?>(ClientIdentity.Nobody with { Token = token })
-            : throw new ProofException("this is no token of EOS");
+            : throw new CredentialException("this is no token of EOS");
     }
 }

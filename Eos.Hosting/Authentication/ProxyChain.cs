@@ -34,7 +34,7 @@ internal static class ProxyChain
     /// <param name="last">The certificate of the key that the client has.</param>
     /// <param name="all">Those that may have signed it.</param>
     /// <param name="proxies">Gets the proxies on the way, the last first.</param>
-    /// <exception cref="ProofException">A proxy was not made by its user, or not for this.</exception>
+    /// <exception cref="CredentialException">A proxy was not made by its user, or not for this.</exception>
     public static X509Certificate2 FindUser(
         X509Certificate2 last,
         X509Certificate2Collection all,
@@ -48,9 +48,9 @@ internal static class ProxyChain
             var issuer =
                 below < Longest
                     ? all.FirstOrDefault(one => IsSame(one.SubjectName, certificate.IssuerName))
-                    : throw new ProofException("there are too many proxies");
+                    : throw new CredentialException("there are too many proxies");
             if (issuer is null)
-                throw new ProofException("the certificate that has signed the proxy is missing");
+                throw new CredentialException("the certificate that has signed the proxy is missing");
             CheckInfo(info, below);
             CheckProxy(certificate, issuer, now);
             proxies?.Add(certificate);
@@ -63,16 +63,16 @@ internal static class ProxyChain
     {
         var time = now.ToDateTimeOffset();
         if (time + ClockSkew < proxy.NotBefore || time >= proxy.NotAfter)
-            throw new ProofException("the proxy has expired, or is not valid yet");
+            throw new CredentialException("the proxy has expired, or is not valid yet");
         if (!IsNamedAfter(proxy.SubjectName, issuer.SubjectName))
-            throw new ProofException("the name of the proxy is not its user's, with one number more");
+            throw new CredentialException("the name of the proxy is not its user's, with one number more");
         if (proxy.Extensions.Any(one => one.Critical && !KnownExtensions.Contains(one.Oid?.Value)))
-            throw new ProofException("the proxy has an extension that is not known here");
+            throw new CredentialException("the proxy has an extension that is not known here");
         if (issuer.Extensions.OfType<X509BasicConstraintsExtension>().Any(one => one.CertificateAuthority))
-            throw new ProofException("authorities have no proxies");
+            throw new CredentialException("authorities have no proxies");
         var usage = issuer.Extensions.OfType<X509KeyUsageExtension>().FirstOrDefault()?.KeyUsages;
         if (usage is { } allowed && !allowed.HasFlag(X509KeyUsageFlags.DigitalSignature))
-            throw new ProofException("the user's certificate may not sign proxies");
+            throw new CredentialException("the user's certificate may not sign proxies");
         try
         {
             var parser = new X509CertificateParser();
@@ -81,7 +81,7 @@ internal static class ProxyChain
         catch (Exception e)
             when (e is CertificateException or Org.BouncyCastle.Security.GeneralSecurityException or ArgumentException)
         {
-            throw new ProofException("the proxy was not signed by its user");
+            throw new CredentialException("the proxy was not signed by its user");
         }
     }
 
@@ -92,13 +92,13 @@ internal static class ProxyChain
         {
             var reader = new AsnReader(info.RawData, AsnEncodingRules.DER).ReadSequence();
             if (reader.PeekTag().HasSameClassAndValue(Asn1Tag.Integer) && reader.ReadInteger() < below)
-                throw new ProofException("the proxy may not have made others");
+                throw new CredentialException("the proxy may not have made others");
             if (!FullRights.Contains(reader.ReadSequence().ReadObjectIdentifier()))
-                throw new ProofException("the proxy has other rights than its user");
+                throw new CredentialException("the proxy has other rights than its user");
         }
         catch (AsnContentException)
         {
-            throw new ProofException("the proxy does not say what it may do");
+            throw new CredentialException("the proxy does not say what it may do");
         }
     }
 

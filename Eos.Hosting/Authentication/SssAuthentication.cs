@@ -12,7 +12,7 @@ internal sealed class SssAuthentication : IAuthentication
 {
     private readonly ReloadedFile<ILookup<long, SssKey>>? _keytab;
     private readonly IClock _clock;
-    private readonly SeenProofs _seen = new(2 * SssPacket.Life);
+    private readonly ReplayCache _seen = new(2 * SssPacket.Life);
 
     /// <param name="keytab">Its path; empty: there is none.</param>
     public SssAuthentication(string keytab, IClock clock, ILogger log)
@@ -42,12 +42,12 @@ internal sealed class SssAuthentication : IAuthentication
         CancellationToken cancel
     )
     {
-        var keys = _keytab?.Content ?? throw new ProofException("the server has no keys");
+        var keys = _keytab?.Content ?? throw new CredentialException("the server has no keys");
         var packet = SssPacket.Open(payload.Span, keys, _clock.Now);
         if (packet.Key.IsBoundToAddress && !await IsFromAsync(packet.Hosts, login.Address, cancel))
-            throw new ProofException("the proof is from another address than the client");
+            throw new CredentialException("the proof is from another address than the client");
         if (!_seen.Add(packet.Nonce.Span, _clock.Now))
-            throw new ProofException("the proof has been used before");
+            throw new CredentialException("the proof has been used before");
         var name = packet.Key.BelievesClient ? packet.Name : packet.Key.User;
         var isToken = packet.Endorsement.StartsWith(SignedToken.Prefix, StringComparison.Ordinal);
         return new ClientIdentity(Proof.SharedKey, name) { Token = isToken ? packet.Endorsement : "" };

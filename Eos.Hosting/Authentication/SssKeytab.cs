@@ -66,16 +66,16 @@ internal static class SssKeytab
 
     private static SssKey ParseLine(string line)
     {
-        var words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        if (words[0] is not ("0" or "1"))
+        var parts = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        if (parts[0] is not ("0" or "1"))
             throw new FormatException("it does not begin with 0, the number of the format");
         var values = new Dictionary<char, string>();
-        foreach (var word in words.Skip(1))
+        foreach (var text in parts.Skip(1))
         {
-            if (word.Length < 3 || word[1] != ':' || !Fields.Contains(word[0], StringComparison.Ordinal))
+            if (text.Length < 3 || text[1] != ':' || !Fields.Contains(text[0], StringComparison.Ordinal))
                 throw new FormatException("a word is no field: u:USER g:GROUP n:NAME N:NUMBER c:TIME e:TIME f:0 k:KEY");
-            if (!values.TryAdd(word[0], word[2..]))
-                throw new FormatException($"{word[0]}: stands there twice");
+            if (!values.TryAdd(text[0], text[2..]))
+                throw new FormatException($"{text[0]}: stands there twice");
         }
         return new SssKey(
             ParseNumber(values, 'N') ?? throw new FormatException("N:, the number of the key, is missing"),

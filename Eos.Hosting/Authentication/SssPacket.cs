@@ -27,7 +27,7 @@ internal sealed record SssPacket(
 
     /// <summary>When XRootD's time begins, in seconds since 1970.</summary>
     private const long FirstSecond = 1_222_183_880;
-    private const int MostLength = 20 << 10;
+    private const int MaxLength = 20 << 10;
     private const int HeadLength = 16,
         NonceLength = 32,
         TimeAt = NonceLength,
@@ -35,26 +35,26 @@ internal sealed record SssPacket(
         ItemsAt = 40,
         SumLength = 4;
 
-    /// <exception cref="ProofException">It was not made by one of the keys, or not just now.</exception>
+    /// <exception cref="CredentialException">It was not made by one of the keys, or not just now.</exception>
     public static SssPacket Open(ReadOnlySpan<byte> payload, ILookup<long, SssKey> keys, Instant now)
     {
         const byte blowfish = (byte)'0';
-        if (payload.Length is < HeadLength + ItemsAt + SumLength or > MostLength || payload[7] != blowfish)
-            throw new ProofException("this is no proof of sss");
+        if (payload.Length is < HeadLength + ItemsAt + SumLength or > MaxLength || payload[7] != blowfish)
+            throw new CredentialException("this is no proof of sss");
         var bodyAt = HeadLength + payload[6]; // the name of the key says nothing that its number does not
         if (payload.Length < bodyAt + ItemsAt + SumLength)
-            throw new ProofException("the proof breaks off");
+            throw new CredentialException("the proof breaks off");
         var body = payload[bodyAt..].ToArray();
         var (key, plain) = keys[BinaryPrimitives.ReadInt64BigEndian(payload[8..])]
             .Select(key => (key, Plain: Decrypt(body, key)))
             .FirstOrDefault(opened => opened.Plain is not null);
         if (plain is null)
-            throw new ProofException("the server does not have this key");
+            throw new CredentialException("the server does not have this key");
         if (key.IsExpired(now))
-            throw new ProofException("the key has expired");
+            throw new CredentialException("the key has expired");
         CheckTime(BinaryPrimitives.ReadInt32BigEndian(plain.AsSpan(TimeAt)), now);
         if (plain[OptionAt] != 0)
-            throw new ProofException("the server does not tell login names");
+            throw new CredentialException("the server does not tell login names");
         return ReadItems(key, plain);
     }
 
@@ -72,7 +72,7 @@ internal sealed record SssPacket(
     {
         var age = now.Seconds - FirstSecond - made;
         if (Math.Abs(age) >= (long)Life.TotalSeconds)
-            throw new ProofException($"the proof was made {age} s ago by the server's clock: check the clocks");
+            throw new CredentialException($"the proof was made {age} s ago by the server's clock: check the clocks");
     }
 
     /// <summary>Each has a type, a length of two bytes, and text that ends with NUL.</summary>
@@ -88,7 +88,7 @@ internal sealed record SssPacket(
         {
             var length = left.Length < headLength ? left.Length : BinaryPrimitives.ReadUInt16BigEndian(left[1..]);
             if (left.Length < headLength + length)
-                throw new ProofException("the proof breaks off");
+                throw new CredentialException("the proof breaks off");
             var text = Encoding.UTF8.GetString(left.Slice(headLength, length).TrimEnd((byte)0));
             packet = left[0] switch
             {

@@ -26,22 +26,22 @@ internal sealed record VomsCertificate(
 
     private const string AttributeType = "1.3.6.1.4.1.8005.100.100.4";
     private const string SignersExtension = "1.3.6.1.4.1.8005.100.100.10";
-    private const int MostCertificates = 8;
-    private const int MostAttributeBytes = 1024;
+    private const int MaxCertificates = 8;
+    private const int MaxAttributeBytes = 1024;
 
-    /// <exception cref="ProofException">They are malformed, too large, or have a condition.</exception>
+    /// <exception cref="CredentialException">They are malformed, too large, or have a condition.</exception>
     public static IReadOnlyList<VomsCertificate> ReadAll(ReadOnlyMemory<byte> extension)
     {
         try
         {
-            var all = Items(Open(extension).ReadSequence().ReadSequence()).Take(MostCertificates + 1).ToList();
-            return all.Count <= MostCertificates
+            var all = Items(Open(extension).ReadSequence().ReadSequence()).Take(MaxCertificates + 1).ToList();
+            return all.Count <= MaxCertificates
                 ? [.. all.Select(Read)]
-                : throw new ProofException("they are too many");
+                : throw new CredentialException("they are too many");
         }
         catch (Exception e) when (e is AsnContentException or CryptographicException)
         {
-            throw new ProofException("they can't be read");
+            throw new CredentialException("they can't be read");
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed record VomsCertificate(
         }
 
         // rules go by the first that they name, and a ticket has little room
-        var room = MostAttributeBytes;
+        var room = MaxAttributeBytes;
         return [.. attributes.TakeWhile(one => (room -= Encoding.UTF8.GetByteCount(one) + 1) >= 0)];
     }
 
@@ -101,12 +101,12 @@ internal sealed record VomsCertificate(
             if (id == SignersExtension)
             {
                 var list = Open(extension.ReadOctetString()).ReadSequence().ReadSequence();
-                while (list.HasData && signers.Count < MostCertificates)
+                while (list.HasData && signers.Count < MaxCertificates)
                     signers.Add(X509CertificateLoader.LoadCertificate(list.ReadEncodedValue().Span));
             }
             else if (isCritical)
             {
-                throw new ProofException($"they have the condition {id}, which is not known here");
+                throw new CredentialException($"they have the condition {id}, which is not known here");
             }
         }
         return signers;

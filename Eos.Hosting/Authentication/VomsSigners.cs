@@ -38,7 +38,7 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
             return [.. VomsCertificate.ReadAll(found.RawData).SelectMany(certificate => Verify(certificate, user))];
         }
         catch (Exception e)
-            when (e is ProofException or IOException or UnauthorizedAccessException or CryptographicException)
+            when (e is CredentialException or IOException or UnauthorizedAccessException or CryptographicException)
         {
             var subject = CertificateSubject.Format(user.SubjectName);
             log.LogWarning("the VOMS attributes of {Subject} do not count: {Text}", subject, e.Message);
@@ -55,20 +55,20 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
         )
             return [];
         if (certificate.Attributes.Any(one => OrganisationOf(one) != organisation || one.Any(char.IsControl)))
-            throw new ProofException($"not all are of {organisation}");
+            throw new CredentialException($"not all are of {organisation}");
         if (certificate.Signers is not [var signer, ..] || !IsListed(signer, own))
-            throw new ProofException($"no .lsc file in {own} names their server");
+            throw new CredentialException($"no .lsc file in {own} names their server");
         if (!authorities.BelieveServer(signer, certificate.Signers))
-            throw new ProofException("no authority has signed their server's certificate, or it has expired");
+            throw new CredentialException("no authority has signed their server's certificate, or it has expired");
         if (!IsSigned(certificate, signer))
-            throw new ProofException("their server has not signed them");
+            throw new CredentialException("their server has not signed them");
         if (!IsFor(certificate, user))
-            throw new ProofException("they are for another certificate");
+            throw new CredentialException("they are for another certificate");
 
         var now = clock.Now.ToDateTimeOffset();
         return now + ClockSkew >= certificate.Validity.Start && now < certificate.Validity.End
             ? certificate.Attributes
-            : throw new ProofException("they have expired, or are not valid yet");
+            : throw new CredentialException("they have expired, or are not valid yet");
     }
 
     private static string OrganisationOf(string attribute) => attribute.Split('/') is ["", var name, ..] ? name : "";

@@ -14,49 +14,56 @@ namespace Eos.Host.Callers;
 internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuers = null)
 {
     /// <summary>A client that acts for the caller over the link of the node's own.</summary>
-    public EosClient ClientFor(EosClient node, CallerProof proof)
+    public EosClient ClientFor(EosClient node, CallerCredentials credentials)
     {
-        var identity = proof.Identity;
+        var identity = credentials.Identity;
         var own = node.Claim;
         var claim = own with
         {
             Name = identity.Name.Length > 0 ? identity.Name : own.Name,
-            Host = proof.Host,
-            App = proof.App.Length > 0 ? proof.App : own.App,
-            Door = own.Door.Length == 0 ? "" : proof.Protocol,
-            Token = proof.Token.Length > 0 ? proof.Token : identity.Token,
+            Host = credentials.Host,
+            App = credentials.App.Length > 0 ? credentials.App : own.App,
+            Door = own.Door.Length == 0 ? "" : credentials.Protocol,
+            Token = credentials.Token.Length > 0 ? credentials.Token : identity.Token,
             Ticket = "",
-            Key = proof.Key.Length > 0 ? proof.Key : own.Key,
-            Login = proof.Login,
-            LockIds = proof.LockIds,
-            RoleUid = proof.RoleUid ?? own.RoleUid,
-            RoleGid = proof.RoleGid ?? own.RoleGid,
+            Key = credentials.Key.Length > 0 ? credentials.Key : own.Key,
+            Login = credentials.Login,
+            LockIds = credentials.LockIds,
+            RoleUid = credentials.RoleUid ?? own.RoleUid,
+            RoleGid = credentials.RoleGid ?? own.RoleGid,
         };
         if (issuers is not null && ClaimRules.BareToken(claim.Token) is var token && IssuerTokens.IsOne(token))
             return node.AsVerified(claim with { Token = "" }, async (next, cancel) =>
                 next with
                 {
-                    Ticket = TicketFor(proof with { Identity = await issuers.VerifyAsync(token, cancel) }),
+                    Ticket = TicketFor(credentials with { Identity = await issuers.VerifyAsync(token, cancel) }),
                 }
             );
-        if (identity.Proof == Proof.None || tickets is null)
+        if (identity.Credentials == Proof.None || tickets is null)
             return node.As(claim);
 
         // Tickets expire, and a command may take longer: each request gets a new one.
-        return node.As(claim with { Uid = identity.User.Uid }, next => next with { Ticket = TicketFor(proof) });
+        return node.As(claim with { Uid = identity.User.Uid }, next => next with { Ticket = TicketFor(credentials) });
     }
 
     /// <summary>A client of root, for what a port keeps below `proc` on its own account.</summary>
     public static EosClient OwnClient(EosClient node, string app) => node.As(new(0, 0, "root", "localhost", app));
 
     /// <summary>The node's signature that it has seen the proof. Empty: proofs count for nothing.</summary>
-    public string TicketFor(CallerProof proof) => tickets?.Sign(Unsigned(proof)) ?? "";
+    public string TicketFor(CallerCredentials credentials) => tickets?.Sign(Unsigned(credentials)) ?? "";
 
     /// <summary>What a ticket for the caller says, but for its end.</summary>
-    public static Ticket Unsigned(CallerProof proof)
+    public static Ticket Unsigned(CallerCredentials credentials)
     {
-        var identity = proof.Identity;
-        return new Ticket(identity.Proof, identity.User.Uid, identity.User.Gid, identity.Name, proof.Host, default)
+        var identity = credentials.Identity;
+        return new Ticket(
+            identity.Credentials,
+            identity.User.Uid,
+            identity.User.Gid,
+            identity.Name,
+            credentials.Host,
+            default
+        )
         {
             Endorsement = identity.Endorsement,
         };

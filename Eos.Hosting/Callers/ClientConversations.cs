@@ -19,21 +19,21 @@ internal sealed class ClientConversations(
     IClock clock
 )
 {
-    private const int MostWaiting = 1024;
+    private const int MaxWaiting = 1024;
 
     /// <summary>The largest request of a caller who has proved nothing, in bytes.</summary>
-    private const int MostOfStrangers = 256 << 10;
+    private const int MaxAnonymous = 256 << 10;
 
     private readonly CallerResolver _callers = new(new TicketSigner(keys.Signing, ticketLife, clock));
 
     /// <summary>Returns when the client has closed.</summary>
     /// <param name="tooMany">Why the connection is refused; null: it is served.</param>
     /// <exception cref="InvalidDataException">The client has sent what no client says.</exception>
-    public async Task RunAsync(Stream stream, CallerProof caller, string? tooMany, CancellationToken cancel)
+    public async Task RunAsync(Stream stream, CallerCredentials caller, string? tooMany, CancellationToken cancel)
     {
         // who has an answer begins its write, which does not block: to wake another thread costs more
         var frames = Channel.CreateBounded<byte[]>(
-            new BoundedChannelOptions(MostWaiting) { SingleReader = true, AllowSynchronousContinuations = true }
+            new BoundedChannelOptions(MaxWaiting) { SingleReader = true, AllowSynchronousContinuations = true }
         );
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         if (tooMany is not null)
@@ -41,10 +41,10 @@ internal sealed class ClientConversations(
         var answers = system.ActorOf(Props.CreateBy(new Producer(() => new Answers(frames.Writer))));
         var writing = WriteAsync(frames.Reader, stream, end);
         var renewing = RenewAsync(caller, frames.Writer, end.Token);
-        var most = caller.Identity.Proof == Proof.None ? MostOfStrangers : SocketFrames.Most;
+        var max = caller.Identity.Credentials == Proof.None ? MaxAnonymous : SocketFrames.Most;
         try
         {
-            while (await SocketFrames.ReadAsync(stream, most, end.Token).ConfigureAwait(false) is { } message)
+            while (await SocketFrames.ReadAsync(stream, max, end.Token).ConfigureAwait(false) is { } message)
             {
                 await WorkQueue.Shared.LendThread();
                 if (message is string)
@@ -81,7 +81,7 @@ internal sealed class ClientConversations(
     }
 
     /// <summary>A new ticket before the last expires, and when its key is replaced.</summary>
-    private async Task RenewAsync(CallerProof caller, ChannelWriter<byte[]> frames, CancellationToken cancel)
+    private async Task RenewAsync(CallerCredentials caller, ChannelWriter<byte[]> frames, CancellationToken cancel)
     {
         while (true)
         {
@@ -91,10 +91,10 @@ internal sealed class ClientConversations(
         }
     }
 
-    private byte[] TicketFor(CallerProof caller) => SocketFrames.OfTicket(_callers.TicketFor(caller));
+    private byte[] TicketFor(CallerCredentials caller) => SocketFrames.OfTicket(_callers.TicketFor(caller));
 
     /// <summary>Null: the request is that of the caller at the other end.</summary>
-    private Refusal? Check(GatewayProtocol.Claim claim, CallerProof caller)
+    private Refusal? Check(GatewayProtocol.Claim claim, CallerCredentials caller)
     {
         var (ticket, refusal) = keys.Open(claim.Ticket, clock.Now);
         if (ticket is null)
@@ -103,7 +103,7 @@ internal sealed class ClientConversations(
             return new Refusal(Errno.NotPermitted, "the ticket is another's");
 
         // Rules about tokens and gateways go by the protocol that a request names.
-        return caller.Identity.Proof == Proof.UnixSocket || claim.Door == caller.Protocol
+        return caller.Identity.Credentials == Proof.UnixSocket || claim.Door == caller.Protocol
             ? null
             : new Refusal(Errno.NotPermitted, $"the request has come by {caller.Protocol}, and names another way");
     }

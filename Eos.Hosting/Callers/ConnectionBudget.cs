@@ -8,12 +8,12 @@ namespace Eos.Host.Callers;
 /// How many connections a node keeps, and how they are shared. A caller gets another one only while it has fewer than
 /// are free. So one caller gets half at most, the next half of the rest, and there is room for a newcomer.
 /// </summary>
-/// <param name="most">Connections of all callers together.</param>
+/// <param name="max">Connections of all callers together.</param>
 /// <param name="within">A larger budget in which each connection counts too; null: none.</param>
-internal sealed class ConnectionBudget(long most, ConnectionBudget? within = null)
+internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null)
 {
     /// <summary>Refused connections that stay open to be told why. Further ones are closed at once.</summary>
-    public const int MostRefusals = 16;
+    public const int MaxRefusals = 16;
 
     /// <summary>The memory that a connection takes, without its files.</summary>
     private const long BytesOfOne = 64 << 10;
@@ -28,11 +28,11 @@ internal sealed class ConnectionBudget(long most, ConnectionBudget? within = nul
 
     /// <summary>For all ports of the process. Files, and links to other nodes, need the rest of the limits.</summary>
     public static ConnectionBudget OfProcess { get; } =
-        new(Math.Min((ProcessLimits.OpenFiles / 3) - MostRefusals, ProcessLimits.Memory / 8 / BytesOfOne));
+        new(Math.Min((ProcessLimits.OpenFiles / 3) - MaxRefusals, ProcessLimits.Memory / 8 / BytesOfOne));
 
     /// <summary>A user who has proved who it is; null: the caller is known by its address only.</summary>
     public static string? NameOf(ClientIdentity identity) =>
-        identity.Proof switch
+        identity.Credentials switch
         {
             Proof.None => null,
             _ when identity.User.Uid == VirtualIdentity.NobodyId && identity.Name.Length > 0 => identity.Name,
@@ -56,9 +56,9 @@ internal sealed class ConnectionBudget(long most, ConnectionBudget? within = nul
         lock (_lock)
         {
             var held = _held.GetValueOrDefault(caller);
-            if (_total >= most)
-                return $"too many connections: this node takes {most}";
-            if (held >= most - _total)
+            if (_total >= max)
+                return $"too many connections: this node takes {max}";
+            if (held >= max - _total)
                 return $"too many connections: {caller} has {held}, and the rest is kept for others";
             if (within?.Take(caller) is { } refusal)
                 return refusal;
@@ -70,7 +70,7 @@ internal sealed class ConnectionBudget(long most, ConnectionBudget? within = nul
 
     private bool TakeRefusal()
     {
-        if (Interlocked.Increment(ref _refusals) <= MostRefusals)
+        if (Interlocked.Increment(ref _refusals) <= MaxRefusals)
             return true;
         Interlocked.Decrement(ref _refusals);
         return false;

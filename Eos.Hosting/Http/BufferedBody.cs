@@ -80,7 +80,7 @@ internal static class BufferedBody
 
     public static BodyBudget.Lease OpenLease(HttpContext http, uint uid) =>
         uid == VirtualIdentity.NobodyId
-            ? BodyBudget.OfProcess.OpenForAnonymous(CallerProof.HostOf(http.Connection.RemoteIpAddress!))
+            ? BodyBudget.OfProcess.OpenForAnonymous(CallerCredentials.HostOf(http.Connection.RemoteIpAddress!))
             : BodyBudget.OfProcess.OpenForUser(uid);
 
     /// <exception cref="JsonException">It is not valid, or has more tokens.</exception>

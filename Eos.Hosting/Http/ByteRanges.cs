@@ -7,11 +7,11 @@ namespace Eos.Host.Http;
 internal static class ByteRanges
 {
     /// <summary>More parts than this are refused (416). It is what XRootD allows in one vector read.</summary>
-    public const int MostParts = 1024;
+    public const int MaxParts = 1024;
 
     private const string Unit = "bytes=";
 
-    public static bool AreTooMany(string? header) => Split(header).Length > MostParts;
+    public static bool AreTooMany(string? header) => Split(header).Length > MaxParts;
 
     /// <summary>
     /// Null: the header is absent, malformed or of another unit, so the whole file is meant. Empty: nothing of it lies

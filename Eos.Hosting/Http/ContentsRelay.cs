@@ -12,10 +12,10 @@ namespace Eos.Host.Http;
 /// Follows the redirection for a client that does not: passes its request on to the data port, and the answer back.
 /// </summary>
 /// <param name="local">Gives this node's data server; null: it has none.</param>
-internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> local) : IDisposable
+internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local) : IDisposable
 {
     /// <summary>Data ports that may fail before a byte has moved.</summary>
-    private const int MostTries = 3;
+    private const int MaxTries = 3;
 
     private const int BufferSize = 256 << 10;
 
@@ -36,7 +36,7 @@ internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> loca
         "X-Gateway-Authorization"
     );
 
-    private readonly HttpClient _http = DirectHttp.Client(patience);
+    private readonly HttpClient _http = DirectHttp.Client(timeout);
 
     /// <param name="open">Asks the gateway for a place, but for these filesystems.</param>
     /// <param name="query">Further keys for the data port, each with its `&amp;`.</param>
@@ -66,7 +66,7 @@ internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> loca
             catch (Exception broken) when (broken is HttpRequestException or IOException or TimeoutException)
             {
                 failed = failed.AddRange(to.Locations.Take(1));
-                if (body is { HasBegun: true } || http.Response.HasStarted || failed.Length is 0 or MostTries)
+                if (body is { HasBegun: true } || http.Response.HasStarted || failed.Length is 0 or MaxTries)
                     throw new EosException(Errno.TryAgain, $"the transfer by {to.Host}:{to.Port}: {broken.Message}");
             }
         }
@@ -90,15 +90,15 @@ internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> loca
 
         // a server that stands still answers nothing, and takes nothing
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
-        silence.CancelAfter(patience);
-        body?.Waits = isForServer => silence.CancelAfter(isForServer ? patience : Timeout.InfiniteTimeSpan);
+        silence.CancelAfter(timeout);
+        body?.Waits = isForServer => silence.CancelAfter(isForServer ? timeout : Timeout.InfiniteTimeSpan);
         try
         {
             return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, silence.Token);
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            throw new TimeoutException($"no answer for {patience.TotalSeconds:0} s");
+            throw new TimeoutException($"no answer for {timeout.TotalSeconds:0} s");
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> loca
         {
             while (true)
             {
-                silence.CancelAfter(patience);
+                silence.CancelAfter(timeout);
                 var read = await bytes.ReadAsync(buffer.Memory, silence.Token);
                 silence.CancelAfter(Timeout.InfiniteTimeSpan);
                 if (read == 0)
@@ -131,7 +131,7 @@ internal sealed class ContentsRelay(TimeSpan patience, Func<LocalContents?> loca
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            throw new TimeoutException($"no bytes for {patience.TotalSeconds:0} s");
+            throw new TimeoutException($"no bytes for {timeout.TotalSeconds:0} s");
         }
     }
 

@@ -20,14 +20,14 @@ internal sealed class ContentsTls
 
     private readonly KeyRing _ring;
     private readonly SslServerAuthenticationOptions? _ofCertificate;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
 
     /// <exception cref="ConfigurationException">The node has no cluster key.</exception>
     public ContentsTls(HttpSettings settings, KeyRing? ring)
     {
         _ring = ring ?? throw new ConfigurationException($"eos.http.encrypt-contents needs {KeyFile.ClientKey}");
         _ofCertificate = settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls);
-        _patience = settings.ClientTimeout;
+        _timeout = settings.ClientTimeout;
     }
 
     /// <summary>Lets the port speak TLS with those who begin with it.</summary>
@@ -47,7 +47,7 @@ internal sealed class ContentsTls
     private async Task ChooseAsync(ConnectionContext connection, ConnectionDelegate secure, ConnectionDelegate plain)
     {
         bool isSecure;
-        using (var limit = new CancellationTokenSource(_patience))
+        using (var limit = new CancellationTokenSource(_timeout))
         {
             try
             {

@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 /// <param name="Keys">The keys that capabilities are signed with, now.</param>
 public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<CapabilityKeys> Keys, IClock Clock)
 {
-    private static readonly TimeSpan CommitPatience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>
     /// Gives the client by which open files reach a gateway. Without one, files are not created by
@@ -36,7 +36,7 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
         new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
 
     internal HandleParts ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
-        new(server, settings, (ask, cancel) => Gateway().ReopenAsync(ask, cancel), Task.Delay, CommitPatience)
+        new(server, settings, (ask, cancel) => Gateway().ReopenAsync(ask, cancel), Task.Delay, CommitTimeout)
         {
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),
             Closed = (capability, file) => Gateway().ClosedAsync(capability, file),

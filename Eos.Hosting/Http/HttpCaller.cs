@@ -26,28 +26,32 @@ internal static class HttpCaller
     /// act for others.
     /// </summary>
     /// <exception cref="EosException">EACCES.</exception>
-    public static async ValueTask<CallerProof> ReadWithFrontEndAsync(HttpContext http)
+    public static async ValueTask<CallerCredentials> ReadWithFrontEndAsync(HttpContext http)
     {
         var headers = http.Request.Headers;
-        var proof = Read(http) with { Key = headers[FrontEndHeader].ToString() };
-        if (proof.Key.Length == 0)
-            return proof;
-        if (!http.Request.IsHttps && !IPAddress.IsLoopback(IPAddress.Parse(proof.Host)))
+        var credentials = Read(http) with { Key = headers[FrontEndHeader].ToString() };
+        if (credentials.Key.Length == 0)
+            return credentials;
+        if (!http.Request.IsHttps && !IPAddress.IsLoopback(IPAddress.Parse(credentials.Host)))
             throw new EosException(Errno.AccessDenied, "a front end on another machine sends its key by TLS only");
         if (!headers.TryGetValue("Remote-User", out var named))
-            return proof;
+            return credentials;
 
         var users = await Users.ReadAsync();
         if (users.Uid(named.ToString().Split('@')[0]) is not (> 0 and var uid))
             throw new EosException(Errno.AccessDenied, $"Remote-User: '{named}' is no user of this node, or root");
-        return proof with { RoleUid = uid, RoleGid = users.Find(users.User(uid))?.Gid ?? VirtualIdentity.NobodyId };
+        return credentials with
+        {
+            RoleUid = uid,
+            RoleGid = users.Find(users.User(uid))?.Gid ?? VirtualIdentity.NobodyId,
+        };
     }
 
-    public static CallerProof Read(HttpContext http)
+    public static CallerCredentials Read(HttpContext http)
     {
         var header = http.Request.Headers.Authorization.ToString();
-        var host = CallerProof.HostOf(http.Connection.RemoteIpAddress!);
-        return new CallerProof(http.Request.Scheme, host, IdentityOf(http.Features))
+        var host = CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);
+        return new CallerCredentials(http.Request.Scheme, host, IdentityOf(http.Features))
         {
             Token = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
                 ? header[Bearer.Length..].Trim()

@@ -14,7 +14,7 @@ internal static class HttpConnections
     /// <summary>Runs before TLS: a connection counts for its address.</summary>
     public static async Task AdmitAsync(ConnectionBudget budget, ConnectionContext connection, ConnectionDelegate next)
     {
-        using var lease = budget.Admit(CallerProof.HostOf(((IPEndPoint)connection.RemoteEndPoint!).Address));
+        using var lease = budget.Admit(CallerCredentials.HostOf(((IPEndPoint)connection.RemoteEndPoint!).Address));
         if (lease is null)
             return;
         connection.Features.Set(lease);

@@ -24,7 +24,7 @@ public sealed class HttpDoors : IAsyncDisposable
 {
     private const int BlocksKept = 256;
     private const int LeastThreads = 32;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
     private readonly HttpMeter _meter = new();
     private readonly MetricsPage _metrics = new();
     private readonly List<WebApplication> _servers = [];
@@ -97,7 +97,7 @@ public sealed class HttpDoors : IAsyncDisposable
         // transfers block threads of the pool in disk calls; the pool must not wait to grow before it serves others
         ThreadPool.GetMinThreads(out var workers, out var ports);
         ThreadPool.SetMinThreads(Math.Max(workers, LeastThreads), ports);
-        var doors = new HttpDoors(settings);
+        var endpoints = new HttpDoors(settings);
         // a ticket counts a little longer than its request is pursued
         var tickets = ticketKey is null
             ? null
@@ -105,7 +105,7 @@ public sealed class HttpDoors : IAsyncDisposable
         try
         {
             if (client is not null)
-                doors.MgmPort = await doors.StartNamespaceAsync(
+                endpoints.MgmPort = await endpoints.StartNamespaceAsync(
                     settings,
                     client,
                     tickets,
@@ -116,12 +116,12 @@ public sealed class HttpDoors : IAsyncDisposable
                     cancel
                 );
             if (data is not null)
-                doors.FstPort = await doors.StartDataAsync(settings, data, health, log, root, cancel);
-            return doors;
+                endpoints.FstPort = await endpoints.StartDataAsync(settings, data, health, log, root, cancel);
+            return endpoints;
         }
         catch
         {
-            await doors.DisposeAsync();
+            await endpoints.DisposeAsync();
             throw;
         }
     }
@@ -133,10 +133,10 @@ public sealed class HttpDoors : IAsyncDisposable
     /// <summary>Closes the ports; transfers that run get a few seconds to end.</summary>
     public async ValueTask DisposeAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         await Task.WhenAll([
-            .. _servers.Select(server => server.StopAsync(patience.Token)),
-            .. _listeners.Select(listener => listener.StopAsync(patience.Token)),
+            .. _servers.Select(server => server.StopAsync(timeout.Token)),
+            .. _listeners.Select(listener => listener.StopAsync(timeout.Token)),
         ]);
         foreach (var server in _servers)
             await server.DisposeAsync();
@@ -168,24 +168,29 @@ public sealed class HttpDoors : IAsyncDisposable
         var callers = new CallerResolver(tickets, logins.Issuers);
         var ports = new NamespacePorts(settings, logins.Certificates);
         var server = new KestrelServers(settings, _stalled, _blocks, log).Build(ports.All);
-        var tape = new TapeDoor(client, callers, logins.OfHttp, _meter);
+        var tape = new TapeEndpoint(client, callers, logins.OfHttp, _meter);
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var door = new NamespaceDoor(client, callers, logins.OfHttp, contents, copies, _meter, server.Logger);
-        var users = new ClientDoor(() => Clients, logins.OfHttp, server.Logger, server.Lifetime.ApplicationStopping);
+        var endpoint = new NamespaceEndpoint(client, callers, logins.OfHttp, contents, copies, _meter, server.Logger);
+        var users = new ClientEndpoint(
+            () => Clients,
+            logins.OfHttp,
+            server.Logger,
+            server.Lifetime.ApplicationStopping
+        );
         if (settings.S3 is { } s3)
         {
             var parts = new S3Parts(s3, client, callers, settings.EncryptsContents, SystemClock.Instance)
             {
                 Local = () => _local,
             };
-            server.MapWhen(ports.IsS3, branch => branch.Run(new S3Door(parts, _meter, server.Logger).RunAsync));
+            server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
         }
 
         var console = commands is null
             ? null
-            : new ConsoleDoor(new(settings, client, callers, logins.OfHttp, contents, commands), _meter);
+            : new ConsoleEndpoint(new(settings, client, callers, logins.OfHttp, contents, commands), _meter);
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -194,19 +199,17 @@ public sealed class HttpDoors : IAsyncDisposable
                 "/health" => HealthPage.AnswerAsync(http, health()),
                 "/metrics" => _metrics.AnswerAsync(http),
                 "/join" when Join is { } join => join(http),
-                var path when console is not null && NamespaceCall.IsWithin(path, ConsoleDoor.Path) => console.RunAsync(
-                    http,
-                    path
-                ),
+                var path when console is not null && NamespaceCall.IsWithin(path, ConsoleEndpoint.Path) =>
+                    console.RunAsync(http, path),
                 _ when OtherSites.ActForUser(http) => HttpFailure.AnswerForPeopleAsync(
                     http,
                     Errno.AccessDenied,
                     "a page of another site needs a token to change something here"
                 ),
                 SocketFrames.HttpPath => users.RunAsync(http),
-                var path when TapeDoor.Serves(path) => tape.RunAsync(http, path),
-                var path when NamespaceCall.IsWithin(path, "/eos") => door.RunAsync(http, path, ports.IsDav(http)),
-                "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => door.RunAsync(
+                var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
+                var path when NamespaceCall.IsWithin(path, "/eos") => endpoint.RunAsync(http, path, ports.IsDav(http)),
+                "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => endpoint.RunAsync(
                     http,
                     "/",
                     ports.IsDav(http)
@@ -265,7 +268,7 @@ public sealed class HttpDoors : IAsyncDisposable
         };
     }
 
-    private int Listen(UsualEndPoint place, ConnectionBudget budget, RootPort port)
+    private int Listen(DefaultEndPoint place, ConnectionBudget budget, RootPort port)
     {
         var listener = new RootListener(place, port, budget, _stalled.WatchAsync);
         _listeners.Add(listener);
@@ -293,25 +296,25 @@ public sealed class HttpDoors : IAsyncDisposable
         var files = new DataServer(parts, settings.Transfers);
         var handleParts = data.ForHandles(parts, settings.Transfers);
         var handles = _handles = new HandleKeeper(handleParts, data.Filesystems, root?.ResumeTimeout ?? TimeSpan.Zero);
-        var door = new DataDoor(files, handles.Server, settings.BufferSize, data.Clock, _meter, server.Logger);
+        var endpoint = new DataEndpoint(files, handles.Server, settings.BufferSize, data.Clock, _meter, server.Logger);
         server.Run(http =>
             http.Request.Path.Value switch
             {
                 "/health" => HealthPage.AnswerAsync(http, health()),
                 "/metrics" => _metrics.AnswerAsync(http),
-                ConsoleDoor.Path or $"{ConsoleDoor.Path}/" when !http.Request.QueryString.HasValue =>
-                    ConsoleDoor.RedirectAsync(http, data.Gateway),
+                ConsoleEndpoint.Path or $"{ConsoleEndpoint.Path}/" when !http.Request.QueryString.HasValue =>
+                    ConsoleEndpoint.RedirectAsync(http, data.Gateway),
                 _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.AnswerAsync(
                     http,
                     Errno.AccessDenied,
                     "this node moves contents by TLS only"
                 ),
-                _ => door.RunAsync(http),
+                _ => endpoint.RunAsync(http),
             }
         );
         await StartAsync(server, cancel);
         var transfers = new LocalTransfers(files, handles.Server);
-        _local = new LocalContents(door, transfers, data);
+        _local = new LocalContents(endpoint, transfers, data);
         data.Carried?.ServeBy(transfers);
         if (root is not null)
             RootFstPort = Listen(
@@ -336,7 +339,7 @@ public sealed class HttpDoors : IAsyncDisposable
         if (!settings.EncryptsContents)
             _localFiles = new(
                 fs => data.Find(fs) is not null,
-                session => Serve(session, LocalFiles.FirstHandle, Math.Min(root.MaxFiles, LocalFiles.MostFiles))
+                session => Serve(session, LocalFiles.FirstHandle, Math.Min(root.MaxFiles, LocalFiles.MaxFiles))
             );
         return new RootPort(
             root,
@@ -351,7 +354,7 @@ public sealed class HttpDoors : IAsyncDisposable
             NeedsTls = settings.EncryptsContents,
         };
 
-        DataRequests Serve(RootSession session, int firstHandle, int mostFiles) =>
+        DataRequests Serve(RootSession session, int firstHandle, int maxFiles) =>
             new(
                 session,
                 files,
@@ -360,7 +363,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 OpenFileBudget.OfProcess,
                 data.Gateway,
                 grants,
-                mostFiles,
+                maxFiles,
                 settings.PeerTimeout,
                 firstHandle
             );

@@ -27,35 +27,35 @@ internal sealed class HttpLogins(Authentications? logins)
     /// ticket beside its key, and a password that this instance has not made, are ignored.
     /// </summary>
     /// <exception cref="EosException">EACCES.</exception>
-    public async ValueTask<CallerProof> ReadAsync(HttpContext http)
+    public async ValueTask<CallerCredentials> ReadAsync(HttpContext http)
     {
-        var proof = await HttpCaller.ReadWithFrontEndAsync(http);
+        var credentials = await HttpCaller.ReadWithFrontEndAsync(http);
         if (LoginOf(http.Request) is { } login)
             return http.Request.IsHttps
-                ? proof with
+                ? credentials with
                 {
                     Login = login,
                 }
                 : throw new EosException(Errno.AccessDenied, "passwords count by TLS only: replace this one");
         try
         {
-            return proof.Key.Length == 0 ? await WithTicketAsync(http, proof) : proof;
+            return credentials.Key.Length == 0 ? await WithTicketAsync(http, credentials) : credentials;
         }
-        catch (ProofException refused)
+        catch (CredentialException refused)
         {
             throw new EosException(Errno.AccessDenied, refused.Message);
         }
     }
 
     /// <summary>A certificate counts before a ticket.</summary>
-    /// <exception cref="ProofException">The ticket of Kerberos proves nothing.</exception>
-    public async ValueTask<CallerProof> WithTicketAsync(HttpContext http, CallerProof proof) =>
-        proof.Identity.Proof == Proof.None && ValueOf(http.Request, Negotiate) is { } token && TakesKerberos
-            ? proof with
+    /// <exception cref="CredentialException">The ticket of Kerberos proves nothing.</exception>
+    public async ValueTask<CallerCredentials> WithTicketAsync(HttpContext http, CallerCredentials credentials) =>
+        credentials.Identity.Credentials == Proof.None && ValueOf(http.Request, Negotiate) is { } token && TakesKerberos
+            ? credentials with
             {
                 Identity = await logins!.CheckNegotiateAsync(token),
             }
-            : proof;
+            : credentials;
 
     /// <summary>
     /// File managers and browsers log in only after 401. The ports that redirect answer anonymous callers with 403, as
@@ -73,7 +73,7 @@ internal sealed class HttpLogins(Authentications? logins)
     }
 
     private static bool IsAnonymous(HttpContext http) =>
-        HttpCaller.Read(http) is { Identity.Proof: Proof.None, Token: "" }
+        HttpCaller.Read(http) is { Identity.Credentials: Proof.None, Token: "" }
         && LoginOf(http.Request) is null
         && ValueOf(http.Request, Negotiate) is null
         && !http.Request.Headers.ContainsKey(HttpCaller.FrontEndHeader);

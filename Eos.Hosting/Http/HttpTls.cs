@@ -114,7 +114,7 @@ internal static class HttpTls
                     );
                 return true;
             }
-            catch (Exception e) when (e is ProofException or CryptographicException)
+            catch (Exception e) when (e is CredentialException or CryptographicException)
             {
                 return false;
             }

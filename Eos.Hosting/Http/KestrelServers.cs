@@ -57,7 +57,7 @@ internal sealed class KestrelServers(
             // the thread of the pool that has received a request also serves it, and sends the answer
             sockets.UnsafePreferInlineScheduling = true;
             sockets.CreateBoundListenSocket = place =>
-                (place as UsualEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
+                (place as DefaultEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
@@ -74,7 +74,7 @@ internal sealed class KestrelServers(
 
     private static bool MayBeShort(HttpRequest request) =>
         request.ContentLength is > 0 and <= Fst.Capability.SmallBytes
-            ? request.Method == "PUT" || BatchDoor.Serves(request)
+            ? request.Method == "PUT" || BatchEndpoint.Serves(request)
             : request is { Method: "GET" or "HEAD", Headers.Upgrade.Count: 0 };
 
     private void Limit(KestrelServerOptions kestrel)

@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 /// This node's data server, as the ports of WebDAV and S3 use it: bytes that lie here, or go here first, pass no second
 /// connection. The capability counts as at the data port.
 /// </summary>
-internal sealed class LocalContents(DataDoor door, LocalTransfers transfers, DataParts node)
+internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transfers, DataParts node)
 {
     private const int BufferSize = 1 << 20;
 
@@ -26,7 +26,7 @@ internal sealed class LocalContents(DataDoor door, LocalTransfers transfers, Dat
     {
         var capability = Uri.EscapeDataString(to.Capability);
         http.Request.QueryString = new QueryString($"?{FstProtocol.CapabilityQuery}={capability}{query}");
-        return door.RunAsync(http);
+        return endpoint.RunAsync(http);
     }
 
     /// <summary>Writes the bytes to the body of the answer. False: none is written, and others may serve.</summary>
@@ -34,7 +34,7 @@ internal sealed class LocalContents(DataDoor door, LocalTransfers transfers, Dat
     public Task<bool> SendAsync(HttpContext http, Redirect from, ByteSpan? part)
     {
         var (to, cancel) = (http.Response.BodyWriter, http.RequestAborted);
-        return transfers.ReadAsync(from.Capability, grant => door.TakeShare(http, grant), SendAllAsync, cancel);
+        return transfers.ReadAsync(from.Capability, grant => endpoint.TakeShare(http, grant), SendAllAsync, cancel);
 
         async Task<bool> SendAllAsync(FileReader file)
         {
@@ -62,7 +62,7 @@ internal sealed class LocalContents(DataDoor door, LocalTransfers transfers, Dat
         var size = (int)Math.Clamp(admission!.Grant.Capability.Content.Size ?? BufferSize, 1, BufferSize);
         (var file, refusal) = await transfers.WriteAsync(
             admission,
-            grant => door.TakeShare(http, grant),
+            grant => endpoint.TakeShare(http, grant),
             open => CopyAsync(source, open, size, http.RequestAborted),
             http.RequestAborted
         );

@@ -12,7 +12,7 @@ internal static class MacaroonRequests
     private const string MediaType = "application/macaroon-request";
     private const int LargestBody = 8192;
 
-    private static readonly TimeSpan UsualValidity = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DefaultValidity = TimeSpan.FromHours(1);
 
     public static bool IsOne(HttpRequest request) =>
         request.ContentType?.Split(';')[0].Trim().Equals(MediaType, StringComparison.OrdinalIgnoreCase) == true;
@@ -48,7 +48,7 @@ internal static class MacaroonRequests
         try
         {
             var wish = body.IsEmpty ? null : JsonSerializer.Deserialize<Wish>(body, JsonSerializerOptions.Web);
-            var validity = wish?.Validity is { } text ? XmlConvert.ToTimeSpan(text) : UsualValidity;
+            var validity = wish?.Validity is { } text ? XmlConvert.ToTimeSpan(text) : DefaultValidity;
             var caveats = wish?.Caveats ?? [];
             if (validity >= TimeSpan.FromSeconds(1) && caveats.All(caveat => caveat is not null))
                 return (caveats, validity);

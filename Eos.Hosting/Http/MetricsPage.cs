@@ -14,7 +14,7 @@ namespace Eos.Host.Http;
 internal sealed partial class MetricsPage : IDisposable
 {
     /// <summary>Of one metric. The exporter takes the memory for all of them at once.</summary>
-    private const int UsualSeries = 40,
+    private const int DefaultSeries = 40,
         ManySeries = 1000;
 
     private static readonly double[] Buckets =
@@ -91,7 +91,7 @@ internal sealed partial class MetricsPage : IDisposable
         var isCounter = kind == typeof(Counter<>) || kind == typeof(ObservableCounter<>);
         var hasMany = WithManySeries.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal));
         view.Name = isCounter ? $"{instrument.Name}_total" : instrument.Name;
-        view.CardinalityLimit = hasMany ? ManySeries : UsualSeries;
+        view.CardinalityLimit = hasMany ? ManySeries : DefaultSeries;
         return view;
     }
 

@@ -25,9 +25,9 @@ internal static class OtherSites
         var isPost = HttpMethods.IsPost(http.Request.Method);
         if (!(isPost || http.WebSockets.IsWebSocketRequest) || !Sent(http.Request))
             return false;
-        var hasOwnProof =
+        var hasOwnCredentials =
             ClaimRules.BareToken(HttpCaller.Read(http).Token).Length > 0
             || http.Request.Headers.ContainsKey(HttpCaller.FrontEndHeader);
-        return !(isPost && hasOwnProof);
+        return !(isPost && hasOwnCredentials);
     }
 }

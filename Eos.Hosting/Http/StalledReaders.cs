@@ -15,14 +15,14 @@ namespace Eos.Host.Http;
 internal sealed class StalledReaders : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<Socket, Watched> _connections = new();
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
     private readonly PeriodicTimer _timer;
     private readonly Task _looking;
 
-    public StalledReaders(TimeSpan patience)
+    public StalledReaders(TimeSpan timeout)
     {
-        _patience = patience;
-        _timer = new PeriodicTimer(patience / TakenBytes.MostLooks);
+        _timeout = timeout;
+        _timer = new PeriodicTimer(timeout / TakenBytes.MaxPolls);
         _looking = LookAsync();
     }
 
@@ -34,7 +34,7 @@ internal sealed class StalledReaders : IAsyncDisposable
 
         void Abort() =>
             connection.Abort(
-                new ConnectionAbortedException($"the client has taken nothing for {_patience.TotalSeconds:0} s")
+                new ConnectionAbortedException($"the client has taken nothing for {_timeout.TotalSeconds:0} s")
             );
     }
 
@@ -64,8 +64,8 @@ internal sealed class StalledReaders : IAsyncDisposable
     private void KeepAlive(Socket socket)
     {
         const int probes = 4;
-        const int mostSeconds = short.MaxValue; // Linux takes no more
-        var seconds = (int)Math.Clamp(_patience.TotalSeconds, probes, mostSeconds);
+        const int maxSeconds = short.MaxValue; // Linux takes no more
+        var seconds = (int)Math.Clamp(_timeout.TotalSeconds, probes, maxSeconds);
         try
         {
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
@@ -104,9 +104,9 @@ internal sealed class StalledReaders : IAsyncDisposable
 /// </summary>
 internal readonly record struct TakenBytes(ulong Acknowledged, int IdleLooks)
 {
-    public const int MostLooks = 4;
+    public const int MaxPolls = 4;
 
-    public bool IsStalled => IdleLooks >= MostLooks;
+    public bool IsStalled => IdleLooks >= MaxPolls;
 
     public TakenBytes After(TcpProgress now)
     {
@@ -142,9 +142,9 @@ internal readonly record struct TcpProgress(ulong Acknowledged, bool IsWaiting)
             return null;
         }
 
-        var isWaiting = Word(info, Unacknowledged) > 0 || Word(info, NotSent) > 0;
+        var isWaiting = ReadUInt32(info, Unacknowledged) > 0 || ReadUInt32(info, NotSent) > 0;
         return new TcpProgress(BitConverter.ToUInt64(info[BytesAcknowledged..]), isWaiting);
     }
 
-    private static uint Word(ReadOnlySpan<byte> info, int offset) => BitConverter.ToUInt32(info[offset..]);
+    private static uint ReadUInt32(ReadOnlySpan<byte> info, int offset) => BitConverter.ToUInt32(info[offset..]);
 }

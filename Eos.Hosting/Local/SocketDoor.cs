@@ -67,12 +67,12 @@ public sealed class SocketDoor : IAsyncDisposable
         ActorSystem system,
         ClientConversations clients,
         SocketSettings settings,
-        string usual
+        string defaultValue
     )
     {
         if (settings.Path == SocketSettings.Off || !OperatingSystem.IsLinux())
             return null; // elsewhere the kernel does not tell who is there
-        var path = settings.Path == SocketSettings.InData ? usual : settings.Path;
+        var path = settings.Path == SocketSettings.InData ? defaultValue : settings.Path;
         var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
@@ -126,11 +126,11 @@ public sealed class SocketDoor : IAsyncDisposable
             using (socket)
             {
                 var peer = NodeUser.Identify(socket);
-                using var lease = _settings.Connections.Admit(ConnectionBudget.NameOf(ProofOf(peer).Identity)!);
+                using var lease = _settings.Connections.Admit(ConnectionBudget.NameOf(CredentialsOf(peer).Identity)!);
                 if (lease is null)
                     return;
                 await using var stream = new NetworkStream(socket);
-                await _clients.RunAsync(stream, ProofOf(peer), lease.Refusal, _ended.Token).ConfigureAwait(false);
+                await _clients.RunAsync(stream, CredentialsOf(peer), lease.Refusal, _ended.Token).ConfigureAwait(false);
             }
         }
         catch (Exception e)
@@ -150,6 +150,6 @@ public sealed class SocketDoor : IAsyncDisposable
         }
     }
 
-    private static CallerProof ProofOf(PeerUser peer) =>
+    private static CallerCredentials CredentialsOf(PeerUser peer) =>
         new("unix", "localhost", new ClientIdentity(Proof.UnixSocket, "") { User = (peer.Uid, peer.Gid) });
 }

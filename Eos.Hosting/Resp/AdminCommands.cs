@@ -8,7 +8,7 @@ namespace Eos.Host.Resp;
 /// </summary>
 internal static class AdminCommands
 {
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         Create("raft-info", Arity.Between(1, 2)),
         Create("raft-leader-info", Arity.Exactly(1)),
@@ -30,6 +30,6 @@ internal static class AdminCommands
         Create("quarkdb-health", Arity.Exactly(1)),
     ];
 
-    private static DoorCommand Create(string name, Arity arity) =>
+    private static EndpointCommand Create(string name, Arity arity) =>
         new(name, arity, "raft", (s, r) => new AdminTurn(s.Server.Group, r, s.Connection));
 }

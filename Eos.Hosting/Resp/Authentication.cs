@@ -76,7 +76,7 @@ internal static class Authentication
     private const int NonceLength = 64;
     private static readonly TimeSpan ChallengeLife = TimeSpan.FromMinutes(1);
 
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         new(
             "auth",

@@ -10,7 +10,7 @@ internal static class ClientCommands
 {
     public const string BadName = "ERR Client names cannot contain spaces, newlines or special characters.";
 
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         new("client", Arity.AtLeast(2), "connection", Client),
         new("client-id", Arity.Exactly(1), "connection", (s, _) => Session.Answer(w => w.Simple(s.Uuid))),
@@ -130,18 +130,18 @@ internal sealed class Monitors
     {
         if (_watching.IsEmpty)
             return;
-        var words = request.Words.Select(w => Quoted(w.Span));
+        var args = request.Words.Select(w => Quoted(w.Span));
         if (request.Is(0, "auth") || request.Is(0, "hello"))
-            words = [Quoted(request[0]), "\"(redacted)\""];
-        var line = new Push.Line($"[{from.Remote}]: {string.Join(' ', words)}");
+            args = [Quoted(request[0]), "\"(redacted)\""];
+        var line = new Push.Line($"[{from.Remote}]: {string.Join(' ', args)}");
         foreach (var watcher in _watching)
             watcher.Push(line);
     }
 
-    private static string Quoted(ReadOnlySpan<byte> word)
+    private static string Quoted(ReadOnlySpan<byte> arg)
     {
         var text = new StringBuilder("\"");
-        foreach (var b in word)
+        foreach (var b in arg)
         {
             if (b is (byte)'"' or (byte)'\\')
                 text.Append('\\').Append((char)b);

@@ -9,7 +9,7 @@ internal static class ClusterCommands
 {
     private const string Down = "CLUSTERDOWN The cluster is down";
 
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         new("cluster", Arity.AtLeast(2), "cluster", Cluster),
         new("readonly", Arity.Exactly(1), "cluster", (session, _) => TakeStale(session, true)),

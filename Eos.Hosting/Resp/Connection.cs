@@ -80,7 +80,7 @@ internal sealed class Connection
     /// </summary>
     public Share Kept { get; }
 
-    public long ReplyMost => _server.Settings.ReplyMost;
+    public long MaxReply => _server.Settings.ReplyMost;
 
     /// <summary>
     /// What the answers to the next question may take. There is always room for one value, if nothing else of this
@@ -194,11 +194,11 @@ internal sealed class Connection
         {
             await RoomAsync().ConfigureAwait(false);
             string? trouble = null;
-            var atMost = Session.IsAuthenticated ? RequestsAtOnce : 1;
+            var max = Session.IsAuthenticated ? RequestsAtOnce : 1;
             _reader.Limits = Session.IsAuthenticated ? _server.Settings.Limits : _server.Settings.Strangers;
             try
             {
-                more = await _reader.ReadAsync(_pipe.Input, requests, atMost, Closed).ConfigureAwait(false);
+                more = await _reader.ReadAsync(_pipe.Input, requests, max, Closed).ConfigureAwait(false);
             }
             catch (RespProtocolException e)
             {
@@ -315,12 +315,12 @@ internal sealed class Connection
             return next.Kind != TurnKind.Read || Room > 0;
         if (Reserved.Bytes > 0 && Reserved.Bytes + next.Needs > _server.Settings.BacklogBytes)
             return false;
-        var most = _server.Settings.BacklogTotal / 2;
-        if (Reserved.TryTake(next.Needs, most))
+        var max = _server.Settings.BacklogTotal / 2;
+        if (Reserved.TryTake(next.Needs, max))
             return true;
         if (Interlocked.Exchange(ref _awaitsReserve, 1) == 0)
             _server.AwaitReserve(this);
-        return Reserved.TryTake(next.Needs, most);
+        return Reserved.TryTake(next.Needs, max);
     }
 
     /// <summary>Writes what is due, up to what is worth a flush; false: nothing was.</summary>

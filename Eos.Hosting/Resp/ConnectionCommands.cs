@@ -7,7 +7,7 @@ namespace Eos.Host.Resp;
 /// <summary>Commands about the connection itself.</summary>
 internal static class ConnectionCommands
 {
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         new("ping", Arity.Between(1, 2), "connection", Ping, WhileSubscribed: true),
         new("echo", Arity.Exactly(2), "connection", (_, r) => Session.Answer(w => w.Bulk(r[1]))),

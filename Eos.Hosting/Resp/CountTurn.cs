@@ -23,7 +23,7 @@ internal sealed class CountTurn(IGroup group, Connection connection, bool stale)
 
     public override void Start() => Ask("0"u8.ToArray());
 
-    public long Open() => connection.ReplyMost;
+    public long Open() => connection.MaxReply;
 
     public void Take(long bytes)
     {

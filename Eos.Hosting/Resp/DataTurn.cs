@@ -117,7 +117,7 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
         if (!isRefused && (replies.IsEmpty || (!isAll && form == Form.Together)))
         {
             GiveBack();
-            Needs = _room > 0 ? connection.ReplyMost : 0;
+            Needs = _room > 0 ? connection.MaxReply : 0;
             _stage = Stage.Waiting;
             connection.Continue();
             return;
@@ -170,7 +170,7 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
         return true;
     }
 
-    private string TooLarge => $"ERR reply too large: at most {connection.ReplyMost} bytes";
+    private string TooLarge => $"ERR reply too large: at most {connection.MaxReply} bytes";
 
     private void Fail(string error)
     {

@@ -11,7 +11,7 @@ public readonly record struct ClearBounds(ulong Rows, ulong Bytes);
 /// so that entries of others come between them. It goes on when its client has left. Where the group refuses a part or
 /// loses track of it, the client is told and the rest stays; asking again is safe.
 /// </summary>
-internal sealed class FlushTurn(IGroup group, Connection connection, ClearBounds most) : Turn, IGroupCall
+internal sealed class FlushTurn(IGroup group, Connection connection, ClearBounds max) : Turn, IGroupCall
 {
     private volatile string? _error;
     private volatile bool _done;
@@ -28,12 +28,12 @@ internal sealed class FlushTurn(IGroup group, Connection connection, ClearBounds
 
     public override bool IsDone => _done;
 
-    public override void Start() => group.Clear(default, most, this);
+    public override void Start() => group.Clear(default, max, this);
 
     public void Done(ImmutableArray<Reply> replies)
     {
         if (replies is [Reply.BulkString next])
-            group.Clear(next.Value, most, this);
+            group.Clear(next.Value, max, this);
         else
             End(null);
     }

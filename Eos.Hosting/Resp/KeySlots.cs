@@ -21,7 +21,7 @@ internal static class KeySlots
     /// <summary>The slot of a command's first key; 0 for one without keys.</summary>
     public static int ComputeSlot(Request request)
     {
-        var first = DoorCommands.Find(request)?.Keys.First ?? 0;
+        var first = EndpointCommands.Find(request)?.Keys.First ?? 0;
         return first > 0 && first < request.Count ? ComputeSlot(request[first]) : 0;
     }
 

@@ -13,7 +13,7 @@ namespace Eos.Host.Resp;
 internal sealed record LogRow(
     LogIndex Index,
     Term Term,
-    ImmutableArray<ReadOnlyMemory<byte>> Words,
+    ImmutableArray<ReadOnlyMemory<byte>> Arguments,
     ImmutableArray<Request> Commands
 )
 {
@@ -25,17 +25,17 @@ internal sealed record LogRow(
     public bool Fits(ReadOnlySpan<byte> pattern)
     {
         var text = new MemoryStream();
-        foreach (var word in Words.Concat(Commands.SelectMany(c => c.Words)))
+        foreach (var arg in Arguments.Concat(Commands.SelectMany(c => c.Words)))
         {
             if (text.Length > 0)
                 text.WriteByte((byte)' ');
-            text.Write(word.Span);
+            text.Write(arg.Span);
         }
         return Pattern.Fits(pattern, text.ToArray());
     }
 
     private Reply Shown() =>
-        Reply.Array(Words.Select(Reply.Bulk).Concat(Commands.Select(c => Reply.Array(c.Words.Select(Reply.Bulk)))));
+        Reply.Array(Arguments.Select(Reply.Bulk).Concat(Commands.Select(c => Reply.Array(c.Words.Select(Reply.Bulk)))));
 }
 
 /// <summary>
@@ -83,8 +83,8 @@ internal static class LogReports
             var other => Row(batch, index, "SYSTEM", other.GetType().Name),
         };
 
-    private static LogRow Row(LogBatch batch, LogIndex index, params string[] words) =>
-        new(index, batch.Term, [.. words.Select(Bytes)], []);
+    private static LogRow Row(LogBatch batch, LogIndex index, params string[] args) =>
+        new(index, batch.Term, [.. args.Select(Bytes)], []);
 
     private static ReadOnlyMemory<byte> Bytes(string text) => Encoding.UTF8.GetBytes(text);
 }

@@ -16,12 +16,12 @@ internal sealed class Pool(Action? freed = null)
     }
 
     /// <summary>Takes so much, unless it is more than there may be; one alone always gets what it needs.</summary>
-    public bool TryTake(long bytes, long most)
+    public bool TryTake(long bytes, long max)
     {
         while (true)
         {
             var seen = Bytes;
-            if (seen > 0 && seen + bytes > most)
+            if (seen > 0 && seen + bytes > max)
                 return false;
             if (Interlocked.CompareExchange(ref _bytes, seen + bytes, seen) == seen)
                 return true;
@@ -50,9 +50,9 @@ internal sealed class Share(Pool pool)
             Settle();
     }
 
-    public bool TryTake(long bytes, long most)
+    public bool TryTake(long bytes, long max)
     {
-        if (!pool.TryTake(bytes, most))
+        if (!pool.TryTake(bytes, max))
             return false;
         Interlocked.Add(ref _bytes, bytes);
         if (_closed)

@@ -123,7 +123,7 @@ internal sealed class PubSub
 /// <summary>SUBSCRIBE and its kin. Channels live on the leader; a subscriber elsewhere would hear nothing.</summary>
 internal static class PubSubCommands
 {
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         new("subscribe", Arity.AtLeast(2), "pubsub", (s, r) => Subscribe(s, r, false), WhileSubscribed: true),
         new("psubscribe", Arity.AtLeast(2), "pubsub", (s, r) => Subscribe(s, r, true), WhileSubscribed: true),

@@ -46,14 +46,14 @@ internal abstract record Push
 }
 
 /// <summary>Pushes that a client has not been sent yet: so many bytes and no more.</summary>
-internal sealed class Pushes(long mostBytes)
+internal sealed class Pushes(long maxBytes)
 {
     private readonly ConcurrentQueue<Push> _queue = new();
     private long _bytes;
 
     public bool Add(Push push)
     {
-        if (Interlocked.Add(ref _bytes, push.Bytes) > mostBytes)
+        if (Interlocked.Add(ref _bytes, push.Bytes) > maxBytes)
             return false;
         _queue.Enqueue(push);
         return true;

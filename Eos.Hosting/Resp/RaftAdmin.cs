@@ -19,7 +19,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
 {
     private const int ScanCount = 100;
     private const ulong FetchBytes = 1 << 20;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private readonly Instant _started = clock.Now;
 
     public Task<Reply> RunAsync(Request r, CancellationToken cancel) =>
@@ -56,7 +56,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         ClusterView.FromStatus(await StatusAsync(cancel).ConfigureAwait(false));
 
     private Task<MemberStatus> StatusAsync(CancellationToken cancel) =>
-        member.Ask<MemberStatus>(new DescribeMember(), Patience, cancel);
+        member.Ask<MemberStatus>(new DescribeMember(), Timeout, cancel);
 
     private async Task<Reply> InfoAsync(bool leaderOnly, CancellationToken cancel)
     {
@@ -123,7 +123,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
 
     private async Task<Reply> AnswerAsync(object question, Reply done, CancellationToken cancel)
     {
-        switch (await member.Ask<object>(question, Patience, cancel).ConfigureAwait(false))
+        switch (await member.Ask<object>(question, Timeout, cancel).ConfigureAwait(false))
         {
             case Done:
                 return done;
@@ -167,10 +167,10 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         return Reply.Array(rows);
     }
 
-    private static bool IsRaw(Request r, int word, out bool raw)
+    private static bool IsRaw(Request r, int arg, out bool raw)
     {
-        raw = r.Count > word;
-        return !raw || r.Is(word, "raw");
+        raw = r.Count > arg;
+        return !raw || r.Is(arg, "raw");
     }
 
     private async Task<Reply> ScanAsync(Request r, CancellationToken cancel)
@@ -220,7 +220,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         while (true)
         {
             var found = await member
-                .Ask<Entries>(new FetchEntries(from, FetchBytes), Patience, cancel)
+                .Ask<Entries>(new FetchEntries(from, FetchBytes), Timeout, cancel)
                 .ConfigureAwait(false);
             if (found.Batches.IsEmpty)
                 yield break;

@@ -28,8 +28,8 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
 
     public void Write(ImmutableArray<Request> requests, IGroupCall call) => Submit(new UserCommands(requests), call);
 
-    public void Clear(ReadOnlyMemory<byte> from, ClearBounds most, IGroupCall call) =>
-        Submit(new ClearKeys(from, most.Rows, most.Bytes), call);
+    public void Clear(ReadOnlyMemory<byte> from, ClearBounds max, IGroupCall call) =>
+        Submit(new ClearKeys(from, max.Rows, max.Bytes), call);
 
     public void Read(ImmutableArray<Request> requests, bool stale, IGroupQuestion call)
     {

@@ -39,7 +39,7 @@ internal static class RaftReports
             $"COMMIT-INDEX {log.Committed}",
             $"LAST-APPLIED {log.Applied}",
             $"BLOCKED-WRITES {s.Health.BlockedWrites}",
-            $"LAST-STATE-CHANGE {(long)leading.SinceChange.TotalSeconds} ({Words(leading.SinceChange)})",
+            $"LAST-STATE-CHANGE {(long)leading.SinceChange.TotalSeconds} ({FormatDuration(leading.SinceChange)})",
             Line,
             $"MYSELF {s.Identity.Self}",
             $"REDIS {s.Identity.Endpoints.Redis}",
@@ -74,7 +74,7 @@ internal static class RaftReports
             $"NODE-HEALTH {Text(health)}",
             $"MONITORS {facts.Monitors()}",
             $"BOOT-TIME {facts.Started:yyyy-MM-ddTHH:mm:ssZ}",
-            $"UPTIME {(long)uptime.TotalSeconds} ({Words(uptime)})",
+            $"UPTIME {(long)uptime.TotalSeconds} ({FormatDuration(uptime)})",
             Line,
             $"STATE-APPLIED {state.At.Position.Index}",
             $"STATE-KEPT {state.Kept?.Position.Index.ToString() ?? "0"}",
@@ -175,7 +175,7 @@ internal static class RaftReports
 
     private static string Text(NodeHealth health) => health.ToString().ToUpperInvariant();
 
-    private static string Words(TimeSpan time)
+    private static string FormatDuration(TimeSpan time)
     {
         (long Count, string Unit)[] parts =
         [

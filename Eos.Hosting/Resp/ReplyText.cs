@@ -11,9 +11,13 @@ internal static class ReplyText
 {
     public static void Write(RespWriter output, Reply reply, Request request)
     {
-        if (output.Version == RespVersion.Three && reply is Reply.ArrayValue array && ShapeOf(request[0]) is { } shape)
+        if (
+            output.Version == RespVersion.Three
+            && reply is Reply.ArrayValue array
+            && MarkerOf(request[0]) is { } marker
+        )
         {
-            if (shape == '%')
+            if (marker == '%')
                 output.Map(array.Items.Length / 2);
             else
                 output.Set(array.Items.Length);
@@ -51,7 +55,7 @@ internal static class ReplyText
         }
     }
 
-    private static char? ShapeOf(ReadOnlySpan<byte> name) =>
+    private static char? MarkerOf(ReadOnlySpan<byte> name) =>
         Ascii.EqualsIgnoreCase(name, "hgetall") || Ascii.EqualsIgnoreCase(name, "config-getall") ? '%'
         : Ascii.EqualsIgnoreCase(name, "smembers") ? '~'
         : null;

@@ -30,20 +30,20 @@ public sealed record RespLimits(int BulkBytes, int Words, long CommandBytes, int
     public static RespLimits From(Settings s)
     {
         var bulk = s.Bytes("max-bulk");
-        var words = s.Int("max-arguments");
+        var args = s.Int("max-arguments");
         var command = s.Bytes("max-command");
         var inline = s.Bytes("max-inline");
         var skipped = s.Bytes("max-refused");
         if (bulk is < 1024 or > 512 << 20)
             throw new ConfigurationException($"eos.resp.max-bulk is {bulk}: 1 KiB .. 512 MiB");
-        if (words < 16)
-            throw new ConfigurationException($"eos.resp.max-arguments is {words}: at least 16");
+        if (args < 16)
+            throw new ConfigurationException($"eos.resp.max-arguments is {args}: at least 16");
         if (command < bulk)
             throw new ConfigurationException($"eos.resp.max-command is {command}: at least max-bulk");
         if (inline is < 1024 or > 16 << 20)
             throw new ConfigurationException($"eos.resp.max-inline is {inline}: 1 KiB .. 16 MiB");
         if (skipped < command || skipped > 512 << 20)
             throw new ConfigurationException($"eos.resp.max-refused is {skipped}: max-command .. 512 MiB");
-        return new RespLimits((int)bulk, words, command, (int)inline, (int)skipped);
+        return new RespLimits((int)bulk, args, command, (int)inline, (int)skipped);
     }
 }

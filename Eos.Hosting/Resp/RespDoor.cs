@@ -87,10 +87,10 @@ public sealed class RespDoor : IAsyncDisposable
                 call.Refused(null);
         }
 
-        public void Clear(ReadOnlyMemory<byte> from, ClearBounds most, IGroupCall call)
+        public void Clear(ReadOnlyMemory<byte> from, ClearBounds max, IGroupCall call)
         {
             if (_there is { } group)
-                group.Clear(from, most, call);
+                group.Clear(from, max, call);
             else
                 call.Refused(null);
         }

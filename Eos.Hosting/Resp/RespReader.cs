@@ -15,9 +15,9 @@ public sealed class RespReader(RespLimits limits)
 {
     private const int HeaderBytes = 32;
     private const int FirstPiece = 4096;
-    private const int SmallWord = 1024;
+    private const int SmallArgument = 1024;
     private const int SlabBytes = 8192;
-    private readonly List<ReadOnlyMemory<byte>> _words = [];
+    private readonly List<ReadOnlyMemory<byte>> _arguments = [];
 
     /// <summary>The bounds of the requests that are read next.</summary>
     public RespLimits Limits { get; set; } = limits;
@@ -100,10 +100,10 @@ public sealed class RespReader(RespLimits limits)
             {
                 return false;
             }
-            if (_words.Count == 0 || _words.Count < _expected)
+            if (_arguments.Count == 0 || _arguments.Count < _expected)
                 continue;
-            command = new RespCommand([.. _words], _refusal);
-            _words.Clear();
+            command = new RespCommand([.. _arguments], _refusal);
+            _arguments.Clear();
             _expected = 0;
             _commandBytes = 0;
             _refusal = null;
@@ -129,8 +129,8 @@ public sealed class RespReader(RespLimits limits)
             return false;
         if (!isArray)
         {
-            _words.AddRange(InlineWords.Split(line));
-            if (_words.Count > Limits.Words)
+            _arguments.AddRange(InlineArguments.Split(line));
+            if (_arguments.Count > Limits.Words)
                 throw new RespProtocolException("Protocol error: too many arguments");
             return true;
         }
@@ -162,7 +162,7 @@ public sealed class RespReader(RespLimits limits)
         _bulkFilled = 0;
         (_bulk, _bulkStart) =
             _refusal is not null ? (null, 0)
-            : length > SmallWord ? (new byte[Math.Min(_bulkLength, Math.Max(FirstPiece, bytes.Remaining))], 0)
+            : length > SmallArgument ? (new byte[Math.Min(_bulkLength, Math.Max(FirstPiece, bytes.Remaining))], 0)
             : Small((int)length, bytes.Remaining);
         return true;
     }
@@ -193,19 +193,19 @@ public sealed class RespReader(RespLimits limits)
             return false;
         if (!bytes.IsNext("\r\n"u8, advancePast: true))
             throw new RespProtocolException("Protocol error: invalid bulk length");
-        _words.Add(_bulk is null ? default : new ReadOnlyMemory<byte>(_bulk, _bulkStart, _bulkLength));
+        _arguments.Add(_bulk is null ? default : new ReadOnlyMemory<byte>(_bulk, _bulkStart, _bulkLength));
         _bulk = null;
         _bulkLength = -1;
         return true;
     }
 
     /// <summary>A line without its end, which is LF or CR LF.</summary>
-    private bool Line(ref SequenceReader<byte> bytes, int most, string tooLong, out ReadOnlySpan<byte> line)
+    private bool Line(ref SequenceReader<byte> bytes, int max, string tooLong, out ReadOnlySpan<byte> line)
     {
         line = default;
         var mayEnd = _searched == 0 || bytes.UnreadSequence.Slice(_searched).PositionOf((byte)'\n') is not null;
         var isWhole = mayEnd && bytes.TryReadTo(out line, (byte)'\n');
-        if ((isWhole ? line.Length : bytes.Remaining) > most)
+        if ((isWhole ? line.Length : bytes.Remaining) > max)
             throw new RespProtocolException($"Protocol error: {tooLong}");
         _searched = isWhole ? 0 : bytes.Remaining;
         if (line is [.., (byte)'\r'])
@@ -218,40 +218,40 @@ public sealed class RespReader(RespLimits limits)
 }
 
 /// <summary>A line typed by hand: words between blanks, "with \"escapes\" and \x00", 'or as they are'.</summary>
-internal static class InlineWords
+internal static class InlineArguments
 {
     public static ImmutableArray<ReadOnlyMemory<byte>> Split(ReadOnlySpan<byte> line)
     {
-        var words = ImmutableArray.CreateBuilder<ReadOnlyMemory<byte>>();
+        var args = ImmutableArray.CreateBuilder<ReadOnlyMemory<byte>>();
         for (var at = 0; ; )
         {
             while (at < line.Length && IsBlank(line[at]))
                 at++;
             if (at == line.Length)
-                return words.ToImmutable();
-            words.Add(Word(line, ref at));
+                return args.ToImmutable();
+            args.Add(ReadArgument(line, ref at));
         }
     }
 
-    private static byte[] Word(ReadOnlySpan<byte> line, ref int at)
+    private static byte[] ReadArgument(ReadOnlySpan<byte> line, ref int at)
     {
-        var word = new List<byte>();
+        var arg = new List<byte>();
         while (at < line.Length && !IsBlank(line[at]))
         {
             var b = line[at++];
             if (b is not ((byte)'"' or (byte)'\''))
             {
-                word.Add(b);
+                arg.Add(b);
                 continue;
             }
-            Quoted(line, ref at, b, word);
+            Quoted(line, ref at, b, arg);
             if (at < line.Length && !IsBlank(line[at]))
                 throw Unbalanced();
         }
-        return [.. word];
+        return [.. arg];
     }
 
-    private static void Quoted(ReadOnlySpan<byte> line, ref int at, byte quote, List<byte> word)
+    private static void Quoted(ReadOnlySpan<byte> line, ref int at, byte quote, List<byte> arg)
     {
         while (at < line.Length)
         {
@@ -260,13 +260,13 @@ internal static class InlineWords
                 return;
             if (b != '\\' || at == line.Length)
             {
-                word.Add(b);
+                arg.Add(b);
             }
             else if (quote == '\'')
             {
                 if (line[at] == '\'')
                     b = line[at++];
-                word.Add(b);
+                arg.Add(b);
             }
             else if (
                 line[at] == 'x'
@@ -275,7 +275,7 @@ internal static class InlineWords
                 && char.IsAsciiHexDigit((char)line[at + 2])
             )
             {
-                word.Add(
+                arg.Add(
                     (byte)(
                         Convert.ToInt32(((char)line[at + 1]).ToString(), 16) * 16
                         + Convert.ToInt32(((char)line[at + 2]).ToString(), 16)
@@ -286,7 +286,7 @@ internal static class InlineWords
             else
             {
                 var escaped = line[at++];
-                word.Add(
+                arg.Add(
                     escaped switch
                     {
                         (byte)'n' => (byte)'\n',

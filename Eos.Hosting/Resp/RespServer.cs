@@ -185,7 +185,7 @@ public sealed class RespServer : IAsyncDisposable
     private async Task ServeAsync(ConnectionContext accepted)
     {
         using var lease = Settings.Connections.Admit(
-            CallerProof.HostOf(((IPEndPoint)accepted.RemoteEndPoint!).Address)
+            CallerCredentials.HostOf(((IPEndPoint)accepted.RemoteEndPoint!).Address)
         );
         try
         {

@@ -62,7 +62,7 @@ public sealed record RespSettings(
     /// <summary>What its connections count against.</summary>
     internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 
-    private const int StrangersWords = 10;
+    private const int MaxUnauthenticatedArguments = 10;
     private const int StrangersBytes = 16 << 10;
 
     /// <summary>
@@ -72,7 +72,7 @@ public sealed record RespSettings(
     public RespLimits Strangers =>
         new(
             Math.Min(Limits.BulkBytes, StrangersBytes),
-            StrangersWords,
+            MaxUnauthenticatedArguments,
             Math.Min(Limits.CommandBytes, StrangersBytes),
             Math.Min(Limits.InlineBytes, StrangersBytes),
             StrangersBytes

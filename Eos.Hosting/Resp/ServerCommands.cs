@@ -11,7 +11,7 @@ internal static class ServerCommands
     /// <summary>The version of Redis whose protocol this is: clients choose their features by it.</summary>
     public const string RedisVersion = "7.0.0";
 
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         new("command", Arity.AtLeast(1), "server", Describe),
         new("command-stats", Arity.Exactly(1), "server", (s, _) => Session.Answer(s.Server.Statistics.Write)),
@@ -38,20 +38,20 @@ internal static class ServerCommands
     private static LocalTurn Describe(Session session, Request r)
     {
         if (r.Count == 1)
-            return Rows(DoorCommands.All);
+            return Rows(EndpointCommands.All);
         if (r.Is(1, "count") && r.Count == 2)
-            return Session.Answer(w => w.Integer(DoorCommands.All.Count));
+            return Session.Answer(w => w.Integer(EndpointCommands.All.Count));
         if (r.Is(1, "list") && r.Count == 2)
-            return Session.Answer(w => Names(w, [.. DoorCommands.All.Select(c => c.Name)]));
+            return Session.Answer(w => Names(w, [.. EndpointCommands.All.Select(c => c.Name)]));
         if (r.Is(1, "info"))
-            return r.Count == 2 ? Rows(DoorCommands.All) : Rows([.. Named(r)]);
+            return r.Count == 2 ? Rows(EndpointCommands.All) : Rows([.. Named(r)]);
         if (r.Is(1, "docs"))
-            return Docs(r.Count == 2 ? DoorCommands.All : [.. Named(r).OfType<DoorCommand>()]);
+            return Docs(r.Count == 2 ? EndpointCommands.All : [.. Named(r).OfType<EndpointCommand>()]);
         return Session.Error($"ERR unknown subcommand '{r.Text(1)}'. Try COMMAND HELP.");
     }
 
-    private static IEnumerable<DoorCommand?> Named(Request r) =>
-        Enumerable.Range(2, r.Count - 2).Select(i => DoorCommands.Find(r.Words[i].Span));
+    private static IEnumerable<EndpointCommand?> Named(Request r) =>
+        Enumerable.Range(2, r.Count - 2).Select(i => EndpointCommands.Find(r.Words[i].Span));
 
     private static void Names(RespWriter w, IReadOnlyList<string> names)
     {
@@ -61,7 +61,7 @@ internal static class ServerCommands
     }
 
     /// <summary>Name, arity, flags, first key, last key, step; and what newer clients expect after that.</summary>
-    private static LocalTurn Rows(IReadOnlyCollection<DoorCommand?> commands) =>
+    private static LocalTurn Rows(IReadOnlyCollection<EndpointCommand?> commands) =>
         Session.Answer(w =>
         {
             w.Array(commands.Count);
@@ -74,7 +74,7 @@ internal static class ServerCommands
             }
         });
 
-    private static void Row(RespWriter w, DoorCommand command)
+    private static void Row(RespWriter w, EndpointCommand command)
     {
         var (first, last, step) = command.Keys;
         w.Array(10);
@@ -90,7 +90,7 @@ internal static class ServerCommands
         w.Array(0);
     }
 
-    private static void Flags(RespWriter w, DoorCommand command)
+    private static void Flags(RespWriter w, EndpointCommand command)
     {
         string[] flags = command switch
         {
@@ -106,7 +106,7 @@ internal static class ServerCommands
             w.Simple(flag);
     }
 
-    private static LocalTurn Docs(IReadOnlyCollection<DoorCommand> commands) =>
+    private static LocalTurn Docs(IReadOnlyCollection<EndpointCommand> commands) =>
         Session.Answer(w =>
         {
             w.Map(commands.Count);

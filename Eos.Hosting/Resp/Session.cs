@@ -86,7 +86,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     {
         if (IsLeaving)
             return;
-        var known = DoorCommands.Find(request);
+        var known = EndpointCommands.Find(request);
         if (
             known is { Data: { } data, IsAlone: false }
             && Transaction is null
@@ -159,8 +159,8 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     public static long SizeOf(Request request)
     {
         var bytes = 0L;
-        foreach (var word in request.Words)
-            bytes += word.Length + 32;
+        foreach (var arg in request.Words)
+            bytes += arg.Length + 32;
         return bytes;
     }
 
@@ -168,9 +168,9 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     public string? KeepChannels(IEnumerable<string> names)
     {
         var bytes = names.Sum(SizeOf);
-        var most = server.Settings.ChannelBytes;
-        if (_channelBytes + bytes > most)
-            return $"ERR too many channels: their names take at most {most} bytes";
+        var max = server.Settings.ChannelBytes;
+        if (_channelBytes + bytes > max)
+            return $"ERR too many channels: their names take at most {max} bytes";
         if (!Keep(bytes))
             return "ERR too many channels: those of all clients take what eos.resp.backlog-total allows";
         _channelBytes += bytes;
@@ -193,7 +193,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
 
     private bool MayUseData => IsAuthenticated && (Subscriptions == 0 || HasPushTypes || Version == RespVersion.Three);
 
-    private Turn Sorted(Request request, DoorCommand? known)
+    private Turn Sorted(Request request, EndpointCommand? known)
     {
         if (!IsAuthenticated && known is not { Needs: CommandNeeds.Nothing })
             return Error(RespErrors.NotAuthenticated);
@@ -226,7 +226,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         var access = data.Access;
         var bytes = SizeOf(request);
         var settings = server.Settings;
-        var (most, mostBytes, yields) =
+        var (max, maxBytes, yields) =
             access == Access.Write
                 ? (settings.EntryCommands, settings.EntryBytes, data.Yields)
                 : (settings.QuestionCommands, long.MaxValue, 0L);
@@ -234,8 +234,8 @@ internal sealed class Session(RespServer server, Connection connection, long id,
             _open is { } open
             && (
                 open.Access != access
-                || open.Count >= most
-                || open.Bytes + bytes > mostBytes
+                || open.Count >= max
+                || open.Bytes + bytes > maxBytes
                 || (yields > 0 && open.Needs + yields > Math.Min(settings.BacklogBytes, KvLimits.MaxReplies))
             )
         )
@@ -244,7 +244,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         _open.Add(request, bytes, yields);
     }
 
-    private void Note(Request request, DoorCommand? known)
+    private void Note(Request request, EndpointCommand? known)
     {
         LastCommand = known?.Name ?? "";
         server.Monitors.Tell(this, request);

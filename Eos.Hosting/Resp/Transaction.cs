@@ -7,7 +7,7 @@ namespace Eos.Host.Resp;
 /// </summary>
 internal sealed class Transaction(Session session)
 {
-    public static readonly DoorCommand[] All =
+    public static readonly EndpointCommand[] All =
     [
         new("multi", Arity.Exactly(1), "transactions", Begin, RunsInTransaction: true),
         new("exec", Arity.Exactly(1), "transactions", Execute, RunsInTransaction: true),
@@ -38,16 +38,16 @@ internal sealed class Transaction(Session session)
 
     public int Count => _queued.Count;
 
-    public LocalTurn Queue(Request request, DoorCommand command)
+    public LocalTurn Queue(Request request, EndpointCommand command)
     {
         if (command.Data is not { } data)
             return Spoilt("ERR Only reads and writes allowed within MULTI/EXEC blocks.");
         if (_spoilt)
             return Session.Answer(w => w.Simple("QUEUED"));
         var bytes = Session.SizeOf(request);
-        var most = session.Server.Settings.EntryMost;
-        if (_bytes + bytes > most)
-            return Spoilt($"ERR transaction too large: at most {most} bytes");
+        var max = session.Server.Settings.EntryMost;
+        if (_bytes + bytes > max)
+            return Spoilt($"ERR transaction too large: at most {max} bytes");
         if (!session.Keep(bytes))
             return Spoilt(
                 "ERR transaction too large: the transactions of all clients take what eos.resp.backlog-total allows"

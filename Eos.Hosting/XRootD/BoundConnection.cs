@@ -4,12 +4,12 @@ namespace Eos.Host.XRootD;
 /// A further connection of a session. It carries no requests, only bytes of files: answers to reads, and the bytes of
 /// writes whose requests come by the first connection.
 /// </summary>
-/// <param name="patience">How long the bytes of a write may be late.</param>
+/// <param name="timeout">How long the bytes of a write may be late.</param>
 /// <param name="closed">Is cancelled when the connection ends.</param>
 internal sealed class BoundConnection(
     FrameReader reader,
     ResponseWriter writer,
-    TimeSpan patience,
+    TimeSpan timeout,
     CancellationToken closed
 )
 {
@@ -33,7 +33,7 @@ internal sealed class BoundConnection(
     public async Task<T> ReadAsync<T>(Func<FrameReader, Task<T>> read, CancellationToken cancel)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(closed, cancel);
-        if (!await _arrived.WaitAsync(patience, either.Token))
+        if (!await _arrived.WaitAsync(timeout, either.Token))
             throw new InvalidDataException("no bytes come by the bound connection");
         try
         {

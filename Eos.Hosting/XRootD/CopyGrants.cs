@@ -10,7 +10,7 @@ internal sealed class CopyGrants
 {
     /// <summary>The server may come before its client has told of it, or some time after.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
-    private const int Most = 10_000;
+    private const int Max = 10_000;
     private const int ShortestKey = 16;
 
     private readonly ConcurrentDictionary<(string Key, string Path), TaskCompletionSource<string>> _grants = new();
@@ -40,7 +40,7 @@ internal sealed class CopyGrants
 
     private TaskCompletionSource<string>? Find(string key, string path)
     {
-        if (_grants.Count >= Most)
+        if (_grants.Count >= Max)
             return null;
         return _grants.GetOrAdd((key, path), entry =>
         {

@@ -13,7 +13,7 @@ namespace Eos.Host.XRootD;
 /// <param name="source">With the key that the client has told the source too.</param>
 internal sealed class CopyOrder(SourceUrl source, RootSession client)
 {
-    private const int MostRedirects = 16;
+    private const int MaxRedirects = 16;
 
     private bool _isReady;
 
@@ -30,7 +30,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
         if (protocol is not ("" or "root" or "xroot" or "roots" or "xroots"))
             throw new EosException(Errno.NotSupported, "the source must be reached by root:// or roots://");
         var server = named.Split('@')[^1];
-        var (host, port) = RootHost.Parse(server) ?? (server, SourceUrl.UsualPort);
+        var (host, port) = RootHost.Parse(server) ?? (server, SourceUrl.DefaultPort);
         var file = path.Value("tpc.lfn") is { Length: > 0 } other ? other : path.Path;
 
         // the keys behind the source's path, such as its token, come with tabs between them
@@ -45,7 +45,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
     /// <param name="write">Stores bytes in the target at an offset.</param>
     public async Task<TransferRefusal?> SyncAsync(
         Func<long, ReadOnlyMemory<byte>, CancellationToken, Task<TransferRefusal?>> write,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken cancel
     )
     {
@@ -57,9 +57,9 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
         var url = source with { Query = source.Query.SetItem("tpc.org", await OriginAsync(cancel)) };
         try
         {
-            for (var redirects = 0; redirects <= MostRedirects; redirects++)
+            for (var redirects = 0; redirects <= MaxRedirects; redirects++)
             {
-                using var connection = new SourceConnection(patience, cancel);
+                using var connection = new SourceConnection(timeout, cancel);
                 await connection.OpenAsync(url, CopySources.For(client), client.Authorities);
                 (var file, url) = await RemoteFile.OpenAsync(connection, url);
                 if (file is null)

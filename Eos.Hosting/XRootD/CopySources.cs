@@ -25,7 +25,7 @@ internal sealed class CopySources(IPAddress client, IPEndPoint dataPort, IReadOn
             [
                 .. NetworkInterface
                     .GetAllNetworkInterfaces()
-                    .SelectMany(card => card.GetIPProperties().UnicastAddresses)
+                    .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
                     .Select(unicast => unicast.Address),
             ]
         )

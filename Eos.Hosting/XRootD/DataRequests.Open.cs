@@ -20,8 +20,8 @@ internal sealed partial class DataRequests
         if (RootHost.Parse(path.Value(RedirectKeys.Manager)) is { } manager)
             session.Manager = manager;
         session.Opened.Add(request);
-        if (_files.Count >= mostFiles)
-            return Reply.Error(RootError.OverQuota, $"a client may have {mostFiles} files open");
+        if (_files.Count >= maxFiles)
+            return Reply.Error(RootError.OverQuota, $"a client may have {maxFiles} files open");
         var capability = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
         var share = budget.Take(capability, this);
         var reply = default(Reply);

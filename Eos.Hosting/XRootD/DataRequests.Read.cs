@@ -7,7 +7,7 @@ namespace Eos.Host.XRootD;
 internal sealed partial class DataRequests
 {
     /// <summary>The largest range that clients ask for, with its head, fills the buffer of an answer.</summary>
-    private const int VectorBuffer = FileRange.MostBytes + FileRange.HeadLength;
+    private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeadLength;
 
     /// <summary>Small ranges leave in parts: the client takes one while the next is read.</summary>
     private const int VectorPart = 64 << 10;
@@ -27,12 +27,12 @@ internal sealed partial class DataRequests
         {
             while (true)
             {
-                var most = Math.Min(left, RunLength - (int)(at % Pages.Size));
-                var read = await FillAsync(file, buffer.AsMemory(0, most), at, cancel);
+                var max = Math.Min(left, RunLength - (int)(at % Pages.Size));
+                var read = await FillAsync(file, buffer.AsMemory(0, max), at, cancel);
                 if (read.Refusal is { } refusal)
                     return Refused(refusal);
                 left -= read.Value;
-                var isLast = left == 0 || read.Value < most;
+                var isLast = left == 0 || read.Value < max;
                 var bytes = buffer.AsMemory(0, read.Value);
                 if (withSums)
                     await to.SendPagesAsync(request.Stream, at, bytes, isLast);
@@ -65,8 +65,8 @@ internal sealed partial class DataRequests
         {
             foreach (var range in ranges)
             {
-                if (range.Length > FileRange.MostBytes)
-                    throw new EosException(Errno.Invalid, $"a range may have {FileRange.MostBytes} bytes");
+                if (range.Length > FileRange.MaxBytes)
+                    throw new EosException(Errno.Invalid, $"a range may have {FileRange.MaxBytes} bytes");
                 if (filled > 0 && filled + FileRange.HeadLength + range.Length > VectorPart)
                 {
                     await to.SendAsync(request.Stream, new Reply(ResponseStatus.OkSoFar, buffer.AsMemory(0, filled)));

@@ -10,8 +10,8 @@ namespace Eos.Host.XRootD;
 /// </remarks>
 internal sealed partial class DataRequests
 {
-    private const int MostBad = 128;
-    private const int MostBadOfFile = 256;
+    private const int MaxBad = 128;
+    private const int MaxBadPerFile = 256;
     private const int RunWithSums = RunLength + (4 * RunLength / Pages.Size);
 
     public async Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel)
@@ -168,8 +168,8 @@ internal sealed partial class DataRequests
             for (var at = first; left > 0; )
             {
                 // a run ends where a page does
-                var most = Pages.LengthOf(at, RunLength - (int)(at % Pages.Size));
-                var packed = buffer.AsMemory(0, (int)Math.Min(left, most));
+                var max = Pages.LengthOf(at, RunLength - (int)(at % Pages.Size));
+                var packed = buffer.AsMemory(0, (int)Math.Min(left, max));
                 await bytes.ReadBytesAsync(packed);
                 left -= packed.Length;
                 var wrong = new List<BadPiece>();
@@ -191,7 +191,7 @@ internal sealed partial class DataRequests
             file.RemoveBad(first);
         foreach (var piece in bad)
             file.AddBad(piece);
-        return bad.Count > MostBad || file.BadPieces > MostBadOfFile
+        return bad.Count > MaxBad || file.BadPieces > MaxBadPerFile
             ? Reply.Error(RootError.TooManyErrors, "too many pages have wrong checksums")
             : Pages.Written(request.Stream, first, bad);
     }

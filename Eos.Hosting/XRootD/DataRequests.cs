@@ -18,8 +18,8 @@ internal sealed partial class DataRequests(
     OpenFileBudget budget,
     Func<EosClient> gateway,
     CopyGrants grants,
-    int mostFiles,
-    TimeSpan patience,
+    int maxFiles,
+    TimeSpan timeout,
     int firstHandle
 ) : IRootRequests
 {
@@ -47,7 +47,7 @@ internal sealed partial class DataRequests(
             RequestCode.Truncate => await TruncateByPathAsync(request, cancel),
             RequestCode.Sync => await SyncAsync(Find(request.Handle), cancel),
             RequestCode.Checkpoint => await Checkpoints.AnswerAsync(request, Find(request.Handle), cancel),
-            RequestCode.Query when request.UInt16(4) == (int)QueryType.Configuration => ServerWords.Answer(
+            RequestCode.Query when request.UInt16(4) == (int)QueryType.Configuration => ServerResponses.Answer(
                 request.Text,
                 "server"
             ),
@@ -109,7 +109,7 @@ internal sealed partial class DataRequests(
     {
         if (file.Order is { } order)
         {
-            var failure = await order.SyncAsync((at, run, end) => StoreAsync(file, at, run, end), patience, cancel);
+            var failure = await order.SyncAsync((at, run, end) => StoreAsync(file, at, run, end), timeout, cancel);
             return failure is null ? Reply.Done : Refused(failure);
         }
         await file.BeginTurnAsync(cancel);

@@ -6,17 +6,17 @@ namespace Eos.Host.XRootD;
 internal readonly record struct FileRange(uint Handle, int Length, long At)
 {
     public const int HeadLength = 16;
-    public const int Most = 1024;
+    public const int Max = 1024;
 
     /// <summary>What clients ask for at most, as XRootD's own servers allow it.</summary>
-    public const int MostBytes = 2_097_136;
+    public const int MaxBytes = 2_097_136;
 
-    public static readonly string Rule = $"a list has at most {Most} ranges, with offset and length above zero";
+    public static readonly string Rule = $"a list has at most {Max} ranges, with offset and length above zero";
 
     /// <summary>Null: this is no such list.</summary>
     public static FileRange[]? ParseAll(ReadOnlySpan<byte> list)
     {
-        if (list.Length % HeadLength != 0 || list.Length > Most * HeadLength)
+        if (list.Length % HeadLength != 0 || list.Length > Max * HeadLength)
             return null;
         var ranges = new FileRange[list.Length / HeadLength];
         for (var i = 0; i < ranges.Length; i++)

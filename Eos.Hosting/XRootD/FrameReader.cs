@@ -6,11 +6,11 @@ namespace Eos.Host.XRootD;
 /// Reads requests from a connection. Whatever does not follow the protocol, is too long, or comes too slowly ends the
 /// connection. Not thread-safe.
 /// </summary>
-/// <param name="patience">How long a request that has begun may bring no byte.</param>
-internal sealed class FrameReader(Stream source, TimeSpan patience, CancellationToken cancel) : IDisposable
+/// <param name="timeout">How long a request that has begun may bring no byte.</param>
+internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationToken cancel) : IDisposable
 {
     /// <summary>The largest payload is a list of attributes: 16 values of 64 KiB, and their names.</summary>
-    private const int MostPayload = (16 * (64 << 10)) + (16 << 10);
+    private const int MaxPayload = (16 * (64 << 10)) + (16 << 10);
 
     /// <summary>Small requests take one system call. Bytes of files go past it, to where they are needed.</summary>
     private readonly byte[] _buffer = new byte[8 << 10];
@@ -39,7 +39,7 @@ internal sealed class FrameReader(Stream source, TimeSpan patience, Cancellation
             throw new InvalidDataException($"a payload of {request.PayloadLength} bytes");
         if (request.PayloadLength == 0 || BringsBytes(request.Code))
             return request;
-        if (request.PayloadLength > MostPayload)
+        if (request.PayloadLength > MaxPayload)
             throw new InvalidDataException($"{request.Code} with {request.PayloadLength} bytes");
         var payload = new byte[request.PayloadLength];
         await ReadBytesAsync(payload);
@@ -58,7 +58,7 @@ internal sealed class FrameReader(Stream source, TimeSpan patience, Cancellation
     /// <exception cref="InvalidDataException">The client has closed the connection before.</exception>
     public async ValueTask ReadBytesAsync(Memory<byte> into)
     {
-        if (into.Length > 0 && !await FillAsync(into, patience))
+        if (into.Length > 0 && !await FillAsync(into, timeout))
             throw new InvalidDataException("the connection breaks off within a request");
     }
 
@@ -96,7 +96,7 @@ internal sealed class FrameReader(Stream source, TimeSpan patience, Cancellation
             }
 
             var isLarge = into.Length - filled >= _buffer.Length;
-            _deadline.CancelAfter(filled == 0 ? untilFirst : patience);
+            _deadline.CancelAfter(filled == 0 ? untilFirst : timeout);
             var read = await _source.ReadAsync(isLarge ? into[filled..] : _buffer, _deadline.Token);
             _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // time that the server takes is not the client's
             if (read == 0)

@@ -9,14 +9,14 @@ namespace Eos.Host.XRootD;
 /// </summary>
 internal sealed class LeftFiles
 {
-    private const int Most = 4096;
+    private const int Max = 4096;
 
     private readonly ConcurrentDictionary<Opener, Func<Reply>> _redirects = new();
 
     /// <summary>Clients that never come back fill the table. Who is forgotten is treated as after a restart.</summary>
     public void Add(RootSession session, RootPath path, bool writes, Func<Reply> redirect)
     {
-        if (_redirects.Count >= Most)
+        if (_redirects.Count >= Max)
             _redirects.Clear();
         _redirects[Opener.Of(session, path, writes)] = redirect;
     }

@@ -24,7 +24,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
     public const int FirstHandle = int.MinValue;
 
     /// <summary>More are redirected: they come on top of what the same client may have open at the data port.</summary>
-    public const int MostFiles = 32;
+    public const int MaxFiles = 32;
 
     private readonly Lock _lock = new();
 

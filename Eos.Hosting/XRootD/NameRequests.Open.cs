@@ -170,8 +170,8 @@ internal sealed partial class NameRequests
             [
                 .. $"{path.Value(RedirectKeys.Refused)},{path.Value(RedirectKeys.Filesystem)}"
                     .Split(',', StringSplitOptions.RemoveEmptyEntries)
-                    .Where(word => uint.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-                    .Select(word => new FsId(uint.Parse(word, CultureInfo.InvariantCulture)))
+                    .Where(text => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+                    .Select(text => new FsId(uint.Parse(text, CultureInfo.InvariantCulture)))
                     .Distinct(),
             ];
 

@@ -10,8 +10,8 @@ internal sealed partial class NameRequests
     private async Task<Reply> QueryAsync(Request request, CancellationToken cancel) =>
         (QueryType)request.UInt16(4) switch
         {
-            QueryType.Configuration => ServerWords.Answer(request.Text, "manager"),
-            QueryType.Statistics => ServerWords.Statistics(session.Here),
+            QueryType.Configuration => ServerResponses.Answer(request.Text, "manager"),
+            QueryType.Statistics => ServerResponses.Statistics(session.Here),
             QueryType.Checksum => await ChecksumAsync(
                 RootPath.Parse($"{request.Text}?{session.Opened.FindKeys(request) ?? session.ChecksumKeys}"),
                 cancel
@@ -37,8 +37,8 @@ internal sealed partial class NameRequests
         var hasStored = stored.Hex.Length > 0;
         var asked = path.Value("cks.type");
         if (asked.Length == 0)
-            asked = ChecksumWords.NameOf(hasStored ? stored.Type : ChecksumType.Adler32);
-        if (ChecksumWords.Parse(asked) is not { } type)
+            asked = RootChecksumNames.NameOf(hasStored ? stored.Type : ChecksumType.Adler32);
+        if (RootChecksumNames.Parse(asked) is not { } type)
             return Reply.Error(RootError.Server, $"checksums of the type {asked} are not supported");
         var sum =
             hasStored && type == stored.Type ? stored : await caller.ComputeChecksumAsync(path.Path, type, cancel);

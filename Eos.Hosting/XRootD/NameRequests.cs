@@ -84,14 +84,14 @@ internal sealed partial class NameRequests(
     /// <summary>The caller as it has logged in, with what it says in the query of a path.</summary>
     private EosClient ClientFor(RootPath path)
     {
-        var proof = new CallerProof("unix", session.Host, session.Client)
+        var credentials = new CallerCredentials("unix", session.Host, session.Client)
         {
             Token = path.Value("authz"),
             App = path.Value("eos.app") is { Length: > 0 } app ? app : "root",
             RoleUid = NumberOf(path, "eos.ruid"),
             RoleGid = NumberOf(path, "eos.rgid"),
         };
-        return callers.ClientFor(client(), proof);
+        return callers.ClientFor(client(), credentials);
     }
 
     private static uint? NumberOf(RootPath path, string key)

@@ -12,7 +12,7 @@ internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability cap
 {
     private const string OfUsers = "user.";
     private const string Rules = "user.acl";
-    private const int MostCharacters = 1 << 20;
+    private const int MaxCharacters = 1 << 20;
 
     private readonly Dictionary<string, string> _wanted = [];
 
@@ -46,8 +46,8 @@ internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability cap
     {
         lock (_wanted)
         {
-            if (_wanted.Concat(asked.Pairs).Sum(pair => (long)pair.Key.Length + pair.Value.Length) > MostCharacters)
-                return Reply.Error(Errno.TooBig, $"an open file takes attributes of {MostCharacters} characters");
+            if (_wanted.Concat(asked.Pairs).Sum(pair => (long)pair.Key.Length + pair.Value.Length) > MaxCharacters)
+                return Reply.Error(Errno.TooBig, $"an open file takes attributes of {MaxCharacters} characters");
             foreach (var (name, value) in asked.Pairs.Where(pair => IsPlain(pair.Key)))
                 _wanted[name] = value;
         }

@@ -11,8 +11,8 @@ namespace Eos.Host.XRootD;
 internal sealed class OpenedPaths
 {
     private const string LoginKey = "mgm.keys";
-    private const int MostPaths = 256;
-    private const int MostLength = 8 << 10;
+    private const int MaxPaths = 256;
+    private const int MaxLength = 8 << 10;
 
     /// <summary>They say who asks, and which file is meant.</summary>
     private static readonly string[] Keys =
@@ -38,9 +38,9 @@ internal sealed class OpenedPaths
         lock (_keysByPath)
         {
             _keysByPath.Remove(BarePath(open));
-            if (keys.Length is 0 or > MostLength)
+            if (keys.Length is 0 or > MaxLength)
                 return;
-            if (_keysByPath.Count == MostPaths)
+            if (_keysByPath.Count == MaxPaths)
                 _keysByPath.RemoveAt(0);
             _keysByPath.Add(BarePath(open), keys);
         }

@@ -18,7 +18,7 @@ namespace Eos.Host.XRootD;
 /// <param name="alias">The name that clients use for this node and others; empty: there is none.</param>
 internal sealed class PinnedReads(string alias, IClock clock)
 {
-    private const int MostWaiting = 4096;
+    private const int MaxWaiting = 4096;
     private static readonly TimeSpan HopTime = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, (Redirect Answer, Instant Until)> _waiting = new();
@@ -107,7 +107,7 @@ internal sealed class PinnedReads(string alias, IClock clock)
     /// <summary>Clients that never come back fill the table. Who loses an answer has the gateway asked again.</summary>
     private void Keep(string hop, Redirect answer)
     {
-        if (_waiting.Count >= MostWaiting)
+        if (_waiting.Count >= MaxWaiting)
             _waiting.Clear();
         _waiting[hop] = (answer, clock.Now + HopTime);
     }

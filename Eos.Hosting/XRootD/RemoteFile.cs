@@ -80,12 +80,12 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
         return connection.SendAsync(RequestCode.Read, parameters, []);
     }
 
-    private async Task<(int Length, bool IsLast)> ReadPartHeadAsync(int most)
+    private async Task<(int Length, bool IsLast)> ReadPartHeadAsync(int max)
     {
         var (status, count) = await connection.ReadHeadAsync();
         if (status is not (ResponseStatus.Ok or ResponseStatus.OkSoFar))
             throw SourceConnection.RefusalOf(new Reply(status, await connection.ReadBodyAsync(count)));
-        return count < 0 || count > most
+        return count < 0 || count > max
             ? throw new InvalidDataException("more bytes come than were asked for")
             : (count, status == ResponseStatus.Ok);
     }

@@ -15,7 +15,7 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
     /// <summary>Text that ends with a NUL, as clients expect it of most answers.</summary>
     public static Reply Text(string text) => Ok(Encoding.UTF8.GetBytes(text + "\0"));
 
-    public static Reply Error(RootError number, string text) => Error(number, text, RootErrors.WordsOf(number));
+    public static Reply Error(RootError number, string text) => Error(number, text, RootErrors.MessageOf(number));
 
     public static Reply Error(Errno why, string text) => Error(RootErrors.NumberOf(why), text, why.Text());
 
@@ -62,10 +62,10 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
     /// <summary>
     /// Several errnos share one number, so programs look for the C library's words. XRootD writes them in lower case.
     /// </summary>
-    private static Reply Error(RootError number, string text, string words)
+    private static Reply Error(RootError number, string text, string line)
     {
-        words = words.ToLowerInvariant();
-        var whole = text.Contains(words, StringComparison.Ordinal) ? text : $"{text}; {words}";
+        line = line.ToLowerInvariant();
+        var whole = text.Contains(line, StringComparison.Ordinal) ? text : $"{text}; {line}";
         return new Reply(ResponseStatus.Error, NumberAndText((int)number, whole + "\0"));
     }
 

@@ -21,8 +21,8 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
     public async Task AnswerAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
     {
         var answering = ExplainAsync(request, work);
-        var patience = IsAnsweredInParts(request.Code) ? Timeout.InfiniteTimeSpan : port.Settings.AnnounceAfter;
-        await ((Task)answering).WaitAsync(patience).ConfigureAwait(Quietly);
+        var timeout = IsAnsweredInParts(request.Code) ? Timeout.InfiniteTimeSpan : port.Settings.AnnounceAfter;
+        await ((Task)answering).WaitAsync(timeout).ConfigureAwait(Quietly);
         if (answering.IsCompleted)
         {
             if (await answering is { } reply)

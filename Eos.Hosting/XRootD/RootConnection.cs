@@ -20,14 +20,14 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     /// <summary>5.1.1: the first version whose clients move pages with checksums.</summary>
     public const int Version = 0x511;
 
-    private const int MostAtOnce = 16;
+    private const int MaxConcurrent = 16;
     private const int HandshakeLength = 20;
     private const int DataServerFlags = 0x00200001; // a data server, with pgread and pgwrite
     private const int ManagerFlags = 0x00200102; // a manager of managers (see PinnedReads), with both too
     private const int HasTls = unchecked((int)0x80000000);
     private const int TlsFollows = 0x40000000;
 
-    private readonly SemaphoreSlim _room = new(MostAtOnce);
+    private readonly SemaphoreSlim _room = new(MaxConcurrent);
     private readonly NetworkStream _plain = new(socket);
     private readonly IPEndPoint _client = (IPEndPoint)socket.RemoteEndPoint!;
     private readonly CancellationTokenSource _closed = new();
@@ -46,7 +46,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     public async Task RunAsync(CancellationToken stopping)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token, stopping);
-        using var reader = new FrameReader(_plain, port.Patience, end.Token);
+        using var reader = new FrameReader(_plain, port.Timeout, end.Token);
         await using var idle = new Timer(_ => AbortUnlessInUse());
         var writer = new ResponseWriter(_plain, _closed.Token);
         if (lease.Refusal is not null)
@@ -187,12 +187,12 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             return;
         }
         await writer.SendAsync(request.Stream, VersionAnd(flags | HasTls | TlsFollows));
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        patience.CancelAfter(port.Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(port.Timeout);
         _secure = new SslStream(_plain);
         reader.Continue(_secure);
         writer.Continue(_secure);
-        await _secure.AuthenticateAsServerAsync(tls, patience.Token);
+        await _secure.AuthenticateAsServerAsync(tls, timeout.Token);
     }
 
     private async Task AnswerAndLeaveAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
@@ -239,7 +239,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             case RequestCode.Auth:
                 return await Runner.ExplainAsync(request, () => AuthenticateAsync(request, end.Token));
             case RequestCode.Bind:
-                return Bind(request, new BoundConnection(reader, writer, port.Patience, end.Token), end.Token);
+                return Bind(request, new BoundConnection(reader, writer, port.Timeout, end.Token), end.Token);
             case RequestCode.EndSession:
                 if (port.Find(IdOf(request)) is { } before && before != _session)
                     await before.EndAsync();
@@ -289,7 +289,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             _requests ??= Serve(_session);
             return Reply.Done;
         }
-        catch (ProofException refusal)
+        catch (CredentialException refusal)
         {
             return Reply.Error(RootError.AuthenticationFailed, refusal.Message);
         }
@@ -334,7 +334,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private async Task CloseAsync(CancellationTokenSource end)
     {
         await end.CancelAsync();
-        for (var i = 0; i < MostAtOnce; i++)
+        for (var i = 0; i < MaxConcurrent; i++)
             await _room.WaitAsync(CancellationToken.None);
         if (_requests is not null)
             await _requests.DisposeAsync();

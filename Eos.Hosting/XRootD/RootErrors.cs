@@ -82,6 +82,6 @@ internal static class RootErrors
         };
 
     /// <summary>The C library's text for a number; empty: it has none that would help.</summary>
-    public static string WordsOf(RootError number) =>
+    public static string MessageOf(RootError number) =>
         number == RootError.FileNotOpen ? "Bad file descriptor" : ErrnoOf(number)?.Text() ?? "";
 }

@@ -23,7 +23,7 @@ internal sealed class RootListener
     private readonly WatchConnection _watch;
     private readonly Task _accepting;
 
-    public RootListener(UsualEndPoint place, RootPort port, ConnectionBudget budget, WatchConnection watch)
+    public RootListener(DefaultEndPoint place, RootPort port, ConnectionBudget budget, WatchConnection watch)
     {
         _budget = new ConnectionBudget(port.Settings.MaxConnections, within: budget);
         _port = port;
@@ -36,12 +36,12 @@ internal sealed class RootListener
     public int Port { get; }
 
     /// <summary>Closes the port. Requests that run are answered until the patience ends.</summary>
-    public async Task StopAsync(CancellationToken patience)
+    public async Task StopAsync(CancellationToken timeout)
     {
         await _stopping.CancelAsync();
         await _accepting;
         await Task.WhenAll(_connections.Values)
-            .WaitAsync(patience)
+            .WaitAsync(timeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _aborting.CancelAsync();
     }
@@ -64,14 +64,14 @@ internal sealed class RootListener
 
     private void Admit(Socket socket)
     {
-        var most = _port.Settings.MaxConnections;
-        if (_connections.Count >= most)
+        var max = _port.Settings.MaxConnections;
+        if (_connections.Count >= max)
         {
-            _port.Log.LogWarning("root://: more than {Most} connections, one is refused", most);
+            _port.Log.LogWarning("root://: more than {Most} connections, one is refused", max);
             socket.Dispose();
             return;
         }
-        if (_budget.Admit(CallerProof.HostOf(((IPEndPoint)socket.RemoteEndPoint!).Address)) is not { } lease)
+        if (_budget.Admit(CallerCredentials.HostOf(((IPEndPoint)socket.RemoteEndPoint!).Address)) is not { } lease)
         {
             socket.Dispose();
             return;

@@ -17,7 +17,7 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
 
     /// <summary>EOS's programs put this before a path that they have encoded.</summary>
     private const string EncodedMark = "/#curl#";
-    private const int MostBytes = 4096;
+    private const int MaxBytes = 4096;
 
     /// <summary>What a client says of the length of its file; empty: it does not know.</summary>
     public string AnnouncedLength => Value("oss.asize");
@@ -37,8 +37,8 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
     {
         var mark = text.IndexOf('?', StringComparison.Ordinal);
         var path = mark < 0 ? text : text[..mark];
-        if (path.Length > MostBytes)
-            throw new EosException(Errno.NameTooLong, $"a path may have {MostBytes} bytes");
+        if (path.Length > MaxBytes)
+            throw new EosException(Errno.NameTooLong, $"a path may have {MaxBytes} bytes");
         if (!path.StartsWith('/'))
             throw new EosException(Errno.Invalid, "a path begins with a slash");
         var query = mark < 0 ? GatewayProtocol.NoOptions : ParseQuery(text[(mark + 1)..]);

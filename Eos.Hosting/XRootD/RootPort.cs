@@ -11,13 +11,13 @@ namespace Eos.Host.XRootD;
 
 /// <summary>A port that speaks `root://`: its sessions, and what they have in common.</summary>
 /// <param name="isManager">It answers for names; else it has contents of files.</param>
-/// <param name="patience">How long a request that has begun may bring no byte.</param>
+/// <param name="timeout">How long a request that has begun may bring no byte.</param>
 /// <param name="tls">What clients of `roots://` are shown; null: there is no TLS.</param>
 /// <param name="serve">What is done for a session.</param>
 internal sealed class RootPort(
     RootSettings settings,
     bool isManager,
-    TimeSpan patience,
+    TimeSpan timeout,
     SslServerAuthenticationOptions? tls,
     Func<RootSession, IRootRequests> serve,
     ILogger log
@@ -44,7 +44,7 @@ internal sealed class RootPort(
             ? "this node moves contents by TLS only, and has no certificate for root:// (eos.http.ssl)"
             : "this node moves contents by TLS only";
 
-    public TimeSpan Patience => patience;
+    public TimeSpan Timeout => timeout;
 
     public SslServerAuthenticationOptions? Tls => tls;
 
@@ -72,7 +72,7 @@ internal sealed class RootPort(
         session.HasEnded();
     }
 
-    private static string AddressOf(IPEndPoint end) => CallerProof.HostOf(end.Address);
+    private static string AddressOf(IPEndPoint end) => CallerCredentials.HostOf(end.Address);
 }
 
 /// <summary>How a host and a port are written for clients.</summary>

@@ -13,7 +13,7 @@ namespace Eos.Host.XRootD;
 /// <param name="here">The address and port by which the client has reached this node.</param>
 internal sealed class RootSession(Guid id, string host, (string Host, int Port) here, ResponseWriter first)
 {
-    private const int MostStreams = 15;
+    private const int MaxStreams = 15;
 
     private readonly ConcurrentDictionary<byte, BoundConnection> _streams = new();
     private readonly CancellationTokenSource _ending = new();
@@ -67,7 +67,7 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
     /// <summary>The number of a further connection; null: there are enough.</summary>
     public byte? AddStream(BoundConnection stream)
     {
-        for (byte number = 1; number <= MostStreams; number++)
+        for (byte number = 1; number <= MaxStreams; number++)
             if (_streams.TryAdd(number, stream))
                 return number;
         return null;

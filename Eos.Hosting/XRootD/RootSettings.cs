@@ -35,16 +35,16 @@ public sealed record RootSettings(
     /// <summary>The name that clients use for the ports for names of several nodes; empty: there is none.</summary>
     internal string Alias { get; init; } = "";
 
-    private static readonly Lazy<RootSettings> Usual = new(() => From(new Settings(Settings.Reference, "eos.root")));
+    private static readonly Lazy<RootSettings> Default = new(() => From(new Settings(Settings.Reference, "eos.root")));
 
     /// <summary>Clients give a request up after 60 s without a word.</summary>
-    private static readonly TimeSpan MostAnnounceAfter = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan MaxAnnounceAfter = TimeSpan.FromSeconds(50);
 
-    internal UsualEndPoint PlaceOfNames(string bind) =>
-        new(IPAddress.Parse(bind), Port, "eos.root.port", Usual.Value.Port);
+    internal DefaultEndPoint PlaceOfNames(string bind) =>
+        new(IPAddress.Parse(bind), Port, "eos.root.port", Default.Value.Port);
 
-    internal UsualEndPoint PlaceOfFiles(string bind) =>
-        new(IPAddress.Parse(bind), FstPort, "eos.root.fst-port", Usual.Value.FstPort);
+    internal DefaultEndPoint PlaceOfFiles(string bind) =>
+        new(IPAddress.Parse(bind), FstPort, "eos.root.fst-port", Default.Value.FstPort);
 
     /// <summary>Reads `eos.root`; <see cref="ConfigurationException"/> for a value out of range.</summary>
     public static RootSettings From(Settings s)
@@ -72,7 +72,7 @@ public sealed record RootSettings(
             throw new ConfigurationException($"eos.root.max-files is {settings.MaxFiles}: 1 ..");
         if (settings.IdleTimeout < TimeSpan.FromSeconds(1))
             throw new ConfigurationException($"eos.root.idle-timeout is {settings.IdleTimeout}: 1s ..");
-        if (settings.AnnounceAfter <= TimeSpan.Zero || settings.AnnounceAfter > MostAnnounceAfter)
+        if (settings.AnnounceAfter <= TimeSpan.Zero || settings.AnnounceAfter > MaxAnnounceAfter)
             throw new ConfigurationException($"eos.root.announce-after is {settings.AnnounceAfter}: 1ms .. 50s");
         return settings;
     }

@@ -8,7 +8,7 @@ namespace Eos.Host.XRootD;
 /// <param name="configured">The node's own file or folder of authorities; empty: none.</param>
 internal sealed class SourceAuthorities(string configured)
 {
-    private const string UsualFolder = "/etc/grid-security/certificates";
+    private const string DefaultFolder = "/etc/grid-security/certificates";
 
     /// <summary>A folder of the grid has a thousand files: they are not read for each copy.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
@@ -36,7 +36,7 @@ internal sealed class SourceAuthorities(string configured)
             if (Environment.TickCount64 < _until)
                 return _known;
             _known = [];
-            string[] places = [configured, Environment.GetEnvironmentVariable("X509_CERT_DIR") ?? UsualFolder];
+            string[] places = [configured, Environment.GetEnvironmentVariable("X509_CERT_DIR") ?? DefaultFolder];
             foreach (
                 var file in places.SelectMany(place => Directory.Exists(place) ? Directory.GetFiles(place) : [place])
             )

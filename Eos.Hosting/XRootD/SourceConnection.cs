@@ -13,10 +13,10 @@ namespace Eos.Host.XRootD;
 /// <remarks>
 /// Nothing that the client has chosen is sent before the other side has answered as a server of `root://` does.
 /// </remarks>
-internal sealed class SourceConnection(TimeSpan patience, CancellationToken cancel) : IDisposable
+internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cancel) : IDisposable
 {
-    private const int MostText = 64 << 10;
-    private const int MostWaits = 30;
+    private const int MaxText = 64 << 10;
+    private const int MaxWaits = 30;
     private const int LongestWaitSeconds = 10;
 
     private readonly CancellationTokenSource _deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -55,7 +55,7 @@ internal sealed class SourceConnection(TimeSpan patience, CancellationToken canc
     /// <summary>A short answer or a redirect. A server that says "wait" is asked again.</summary>
     public async Task<Reply> AskAsync(RequestCode code, byte[] parameters, byte[] payload)
     {
-        for (var waits = 0; waits < MostWaits; waits++)
+        for (var waits = 0; waits < MaxWaits; waits++)
         {
             await SendAsync(code, parameters, payload);
             var reply = await ReadReplyAsync();
@@ -100,7 +100,7 @@ internal sealed class SourceConnection(TimeSpan patience, CancellationToken canc
 
     public async Task<byte[]> ReadBodyAsync(int length)
     {
-        if (length is < 0 or > MostText)
+        if (length is < 0 or > MaxText)
             throw new InvalidDataException("this is no XRootD server");
         var body = new byte[length];
         await FillAsync(body);
@@ -206,7 +206,7 @@ internal sealed class SourceConnection(TimeSpan patience, CancellationToken canc
     {
         if (!IPAddress.TryParse(host, out var address))
             return host;
-        var plain = CallerProof.HostOf(address);
+        var plain = CallerCredentials.HostOf(address);
         return plain is "127.0.0.1" or "::1" ? "localhost" : plain;
     }
 
@@ -251,7 +251,7 @@ internal sealed class SourceConnection(TimeSpan patience, CancellationToken canc
     /// <summary>Starts the time for the next step.</summary>
     private CancellationToken Deadline()
     {
-        _deadline.CancelAfter(patience);
+        _deadline.CancelAfter(timeout);
         return _deadline.Token;
     }
 }

@@ -12,7 +12,7 @@ internal sealed record SourceUrl(
     bool IsSecure
 )
 {
-    public const int UsualPort = 1094;
+    public const int DefaultPort = 1094;
 
     public string Server => RootHost.Write((Host, Port));
 
@@ -30,13 +30,13 @@ internal sealed record SourceUrl(
         var parts = text.Split('?');
         var next = this with { Query = Query.SetItems(RootPath.ParseQuery(parts.ElementAtOrDefault(1) ?? "")) };
         if (port is >= 0 and <= ushort.MaxValue)
-            return next with { Host = parts[0].Trim('[', ']'), Port = port == 0 ? UsualPort : port };
+            return next with { Host = parts[0].Trim('[', ']'), Port = port == 0 ? DefaultPort : port };
         if (parts[0].Split("://", 2) is not [("root" or "xroot" or "roots" or "xroots") and var scheme, var rest])
             throw new InvalidDataException("it redirects to another protocol");
 
         var place = rest.Split('/', 2);
         var server = place[0].Split('@')[^1];
-        var (host, number) = RootHost.Parse(server) ?? (server.Trim('[', ']'), UsualPort);
+        var (host, number) = RootHost.Parse(server) ?? (server.Trim('[', ']'), DefaultPort);
         var path = place is [_, { Length: > 0 } other] ? other : Path;
         return next with { Host = host, Port = number, Path = path, IsSecure = IsSecure || scheme.EndsWith('s') };
     }

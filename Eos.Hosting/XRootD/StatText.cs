@@ -33,7 +33,7 @@ internal static class StatText
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{id} {entry.Size} {FlagsOf(entry)} {times.Modified.Seconds} {times.Changed.Seconds} "
-                + $"{times.Modified.Seconds} {Octal(mode)} {Word(users.User(owner.Uid))} {Word(users.Group(owner.Gid))}"
+                + $"{times.Modified.Seconds} {Octal(mode)} {WithoutSpaces(users.User(owner.Uid))} {WithoutSpaces(users.Group(owner.Gid))}"
         );
     }
 
@@ -77,12 +77,12 @@ internal static class StatText
     /// <summary>A checksum behind the text of an entry, as lists have it.</summary>
     public static string SumOf(Checksum sum) =>
         sum.Hex.Length > 0
-            ? $" [ {ChecksumWords.NameOf(sum.Type)}:{sum.Hex} ]"
-            : $" [ {ChecksumWords.NameOf(ChecksumType.Adler32)}:none ]";
+            ? $" [ {RootChecksumNames.NameOf(sum.Type)}:{sum.Hex} ]"
+            : $" [ {RootChecksumNames.NameOf(ChecksumType.Adler32)}:none ]";
 
     private static string Octal(uint mode) => Convert.ToString(mode & 0xfff, 8).PadLeft(4, '0');
 
-    private static string Word(string name) => name.Replace(' ', '_');
+    private static string WithoutSpaces(string name) => name.Replace(' ', '_');
 }
 
 /// <summary>Collects the answer to a request for a list of names.</summary>

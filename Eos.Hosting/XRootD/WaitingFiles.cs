@@ -6,9 +6,9 @@ namespace Eos.Host.XRootD;
 /// Files whose clients have lost their connection while they wrote. A client comes back with the same capability, and
 /// goes on; what nobody comes back for is dropped, and the names are as they were.
 /// </summary>
-internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
+internal sealed class WaitingFiles(TimeSpan timeout) : IAsyncDisposable
 {
-    private const int Most = 1000;
+    private const int Max = 1000;
 
     private readonly ConcurrentDictionary<string, ServedFile> _files = new();
     private readonly CancellationTokenSource _end = new();
@@ -16,7 +16,7 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
     /// <summary>Keeps the file for a while, unless it can't wait or too many do.</summary>
     public async ValueTask AddAsync(string capability, ServedFile file)
     {
-        if (!file.CanWait || file.Order is not null || _files.Count >= Most || !_files.TryAdd(capability, file))
+        if (!file.CanWait || file.Order is not null || _files.Count >= Max || !_files.TryAdd(capability, file))
             await file.EndAsync();
         else
             _ = DropLaterAsync(capability, file);
@@ -40,7 +40,7 @@ internal sealed class WaitingFiles(TimeSpan patience) : IAsyncDisposable
 
     private async Task DropLaterAsync(string capability, ServedFile file)
     {
-        await Task.Delay(patience, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(timeout, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_files.TryRemove(new KeyValuePair<string, ServedFile>(capability, file)))
             await file.EndAsync();
     }

@@ -6,7 +6,7 @@ namespace Eos.Mount;
 /// </summary>
 internal sealed class Carriage
 {
-    private const int MostSkipped = 256;
+    private const int MaxSkipped = 256;
 
     private int _pause;
     private int _toSkip;
@@ -15,5 +15,5 @@ internal sealed class Carriage
     public bool TakeTurn() => (_toSkip = Math.Max(-1, _toSkip - 1)) < 0;
 
     /// <summary>After each miss in a row, twice as many files go the usual way.</summary>
-    public void Note(bool wasTaken) => _toSkip = _pause = wasTaken ? 0 : Math.Min(MostSkipped, (2 * _pause) + 1);
+    public void Note(bool wasTaken) => _toSkip = _pause = wasTaken ? 0 : Math.Min(MaxSkipped, (2 * _pause) + 1);
 }

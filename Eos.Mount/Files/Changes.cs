@@ -21,7 +21,7 @@ internal sealed record StoredVersion(ulong File, ulong Size, Instant Modified)
 /// </summary>
 internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClient writer) : IDisposable
 {
-    private static readonly Shape<(long Start, long End)> RangeShape = new(
+    private static readonly Shape<(long Start, long End)> RangeCodec = new(
         "mount-range",
         (v, w) =>
         {
@@ -31,10 +31,10 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         r => (r.Int(1), r.Int(2))
     );
 
-    private static readonly Shape<IEnumerable<(long Start, long End)>> RangesShape = new(
+    private static readonly Shape<IEnumerable<(long Start, long End)>> RangesCodec = new(
         "mount-ranges",
-        (v, w) => w.Parts(1, RangeShape, v),
-        r => r.Parts(1, RangeShape)
+        (v, w) => w.Parts(1, RangeCodec, v),
+        r => r.Parts(1, RangeCodec)
     );
 
     /// <summary>The length that the last truncate has set; null: there was none.</summary>
@@ -72,9 +72,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     /// <summary>Those that the last worker has left, by their nodes.</summary>
     public static Dictionary<ulong, Changes> Inherit(MountParts parts)
     {
-        var ranges = parts.Journal.Inherited(Table.Ranges, RangesShape);
+        var ranges = parts.Journal.Inherited(Table.Ranges, RangesCodec);
         return parts
-            .Journal.Inherited(Table.Changes, Row.Shape)
+            .Journal.Inherited(Table.Changes, Row.Codec)
             .ToDictionary(row => row.Key, row => Of(row.Key, row.Value));
 
         Changes Of(ulong node, Row row)
@@ -114,7 +114,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         if (++_appended > 1024 + Written.All.Count)
             NoteRanges();
         else
-            parts.Journal.Append(Table.Ranges, node, RangesShape, [(offset, offset + bytes.Length)]);
+            parts.Journal.Append(Table.Ranges, node, RangesCodec, [(offset, offset + bytes.Length)]);
         SetModified(SystemClock.Instance.Now);
     }
 
@@ -172,7 +172,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
 
     private void NoteRanges()
     {
-        parts.Journal.Put(Table.Ranges, node, RangesShape, Written.All);
+        parts.Journal.Put(Table.Ranges, node, RangesCodec, Written.All);
         _appended = 0;
     }
 
@@ -182,11 +182,11 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         {
             Emptied = Emptied,
         };
-        parts.Journal.Put(Table.Changes, node, Row.Shape, row);
+        parts.Journal.Put(Table.Changes, node, Row.Codec, row);
     }
 
     private sealed record Row(
-        Word Spool,
+        MessageKind Spool,
         Login Writer,
         long? Length,
         long? Kept,
@@ -197,12 +197,12 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     {
         public StoredVersion? Emptied { get; init; }
 
-        public static readonly Shape<Row> Shape = new(
+        public static readonly Shape<Row> Codec = new(
             "mount-changes",
             (v, w) =>
             {
                 w.UInt(1, (ulong)v.Spool);
-                w.Part(2, Login.Shape, v.Writer);
+                w.Part(2, Login.Codec, v.Writer);
                 w.Optional(3, (ulong?)v.Length);
                 w.Optional(4, (ulong?)v.Kept);
                 w.Flag(5, v.AreAppends);
@@ -215,8 +215,8 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
                 w.At(12, v.Emptied?.Modified ?? Instant.Epoch);
             },
             r => new Row(
-                (Word)r.UInt(1),
-                r.Part(2, Login.Shape),
+                (MessageKind)r.UInt(1),
+                r.Part(2, Login.Codec),
                 (long?)r.Optional(3),
                 (long?)r.Optional(4),
                 r.Flag(5),

@@ -17,7 +17,7 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
     private const int PieceSize = 1 << 20;
 
     /// <summary>An upload sends its holes as zeros. Larger ones are made by an update behind it.</summary>
-    private const long MostZeros = 16 << 20;
+    private const long MaxZeros = 16 << 20;
 
     private readonly EosClient _client = changes.Writer;
     private readonly Retries _retries = new(changes.Writer);
@@ -92,7 +92,7 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
         {
             var start = changes.AreAppends ? changes.Written.All[0].Start : 0;
             var length = changes.LengthOver(0) - start;
-            if (length - changes.Written.Bytes > MostZeros)
+            if (length - changes.Written.Bytes > MaxZeros)
                 await TryUploadAsync(path, 0, 0);
             else if (await TryUploadAsync(path, start, length))
                 return;

@@ -13,16 +13,16 @@ namespace Eos.Mount;
 /// <param name="Handle">The descriptor by which it was taken.</param>
 internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uint Pid)
 {
-    public static readonly Shape<LocalLock> Shape = new(
+    public static readonly Shape<LocalLock> Codec = new(
         "mount-lock",
         (v, w) =>
         {
-            w.Part(1, RangeLock.Shape, v.Range);
+            w.Part(1, RangeLock.Codec, v.Range);
             w.UInt(2, v.Owner);
             w.UInt(3, v.Handle);
             w.UInt(4, v.Pid);
         },
-        r => new LocalLock(r.Part(1, RangeLock.Shape), r.UInt(2), r.UInt(3), r.UInt32(4))
+        r => new LocalLock(r.Part(1, RangeLock.Codec), r.UInt(2), r.UInt(3), r.UInt32(4))
     );
 }
 
@@ -52,7 +52,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     public static List<OpenFile> Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
     {
         var locked = new List<OpenFile>();
-        foreach (var (id, row) in parts.Journal.Inherited(Table.Locks, Row.Shape))
+        foreach (var (id, row) in parts.Journal.Inherited(Table.Locks, Row.Codec))
         {
             if (!open.TryGetValue(id, out var file))
             {
@@ -87,9 +87,9 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     }
 
     /// <summary>A lock that keeps this one from being taken; null: none.</summary>
-    public async Task<LocalLock?> FindAgainstAsync(EosClient client, LocalLock wanted)
+    public async Task<LocalLock?> FindConflictAsync(EosClient client, LocalLock wanted)
     {
-        if (FindLocalAgainst(wanted) is { } local)
+        if (FindLocalConflict(wanted) is { } local)
             return local;
         if (file.Node.IsRemoved)
             return null;
@@ -104,7 +104,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     {
         using var turn = await _changes.TakeAsync();
         RefuseIfLost();
-        if (FindLocalAgainst(wanted) is not null)
+        if (FindLocalConflict(wanted) is not null)
             return false;
 
         var next = Without(wanted).Add(wanted);
@@ -184,7 +184,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     {
         _held = locks;
         var row = new Row([.. locks], parts.Callers.LoginOf(_holder!), _areLost);
-        parts.Journal.Put(Table.Locks, file.Node.Id, Row.Shape, row);
+        parts.Journal.Put(Table.Locks, file.Node.Id, Row.Codec, row);
         parts.Save();
     }
 
@@ -275,7 +275,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         }
     }
 
-    private LocalLock? FindLocalAgainst(LocalLock wanted) =>
+    private LocalLock? FindLocalConflict(LocalLock wanted) =>
         _held.Find(held => held.Owner != wanted.Owner && held.Range.Excludes(wanted.Range));
 
     /// <summary>The locks, but for what this owner has in this range.</summary>
@@ -307,15 +307,15 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
 
     private sealed record Row(ImmutableArray<LocalLock> Held, Login Holder, bool AreLost)
     {
-        public static readonly Shape<Row> Shape = new(
+        public static readonly Shape<Row> Codec = new(
             "mount-locks",
             (v, w) =>
             {
-                w.Parts(1, LocalLock.Shape, v.Held);
-                w.Part(2, Login.Shape, v.Holder);
+                w.Parts(1, LocalLock.Codec, v.Held);
+                w.Part(2, Login.Codec, v.Holder);
                 w.Flag(3, v.AreLost);
             },
-            r => new Row(r.Parts(1, LocalLock.Shape), r.Part(2, Login.Shape), r.Flag(3))
+            r => new Row(r.Parts(1, LocalLock.Codec), r.Part(2, Login.Codec), r.Flag(3))
         );
     }
 }

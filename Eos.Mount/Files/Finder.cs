@@ -9,7 +9,7 @@ namespace Eos.Mount;
 internal sealed class Finder(NodeTable nodes, Leases leases)
 {
     /// <summary>How often a request follows a node that is renamed again and again.</summary>
-    public const int MostMoves = 10;
+    public const int MaxMoves = 10;
 
     public static Task<Status> LookAsync(EosClient client, string path, Rights needs = Rights.None) =>
         client.AskAsync<Status>(head => new Look(head, path, needs), default);
@@ -23,7 +23,7 @@ internal sealed class Finder(NodeTable nodes, Leases leases)
             {
                 return await ask(Address.Of(node));
             }
-            catch (EosException moved) when (moved.Why == Errno.Stale && moves < MostMoves)
+            catch (EosException moved) when (moved.Why == Errno.Stale && moves < MaxMoves)
             {
                 await LocateAsync(node, client);
             }

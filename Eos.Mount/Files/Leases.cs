@@ -19,8 +19,8 @@ internal sealed record Sighting(Question Asked, Node? Parent, string Name);
 /// </summary>
 internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 {
-    private const int MostHeld = 50_000,
-        MostPositions = 64;
+    private const int MaxHeld = 50_000,
+        MaxPositions = 64;
 
     /// <summary>Rights change without a recall too: tokens end, and users leave groups.</summary>
     private static readonly TimeSpan LongestSighting = TimeSpan.FromMinutes(5);
@@ -100,8 +100,8 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         if (at < 0 || asked.AskedAt < ChangedAt || cache == TimeSpan.Zero || _held.ContainsKey(id))
             return;
 
-        if (_held.Count >= MostHeld)
-            foreach (var (old, _) in _held.OrderBy(one => one.Value.AskedAt).Take(MostInMessage).ToList())
+        if (_held.Count >= MaxHeld)
+            foreach (var (old, _) in _held.OrderBy(one => one.Value.AskedAt).Take(MaxInMessage).ToList())
                 GiveUp(old);
         _held[id] = new Held(asked.AskedAt, _positions[at].Position);
         _toGiveUp.Remove(id);
@@ -141,7 +141,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
         static List<ulong> Drain(HashSet<ulong> waiting)
         {
-            var some = waiting.Take(MostInMessage).ToList();
+            var some = waiting.Take(MaxInMessage).ToList();
             waiting.ExceptWith(some);
             return some;
         }
@@ -165,7 +165,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
                 _toGiveUp.Add(directory);
         if (_epoch != 0)
             _positions.Add((nodes.Tick(), terms.Position));
-        if (_positions.Count > MostPositions)
+        if (_positions.Count > MaxPositions)
             _positions.RemoveAt(0);
         _answered = _number;
     }

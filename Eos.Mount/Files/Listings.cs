@@ -16,8 +16,8 @@ internal sealed record ListedPage(Question Asked, ImmutableArray<Entry> Entries,
 /// </summary>
 internal sealed class Listings(Leases leases)
 {
-    private const int MostEntries = 50_000,
-        MostOfDirectory = MostEntries / 4;
+    private const int MaxEntries = 50_000,
+        MaxPerDirectory = MaxEntries / 4;
 
     /// <summary>A page is fetched for so many lookups, which bounds the work that may be of no use.</summary>
     private const int LookupsForPage = 2;
@@ -73,7 +73,7 @@ internal sealed class Listings(Leases leases)
     {
         if (_known.GetValueOrDefault(directory) is not { } known || leases.YouthOf(known.FirstLookup, caller) is null)
             return Task.CompletedTask;
-        if (!known.Reading.IsCompleted || known.Lookups < LookupsForPage || known.Names.Count >= MostOfDirectory)
+        if (!known.Reading.IsCompleted || known.Lookups < LookupsForPage || known.Names.Count >= MaxPerDirectory)
             return known.Reading;
 
         var after = "";
@@ -118,7 +118,7 @@ internal sealed class Listings(Leases leases)
             (known.Pages, known.Names, known.Size) = ([], [], 1);
         }
 
-        if (known.Size >= MostOfDirectory)
+        if (known.Size >= MaxPerDirectory)
             return;
 
         known.Pages[after] = page;
@@ -132,13 +132,13 @@ internal sealed class Listings(Leases leases)
     /// <summary>The directories that came first go, until a quarter of the room is free.</summary>
     private void MakeRoom()
     {
-        if (_entries <= MostEntries)
+        if (_entries <= MaxEntries)
             return;
 
         var staying = new List<KeyValuePair<Node, Known>>();
         foreach (var one in _known)
         {
-            if (_entries > MostEntries * 3 / 4)
+            if (_entries > MaxEntries * 3 / 4)
                 _entries -= one.Value.Size;
             else
                 staying.Add(one);

@@ -16,7 +16,7 @@ internal sealed record NodeRow(
     bool IsRemoved
 )
 {
-    private static readonly Shape<(ulong Parent, string Name)> NameShape = new(
+    private static readonly Shape<(ulong Parent, string Name)> NameCodec = new(
         "mount-name",
         (v, w) =>
         {
@@ -26,21 +26,21 @@ internal sealed record NodeRow(
         r => (r.UInt(1), r.Text(2))
     );
 
-    private static readonly Shape<NodeRow> Shape = new(
+    private static readonly Shape<NodeRow> Codec = new(
         "mount-node",
         (v, w) =>
         {
-            w.Part(1, GatewayWire.EntryShape, v.Stored);
+            w.Part(1, GatewayWire.EntryCodec, v.Stored);
             w.UInt(2, v.Lookups);
-            w.Parts(3, NameShape, v.Names);
+            w.Parts(3, NameCodec, v.Names);
             w.Text(4, v.Place);
             w.Optional(5, v.Successor);
             w.Flag(6, v.IsRemoved);
         },
         r => new NodeRow(
-            r.Part(1, GatewayWire.EntryShape),
+            r.Part(1, GatewayWire.EntryCodec),
             r.UInt(2),
-            r.Parts(3, NameShape),
+            r.Parts(3, NameCodec),
             r.Text(4),
             r.Optional(5),
             r.Flag(6)
@@ -54,7 +54,7 @@ internal sealed record NodeRow(
         {
             node.IsChanged = false;
             if (nodes.Find(node.Id) is not null)
-                journal.Put(Table.Nodes, node.Id, Shape, Of(node));
+                journal.Put(Table.Nodes, node.Id, Codec, Of(node));
             else
                 journal.Remove(Table.Nodes, node.Id);
         }
@@ -63,7 +63,7 @@ internal sealed record NodeRow(
     /// <summary>The nodes of the last worker.</summary>
     public static NodeTable Inherit(Journal journal)
     {
-        var rows = journal.Inherited(Table.Nodes, Shape);
+        var rows = journal.Inherited(Table.Nodes, Codec);
         var nodes = rows.ToDictionary(row => row.Key, row => row.Value.ToNode(row.Key));
         foreach (var (id, row) in rows)
         foreach (var (parent, name) in row.Names.Where(name => nodes.ContainsKey(name.Parent)))

@@ -6,7 +6,7 @@ namespace Eos.Mount;
 /// </summary>
 internal sealed class NodeShedder(MountParts parts)
 {
-    private const int MostNodes = 50_000;
+    private const int MaxNodes = 50_000;
 
     private Task _shedding = Task.CompletedTask;
     private int _lastCount;
@@ -14,7 +14,7 @@ internal sealed class NodeShedder(MountParts parts)
     public void Shed()
     {
         var count = parts.Nodes.All.Count;
-        if (count <= MostNodes || count == _lastCount || !_shedding.IsCompleted)
+        if (count <= MaxNodes || count == _lastCount || !_shedding.IsCompleted)
             return;
 
         // before Linux 6.18 the kernel would drop a directory that is in use too, and programs take it for removed
@@ -22,7 +22,7 @@ internal sealed class NodeShedder(MountParts parts)
         var oldest = parts
             .Nodes.All.Where(node => node.Open is null && (canPrune || !node.IsDirectory))
             .OrderBy(node => Math.Max(node.AskedAt, node.ShedAt))
-            .Take(count - MostNodes + (MostNodes / 10))
+            .Take(count - MaxNodes + (MaxNodes / 10))
             .ToList();
         _lastCount = count;
         foreach (var node in oldest)

@@ -9,7 +9,7 @@ internal sealed class NodeTable
     public const ulong TopId = 1;
 
     /// <summary>As deep as the instance goes. Renames elsewhere can make a circle of the names here.</summary>
-    private const int MostDepth = 4096;
+    private const int MaxDepth = 4096;
 
     private readonly Dictionary<ulong, Node> _byId = [];
     private readonly Dictionary<ulong, Node> _byInode = [];
@@ -172,7 +172,7 @@ internal sealed class NodeTable
         var names = new Stack<string>();
         for (; node.Place is null; node = node.Names[^1].Parent)
         {
-            if (node.Names.Count == 0 || names.Count > MostDepth)
+            if (node.Names.Count == 0 || names.Count > MaxDepth)
                 return null;
             names.Push(node.Names[^1].Name);
         }

@@ -11,14 +11,14 @@ namespace Eos.Mount;
 internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
 {
     /// <summary>An open file up to this size is copied here before this mount removes it.</summary>
-    private const ulong MostCopied = 1 << 30;
+    private const ulong MaxCopied = 1 << 30;
 
     private const int PieceSize = 1 << 20;
 
-    private static readonly Shape<Word> RemainsShape = new(
+    private static readonly Shape<MessageKind> RemainsCodec = new(
         "mount-remains",
         (v, w) => w.UInt(1, (ulong)v),
-        r => (Word)r.UInt(1)
+        r => (MessageKind)r.UInt(1)
     );
 
     /// <summary>The stored bytes of a file that was removed.</summary>
@@ -58,7 +58,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
                 changes.Dispose(); // of a request that comes again
         }
 
-        foreach (var (id, spool) in parts.Journal.Inherited(Table.Remains, RemainsShape))
+        foreach (var (id, spool) in parts.Journal.Inherited(Table.Remains, RemainsCodec))
         {
             if (open.TryGetValue(id, out var file))
                 file._remains = parts.Spools.Inherit(spool);
@@ -162,7 +162,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     public async Task KeepBytesAsync()
     {
         DropRemains();
-        if (Readers is not [var first, ..] || node.Stored.Size is 0 or > MostCopied || Changes?.Kept == 0)
+        if (Readers is not [var first, ..] || node.Stored.Size is 0 or > MaxCopied || Changes?.Kept == 0)
             return;
 
         using var reader = new StoredReader(node, first.Client);
@@ -182,7 +182,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             }
 
             _remains = copy;
-            parts.Journal.Put(Table.Remains, node.Id, RemainsShape, copy.Id);
+            parts.Journal.Put(Table.Remains, node.Id, RemainsCodec, copy.Id);
         }
         finally
         {

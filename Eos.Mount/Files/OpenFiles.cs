@@ -17,9 +17,9 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
 internal sealed class OpenFiles(MountParts parts)
 {
     /// <summary>With more bytes in the spool, writers wait for commits.</summary>
-    private const long MostSpooled = 1 << 30;
+    private const long MaxSpooled = 1 << 30;
 
-    private const int MostRanges = 65_536;
+    private const int MaxRanges = 65_536;
 
     /// <summary>As long as Linux keeps written pages from a disk.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
@@ -48,7 +48,7 @@ internal sealed class OpenFiles(MountParts parts)
     {
         var reads = handle.File.Readers.Contains(handle.Reader);
         var row = new Row(handle.File.Node.Id, parts.Callers.LoginOf(handle.Client), reads, handle.Writes);
-        parts.Journal.Put(Table.Handles, handle.Id, Row.Shape, row);
+        parts.Journal.Put(Table.Handles, handle.Id, Row.Codec, row);
         handle.IsNoted = true;
     }
 
@@ -56,7 +56,7 @@ internal sealed class OpenFiles(MountParts parts)
     /// <returns>The work that follows from it.</returns>
     public List<Task> Inherit()
     {
-        foreach (var (id, row) in parts.Journal.Inherited(Table.Handles, Row.Shape))
+        foreach (var (id, row) in parts.Journal.Inherited(Table.Handles, Row.Codec))
         {
             _lastId = Math.Max(_lastId, id);
             if (parts.Nodes.Find(row.Node) is not { } node) // its program has closed it, and the kernel waits no more
@@ -137,13 +137,13 @@ internal sealed class OpenFiles(MountParts parts)
     /// <summary>Called in the file's turn before a write, so that a failure refuses that write.</summary>
     public async Task MakeRoomAsync(OpenFile file, int bytes)
     {
-        if (file.Changes?.Written.All.Count >= MostRanges)
+        if (file.Changes?.Written.All.Count >= MaxRanges)
             await file.CommitAsync();
-        if ((_writtenSinceCount += bytes) < MostSpooled / 64)
+        if ((_writtenSinceCount += bytes) < MaxSpooled / 64)
             return;
 
         _writtenSinceCount = 0;
-        if (_files.Where(one => !one.Node.IsRemoved).Sum(one => one.Changes?.Written.Bytes ?? 0) > MostSpooled)
+        if (_files.Where(one => !one.Node.IsRemoved).Sum(one => one.Changes?.Written.Bytes ?? 0) > MaxSpooled)
             await file.CommitAsync();
     }
 
@@ -201,16 +201,16 @@ internal sealed class OpenFiles(MountParts parts)
 
     private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes)
     {
-        public static readonly Shape<Row> Shape = new(
+        public static readonly Shape<Row> Codec = new(
             "mount-handle",
             (v, w) =>
             {
                 w.UInt(1, v.Node);
-                w.Part(2, Login.Shape, v.Login);
+                w.Part(2, Login.Codec, v.Login);
                 w.Flag(3, v.Reads);
                 w.Flag(4, v.Writes);
             },
-            r => new Row(r.UInt(1), r.Part(2, Login.Shape), r.Flag(3), r.Flag(4))
+            r => new Row(r.UInt(1), r.Part(2, Login.Codec), r.Flag(3), r.Flag(4))
         );
     }
 }

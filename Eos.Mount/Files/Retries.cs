@@ -7,10 +7,10 @@ namespace Eos.Mount;
 /// <summary>The tries of one read or commit: a program waits while nodes fail over, and then gets an error.</summary>
 internal sealed class Retries(EosClient client)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Failures that look final, but may be those of one server, or of a file that is being renamed.</summary>
-    private const int MostDoubtful = 12;
+    private const int MaxDoubtful = 12;
 
     private readonly long _began = TimeProvider.System.GetTimestamp();
     private readonly HashSet<FsId> _failed = [];
@@ -27,7 +27,7 @@ internal sealed class Retries(EosClient client)
         var mayPass = failure is TransferFault fault ? Judge(fault) : Judge(error.Why);
         if (!mayPass)
             throw error;
-        if (TimeProvider.System.GetElapsedTime(_began) > Patience)
+        if (TimeProvider.System.GetElapsedTime(_began) > Timeout)
             throw new EosException(Errno.InputOutput, error.Message);
 
         // two mounts that take a file from each other must not keep in step
@@ -41,7 +41,7 @@ internal sealed class Retries(EosClient client)
             client.Suspects.Add(fault.Fs);
         if (fault.IsOfServer)
             _failed.Add(fault.Fs);
-        return Passes(fault.Why) || (fault.IsOfServer && ++_doubtful <= MostDoubtful);
+        return Passes(fault.Why) || (fault.IsOfServer && ++_doubtful <= MaxDoubtful);
     }
 
     private bool Judge(Errno why)
@@ -54,7 +54,7 @@ internal sealed class Retries(EosClient client)
         }
 
         return Passes(why)
-            || (why is Errno.NoEntry or Errno.NotADirectory or Errno.IsADirectory && ++_doubtful <= MostDoubtful);
+            || (why is Errno.NoEntry or Errno.NotADirectory or Errno.IsADirectory && ++_doubtful <= MaxDoubtful);
     }
 
     private static bool Passes(Errno why) =>

@@ -5,12 +5,16 @@ namespace Eos.Mount;
 
 /// <summary>The spool files of a mount. The supervisor holds each too, and a few empty ones are used again.</summary>
 /// <param name="inherited">What the last worker has left.</param>
-internal sealed class Spools(string folder, SupervisorLink supervisor, Dictionary<Word, SafeFileHandle> inherited)
+internal sealed class Spools(
+    string folder,
+    SupervisorLink supervisor,
+    Dictionary<MessageKind, SafeFileHandle> inherited
+)
 {
-    private const int MostFree = 16;
+    private const int MaxFree = 16;
 
     private readonly Stack<Spool> _free = new();
-    private Word _last = inherited.Keys.Append(Word.FirstSpool).Max();
+    private MessageKind _last = inherited.Keys.Append(MessageKind.FirstSpool).Max();
 
     /// <summary>A sparse local file without a name, which leaves nothing when the mount ends.</summary>
     public static SafeFileHandle MakeFile(string folder)
@@ -32,19 +36,19 @@ internal sealed class Spools(string folder, SupervisorLink supervisor, Dictionar
     }
 
     /// <summary>One that a row of the journal names.</summary>
-    public Spool Inherit(Word id) =>
+    public Spool Inherit(MessageKind id) =>
         inherited.Remove(id, out var file) ? new Spool(this, id, file) : throw new KeyNotFoundException($"spool {id}");
 
     /// <summary>Gives back those that no row has named.</summary>
     public void FreeInherited()
     {
-        foreach (var id in inherited.Keys.Where(id => id >= Word.FirstSpool).ToList())
+        foreach (var id in inherited.Keys.Where(id => id >= MessageKind.FirstSpool).ToList())
             Inherit(id).Dispose();
     }
 
     public void Free(Spool spool)
     {
-        if (_free.Count < MostFree)
+        if (_free.Count < MaxFree)
         {
             RandomAccess.SetLength(spool.Handle, 0);
             _free.Push(spool);
@@ -57,9 +61,9 @@ internal sealed class Spools(string folder, SupervisorLink supervisor, Dictionar
 }
 
 /// <summary>Bytes of one file. No saved row of the journal may name it when it is disposed.</summary>
-internal sealed class Spool(Spools all, Word id, SafeFileHandle handle) : IDisposable
+internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) : IDisposable
 {
-    public Word Id => id;
+    public MessageKind Id => id;
 
     public SafeFileHandle Handle => handle;
 

@@ -13,7 +13,7 @@ namespace Eos.Mount;
 internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 {
     /// <summary>A server that sends nothing for so long is left for another.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private Entry? _version;
     private Redirect? _redirect;
@@ -137,7 +137,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     /// <returns>0: the download is to begin again.</returns>
     private async Task<int> ReceiveAsync(Memory<byte> into, bool isFresh)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(Timeout);
         try
         {
             return await _body!.ReadAtLeastAsync(into, 1, throwOnEndOfStream: true, limit.Token);

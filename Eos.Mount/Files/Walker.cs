@@ -89,7 +89,7 @@ internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
             {
                 return await ask();
             }
-            catch (EosException moved) when (moved.Why == Errno.Stale && moves < Finder.MostMoves)
+            catch (EosException moved) when (moved.Why == Errno.Stale && moves < Finder.MaxMoves)
             {
                 await nodes.AwaitRenamesAsync();
                 if (before.SequenceEqual(directories.Select(NodeTable.PathOf)))

@@ -10,7 +10,7 @@ namespace Eos.Mount;
 internal sealed class FuseChannel(SafeFileHandle device)
 {
     /// <summary>The most that one request writes: the kernel's 256 pages.</summary>
-    public const int MostWritten = 1 << 20;
+    public const int MaxWritten = 1 << 20;
 
     private const int InvalidateInode = 2,
         InvalidateEntry = 3,
@@ -27,7 +27,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
 
     private static readonly TimeSpan LongestRead = TimeSpan.FromMilliseconds(250);
 
-    private readonly byte[] _received = new byte[MostWritten + 4096];
+    private readonly byte[] _received = new byte[MaxWritten + 4096];
 
     public delegate void AnswerWatcher(FuseRequest request, int code, ReadOnlySpan<byte> body);
 
@@ -41,7 +41,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
         using var request = Receive(null) ?? throw new EosException(Errno.NoDevice, "it was unmounted at once");
         var readAhead = request.Skip(8).U32();
         var answer = new FuseAnswer().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
-        request.Answer(answer.U32(backgroundRequests).U32(MostWritten).U32(1).U32(256).Zeros(32));
+        request.Answer(answer.U32(backgroundRequests).U32(MaxWritten).U32(1).U32(256).Zeros(32));
     }
 
     /// <summary>Blocks until a request comes. For one thread.</summary>

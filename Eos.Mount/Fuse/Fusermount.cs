@@ -79,9 +79,9 @@ internal static class Fusermount
             .Any(line => line.Split(' ') is [_, var at, Type, ..] && at == listed);
     }
 
-    private static async Task RunAsync(string[] words, string? socket)
+    private static async Task RunAsync(string[] args, string? socket)
     {
-        var start = new ProcessStartInfo("fusermount3", words) { RedirectStandardError = true };
+        var start = new ProcessStartInfo("fusermount3", args) { RedirectStandardError = true };
         start.Environment["_FUSE_COMMFD"] = socket;
         start.Environment["LC_ALL"] = "C";
         try

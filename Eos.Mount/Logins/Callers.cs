@@ -9,7 +9,7 @@ namespace Eos.Mount;
 /// <param name="Cache">Its tickets of Kerberos.</param>
 internal sealed record Login(uint Uid, uint Gid, ProcessLogin? Own, byte[] Cache)
 {
-    public static readonly Shape<Login> Shape = new(
+    public static readonly Shape<Login> Codec = new(
         "mount-login",
         (v, w) =>
         {

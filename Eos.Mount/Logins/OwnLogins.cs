@@ -7,9 +7,9 @@ namespace Eos.Mount;
 /// <summary>Clients for processes that log in by themselves. They never use the connection of the mount.</summary>
 internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? timeout)
 {
-    private const int MostOfUser = 256;
+    private const int MaxPerUser = 256;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10),
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10),
         Unused = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<ProcessLogin, Session> _sessions = [];
@@ -22,7 +22,7 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
         var reading = Task.Run(() => ProcessLogin.Read(pid, uid));
         try
         {
-            return await reading.WaitAsync(Patience);
+            return await reading.WaitAsync(Timeout);
         }
         catch (TimeoutException)
         {
@@ -49,8 +49,8 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
     {
         if (!_sessions.TryGetValue(login, out var session))
         {
-            if (_sessions.Keys.Count(other => other.Uid == login.Uid) >= MostOfUser)
-                throw new EosException(Errno.AccessDenied, $"uid {login.Uid} has {MostOfUser} logins already");
+            if (_sessions.Keys.Count(other => other.Uid == login.Uid) >= MaxPerUser)
+                throw new EosException(Errno.AccessDenied, $"uid {login.Uid} has {MaxPerUser} logins already");
             var connection = cache.Length > 0 ? Connect(host => Gssapi.TicketFor(host, cache)) : null;
             _sessions[login] = session = new Session(connection);
         }

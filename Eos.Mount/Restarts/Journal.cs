@@ -56,17 +56,17 @@ internal sealed class Journal
     public bool HasUnsaved => _batch.WrittenCount > 0;
 
     /// <summary>The rows that the last worker has left.</summary>
-    public Dictionary<ulong, T> Inherited<T>(Table table, Shape<T> shape) =>
-        _inherited.Where(row => row.Key.Table == table).ToDictionary(row => row.Key.Id, row => shape.Decode(row.Value));
+    public Dictionary<ulong, T> Inherited<T>(Table table, Shape<T> codec) =>
+        _inherited.Where(row => row.Key.Table == table).ToDictionary(row => row.Key.Id, row => codec.Decode(row.Value));
 
     /// <summary>Frees their memory.</summary>
     public void ForgetInherited() => _inherited = [];
 
-    public void Put<T>(Table table, ulong id, Shape<T> shape, T row) => Add(table, id, Deed.Put, shape.Encode(row));
+    public void Put<T>(Table table, ulong id, Shape<T> codec, T row) => Add(table, id, Deed.Put, codec.Encode(row));
 
     /// <summary>Adds to the repeated fields of a row.</summary>
-    public void Append<T>(Table table, ulong id, Shape<T> shape, T more) =>
-        Add(table, id, Deed.Append, shape.Encode(more));
+    public void Append<T>(Table table, ulong id, Shape<T> codec, T more) =>
+        Add(table, id, Deed.Append, codec.Encode(more));
 
     public void Remove(Table table, ulong id) => Add(table, id, Deed.Remove, default);
 

@@ -18,12 +18,12 @@ internal sealed class Supervisor(
     Action<string> log
 )
 {
-    private const int MostFailedStarts = 30;
+    private const int MaxFailedStarts = 30;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1),
         LongestLeaving = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<Word, SafeFileHandle> _kept = [];
+    private readonly Dictionary<MessageKind, SafeFileHandle> _kept = [];
     private volatile bool _isStopping;
     private volatile bool _wantsUpgrade;
     private bool _isAnnounced;
@@ -46,10 +46,10 @@ internal sealed class Supervisor(
         while (true)
         {
             var successor = Follow(worker);
-            if (_hasEnded || !_kept.ContainsKey(Word.Device))
+            if (_hasEnded || !_kept.ContainsKey(MessageKind.Device))
             {
                 successor?.Kill();
-                _kept.GetValueOrDefault(Word.Device)?.Dispose();
+                _kept.GetValueOrDefault(MessageKind.Device)?.Dispose();
                 return worker.AwaitExit();
             }
 
@@ -64,22 +64,22 @@ internal sealed class Supervisor(
     /// <returns>The worker that waits to take over; null: none.</returns>
     private Worker? Follow(Worker worker)
     {
-        foreach (var (word, descriptor) in _kept)
-            worker.Send(word, descriptor);
-        worker.Send(Word.Begin);
+        foreach (var (kind, descriptor) in _kept)
+            worker.Send(kind, descriptor);
+        worker.Send(MessageKind.Begin);
 
         Worker? successor = null;
         var isToldToStop = false;
         var toldToLeaveAt = 0L;
         while (!worker.IsDead)
         {
-            if (worker.Hear() is var (word, descriptor))
-                Note(word, descriptor);
+            if (worker.Hear() is var (kind, descriptor))
+                Note(kind, descriptor);
 
             if (_isStopping && !isToldToStop)
             {
                 isToldToStop = true;
-                worker.Send(Word.Stop);
+                worker.Send(MessageKind.Stop);
             }
             else if (successor is not null && Stopwatch.GetElapsedTime(toldToLeaveAt) > LongestLeaving)
             {
@@ -95,14 +95,14 @@ internal sealed class Supervisor(
         return successor;
     }
 
-    private void Note(Word word, SafeFileHandle? descriptor)
+    private void Note(MessageKind kind, SafeFileHandle? descriptor)
     {
-        if (_kept.Remove(word, out var before))
+        if (_kept.Remove(kind, out var before))
             before.Dispose();
         if (descriptor is not null)
-            _kept[word] = descriptor;
-        _hasEnded |= word == Word.Ended;
-        if (word != Word.Serving)
+            _kept[kind] = descriptor;
+        _hasEnded |= kind == MessageKind.Ended;
+        if (kind != MessageKind.Serving)
             return;
 
         _failedStarts = 0;
@@ -117,7 +117,7 @@ internal sealed class Supervisor(
         _wantsUpgrade = false;
         var successor = TryStart();
         if (successor is not null)
-            old.Send(Word.Leave);
+            old.Send(MessageKind.Leave);
         log(
             successor is null
                 ? $"the program does not start; worker {old.Pid} goes on"
@@ -128,7 +128,7 @@ internal sealed class Supervisor(
 
     private async Task<Worker> RestartAsync()
     {
-        while (_failedStarts++ < MostFailedStarts)
+        while (_failedStarts++ < MaxFailedStarts)
         {
             if (_failedStarts > 1)
                 await Task.Delay(Pause);
@@ -136,7 +136,7 @@ internal sealed class Supervisor(
                 return worker;
         }
 
-        _kept[Word.Device].Dispose();
+        _kept[MessageKind.Device].Dispose();
         await Fusermount.LeaveAsync(folder, log);
         throw new EosException(Errno.InputOutput, "no worker starts: what programs have not synced is lost");
     }

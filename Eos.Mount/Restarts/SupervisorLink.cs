@@ -6,7 +6,7 @@ namespace Eos.Mount;
 /// What a supervisor and its worker say. A supervisor outlives upgrades, so no number changes its meaning. From
 /// <see cref="Device"/> on, a number names a descriptor: with one it is to be kept, without one to be closed.
 /// </summary>
-internal enum Word : ulong
+internal enum MessageKind : ulong
 {
     /// <summary>The worker has started, and waits for the descriptors.</summary>
     Ready = 1,
@@ -38,27 +38,27 @@ internal sealed class SupervisorLink(SafeFileHandle socket) : IDisposable
     public static SupervisorLink Inherit(int descriptor) => new(Libc.Adopt(descriptor));
 
     /// <summary>Does nothing if the other end has died.</summary>
-    public void Send(Word word, SafeFileHandle? descriptor = null) => Libc.Send(socket, (ulong)word, descriptor);
+    public void Send(MessageKind kind, SafeFileHandle? descriptor = null) => Libc.Send(socket, (ulong)kind, descriptor);
 
     /// <summary>Blocks. Null: the other end has died.</summary>
-    public (Word Word, SafeFileHandle? Descriptor)? Receive() =>
-        Libc.Receive(socket) is var (word, descriptor) ? ((Word)word, descriptor) : null;
+    public (MessageKind Word, SafeFileHandle? Descriptor)? Receive() =>
+        Libc.Receive(socket) is var (kind, descriptor) ? ((MessageKind)kind, descriptor) : null;
 
     /// <summary>Whether <see cref="Receive"/> has something to say within that time.</summary>
     public bool Await(TimeSpan time) => Libc.AwaitReadable(socket, time);
 
     /// <summary>Of a worker: waits for its turn.</summary>
     /// <returns>What earlier workers have left; null: the supervisor has died.</returns>
-    public Dictionary<Word, SafeFileHandle>? TakeOver()
+    public Dictionary<MessageKind, SafeFileHandle>? TakeOver()
     {
-        var left = new Dictionary<Word, SafeFileHandle>();
-        Send(Word.Ready);
-        while (Receive() is var (word, descriptor))
+        var left = new Dictionary<MessageKind, SafeFileHandle>();
+        Send(MessageKind.Ready);
+        while (Receive() is var (kind, descriptor))
         {
-            if (word == Word.Begin)
+            if (kind == MessageKind.Begin)
                 return left;
             if (descriptor is not null)
-                left[word] = descriptor;
+                left[kind] = descriptor;
         }
 
         return null;

@@ -18,13 +18,13 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel)
     /// <summary>The numbers beyond that which the last worker may have read.</summary>
     private const ulong Unnoted = 1 << 17;
 
-    private static readonly Shape<ImmutableArray<ulong>> NumbersShape = new(
+    private static readonly Shape<ImmutableArray<ulong>> NumbersCodec = new(
         "mount-running",
         (v, w) => w.UInts(1, v),
         r => r.UInts(1)
     );
 
-    private static readonly Shape<Answer> AnswerShape = new(
+    private static readonly Shape<Answer> AnswerCodec = new(
         "mount-answer",
         (v, w) =>
         {
@@ -49,7 +49,7 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel)
         if (_taken++ % RequestsPerNote != 0)
             return;
 
-        journal.Put(Table.Running, 0, NumbersShape, [.. _running.Keys]);
+        journal.Put(Table.Running, 0, NumbersCodec, [.. _running.Keys]);
         journal.Save();
     }
 
@@ -97,7 +97,7 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel)
     public void Save(FuseRequest request, int code, ReadOnlySpan<byte> body)
     {
         if (journal.HasUnsaved && request.Opcode != Opcode.Read)
-            journal.Put(Table.Answer, 0, AnswerShape, new Answer(request.Number, code, body.ToArray()));
+            journal.Put(Table.Answer, 0, AnswerCodec, new Answer(request.Number, code, body.ToArray()));
         journal.Save();
     }
 
@@ -105,13 +105,13 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel)
     /// <returns>The calls that have failed for that reason.</returns>
     public int TakeOver()
     {
-        foreach (var last in journal.Inherited(Table.Answer, AnswerShape).Values)
+        foreach (var last in journal.Inherited(Table.Answer, AnswerCodec).Values)
             channel.Send(last.Request, last.Code, last.Body.Span);
         if (channel.TryResend())
             return 0;
 
         // the kernel ignores an answer to a request that nobody has read, or that is answered
-        var noted = journal.Inherited(Table.Running, NumbersShape).GetValueOrDefault(0ul, [0]);
+        var noted = journal.Inherited(Table.Running, NumbersCodec).GetValueOrDefault(0ul, [0]);
         var failed = noted.Count(Fail);
         for (var (number, end) = (noted.Max() + 1, noted.Max() + Unnoted); number < end; number++)
             failed += Fail(number) ? 1 : 0;

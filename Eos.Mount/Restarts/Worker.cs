@@ -46,16 +46,16 @@ internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
     public bool AwaitReady()
     {
         if (link.Await(LongestStart))
-            return link.Receive() is (Word.Ready, _);
+            return link.Receive() is (MessageKind.Ready, _);
 
         Kill();
         return false;
     }
 
-    public void Send(Word word, SafeFileHandle? descriptor = null) => link.Send(word, descriptor);
+    public void Send(MessageKind kind, SafeFileHandle? descriptor = null) => link.Send(kind, descriptor);
 
     /// <summary>Null: it has said nothing for a moment, or <see cref="IsDead"/>.</summary>
-    public (Word Word, SafeFileHandle? Descriptor)? Hear()
+    public (MessageKind Argument, SafeFileHandle? Descriptor)? Hear()
     {
         if (!link.Await(Step))
         {

@@ -12,16 +12,16 @@ internal sealed class Demo(Home home, string folder, CancellationToken cancel)
         Second = "/eos/dev/demo/copies/";
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50),
-        Patience = TimeSpan.FromMinutes(5);
+        Timeout = TimeSpan.FromMinutes(5);
 
     private readonly LocalInstance _instance = ThisProgram.InstanceIn(Path.Combine(folder, "data"), anyPorts: true);
     private readonly string _source = Path.Combine(folder, "source") + "/";
     private int _files;
 
     /// <summary>Stops the nodes and removes all files, however it ends.</summary>
-    public static async Task<int> RunAsync(Home home, IReadOnlyList<string> words)
+    public static async Task<int> RunAsync(Home home, IReadOnlyList<string> args)
     {
-        _ = new OwnOptions(home, "demo", words, 0);
+        _ = new OwnOptions(home, "demo", args, 0);
         using var stop = new CancellationTokenSource();
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
@@ -183,7 +183,7 @@ internal sealed class Demo(Home home, string folder, CancellationToken cancel)
     {
         var url = new Uri($"http://{_instance.Node(1).Status?["http"]}{First}{DemoFiles.Sample}");
         Say($"GET {url}");
-        using var http = DirectHttp.Client(Patience);
+        using var http = DirectHttp.Client(Timeout);
         using var redirect = await http.GetAsync(url, cancel);
         var bytes = await http.GetByteArrayAsync(
             redirect.Headers.Location ?? throw Failed($"HTTP says {redirect.StatusCode}"),
@@ -198,20 +198,20 @@ internal sealed class Demo(Home home, string folder, CancellationToken cancel)
     private async Task UntilAsync(string failure, Func<Task<bool>> isDone)
     {
         for (var watch = Stopwatch.StartNew(); !await isDone(); await Task.Delay(TimeSpan.FromSeconds(1), cancel))
-            if (watch.Elapsed > Patience)
+            if (watch.Elapsed > Timeout)
                 throw Failed(failure);
     }
 
-    private async Task RunAsync(params string[] words)
+    private async Task RunAsync(params string[] args)
     {
-        Say($"$ eos {string.Join(' ', words)}");
-        Console.Write(await AskAsync(words));
+        Say($"$ eos {string.Join(' ', args)}");
+        Console.Write(await AskAsync(args));
     }
 
     /// <summary>What a command prints, in a process of its own as a user would run it.</summary>
-    private async Task<string> AskAsync(params string[] words)
+    private async Task<string> AskAsync(params string[] args)
     {
-        var start = new ProcessStartInfo(ThisProgram.Words[0], [.. ThisProgram.Words.Skip(1), "-b", .. words])
+        var start = new ProcessStartInfo(ThisProgram.Arguments[0], [.. ThisProgram.Arguments.Skip(1), "-b", .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -227,16 +227,16 @@ internal sealed class Demo(Home home, string folder, CancellationToken cancel)
         );
         await client.WaitForExitAsync(cancel);
         return client.ExitCode == 0
-            ? texts[0].Length > 0 || words[0] != "cp"
+            ? texts[0].Length > 0 || args[0] != "cp"
                 ? texts[0]
                 : texts[1]
-            : throw Failed($"eos {words[0]} has exited with {client.ExitCode}: {texts[1].Trim()}");
+            : throw Failed($"eos {args[0]} has exited with {client.ExitCode}: {texts[1].Trim()}");
     }
 
     private static IEnumerable<string> ValuesOf(string key, string text) =>
         text.Split(' ', '\n')
-            .Where(word => word.StartsWith($"{key}=", StringComparison.Ordinal))
-            .Select(word => word[(key.Length + 1)..]);
+            .Where(arg => arg.StartsWith($"{key}=", StringComparison.Ordinal))
+            .Select(arg => arg[(key.Length + 1)..]);
 
     private static void Step(string text) => Console.WriteLine($"\n-- {text}");
 

@@ -24,7 +24,7 @@ internal static class ClientPointer
             runs = runs || node.Pid is not null;
         }
         // the folder is there as soon as the service starts, and the client waits for its socket
-        if (places.Count == 0 || (!runs && Directory.Exists(GlobalOptions.UsualSocketFolder)))
+        if (places.Count == 0 || (!runs && Directory.Exists(GlobalOptions.DefaultSocketFolder)))
             return null;
 
         Environment.SetEnvironmentVariable("EOS_MGM_URL", string.Join(',', places));

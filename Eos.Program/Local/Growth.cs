@@ -13,7 +13,7 @@ namespace Eos.Program;
 /// <param name="errors">Hears what is left for the next `eos up`.</param>
 internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter errors)
 {
-    private const int MostVoters = 5;
+    private const int MaxVoters = 5;
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
 
     public async Task FinishAsync()
@@ -35,11 +35,11 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
             await RepeatAsync(() => client.AdministerAsync("qdb", "add", [node.Place]));
 
         var before = roles.Values.Count(Votes);
-        var possible = Math.Min(MostVoters, before + waiting.Count);
+        var possible = Math.Min(MaxVoters, before + waiting.Count);
         var wanted = Math.Max(before, possible - (possible + 1) % 2);
         for (var watch = Stopwatch.StartNew(); roles.Values.Count(Votes) < wanted; roles = await RolesAsync(client))
         {
-            if (watch.Elapsed > instance.Patience)
+            if (watch.Elapsed > instance.WaitTimeout)
             {
                 errors.WriteLine("the new nodes do not vote yet: see 'eos qdb ls'");
                 return;
@@ -49,7 +49,7 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
         foreach (var node in waiting)
             tell.WriteLine(
                 Votes(roles, node) ? $"{node.Name} is up to date and votes in the metadata store"
-                : wanted >= MostVoters ? $"{node.Name} has no vote: {wanted} voters are enough"
+                : wanted >= MaxVoters ? $"{node.Name} has no vote: {wanted} voters are enough"
                 : $"{node.Name} has no vote: {wanted + 1} voters survive no more failures than {wanted}. Add another node, and both vote"
             );
     }
@@ -65,7 +65,7 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
             var left = lines.Count(line => line.EndsWith(" nrep=1", StringComparison.Ordinal));
             if (code == 0 && left == 0)
                 break;
-            if (watch.Elapsed > instance.Patience)
+            if (watch.Elapsed > instance.WaitTimeout)
             {
                 errors.WriteLine($"{left} files still have one replica; run eos up again");
                 return;
@@ -75,12 +75,12 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
         tell.WriteLine("each file has a second replica on another node");
     }
 
-    private async Task<(int Code, string[] Lines)> RunAsync(EosClient client, params string[] words)
+    private async Task<(int Code, string[] Lines)> RunAsync(EosClient client, params string[] args)
     {
         await using var output = new StringWriter();
         var code = await CommandService.RunAsync(
             client,
-            words,
+            args,
             instance.Node(1).Place,
             output,
             errors,
@@ -104,7 +104,7 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
             {
                 return await ask();
             }
-            catch (EosException e) when (e.Why == Errno.TryAgain && watch.Elapsed < instance.Patience)
+            catch (EosException e) when (e.Why == Errno.TryAgain && watch.Elapsed < instance.WaitTimeout)
             {
                 errors.WriteLine($"waiting: {e.Message}");
             }

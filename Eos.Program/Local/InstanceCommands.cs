@@ -8,14 +8,14 @@ namespace Eos.Program;
 /// <summary>`up`, `status`, `down` and `restore`.</summary>
 internal sealed class InstanceCommands(Home home, TextWriter output)
 {
-    private static readonly TimeSpan LinkPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LinkTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>What a script does not want to hear.</summary>
     private readonly TextWriter _tell = Home.Variable("EOS_QUIET") is null ? output : TextWriter.Null;
 
-    public async Task<int> UpAsync(IReadOnlyList<string> words)
+    public async Task<int> UpAsync(IReadOnlyList<string> args)
     {
-        var options = new OwnOptions(home, "up", words, 0, "--nodes=", "--fs=", "--data=", "--listen");
+        var options = new OwnOptions(home, "up", args, 0, "--nodes=", "--fs=", "--data=", "--listen");
         var (nodes, filesystems) = (options.Count("--nodes"), options.Count("--fs"));
         var instance = ThisProgram.InstanceIn(MakeFolder(options), listens: options["--listen"] is not null);
         if (DataFolder.IsOne(instance.Data))
@@ -53,14 +53,11 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         return 0;
     }
 
-    public Task<int> StatusAsync(IReadOnlyList<string> words)
+    public Task<int> StatusAsync(IReadOnlyList<string> args)
     {
-        var instance = Existing("status", words);
+        var instance = Existing("status", args);
         var meansService =
-            instance.Nodes.Count == 0
-            && words.Count == 0
-            && home.Checkout is null
-            && Directory.Exists(Home.ServiceData);
+            instance.Nodes.Count == 0 && args.Count == 0 && home.Checkout is null && Directory.Exists(Home.ServiceData);
         var nodes = meansService ? LocalNode.In(Home.ServiceData) : instance.Nodes;
         var none =
             $"no instance in {instance.Data}{(meansService ? "; for this machine's service, run 'eos health'" : "")}";
@@ -69,17 +66,17 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         return Task.FromResult(nodes.Count > 0 ? 0 : 1);
     }
 
-    public async Task<int> DownAsync(IReadOnlyList<string> words)
+    public async Task<int> DownAsync(IReadOnlyList<string> args)
     {
-        var instance = Existing("down", words);
+        var instance = Existing("down", args);
         await instance.DownAsync();
         _tell.WriteLine($"stopped the instance in {instance.Data}");
         return 0;
     }
 
-    public async Task<int> RestoreAsync(IReadOnlyList<string> words)
+    public async Task<int> RestoreAsync(IReadOnlyList<string> args)
     {
-        var options = new OwnOptions(home, "restore", words, 1, "--data=", "--cluster=");
+        var options = new OwnOptions(home, "restore", args, 1, "--data=", "--cluster=");
         if (options.Operands is not [var from] || options["--cluster"] is not { } cluster)
             throw options.Invalid("it needs the folder of a backup or member, and --cluster with a new id");
         var instance = ThisProgram.InstanceIn(MakeFolder(options));
@@ -100,7 +97,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
     private static async Task<string> ConsoleLinkAsync(LocalInstance instance, string origin)
     {
         var socket = instance.Node(1).Of("socket");
-        var options = instance.AsRoot with { Sockets = File.Exists(socket) ? [socket] : [], Timeout = LinkPatience };
+        var options = instance.AsRoot with { Sockets = File.Exists(socket) ? [socket] : [], Timeout = LinkTimeout };
         try
         {
             await using var client = Connection.Open(options, _ => { });
@@ -112,9 +109,9 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         }
     }
 
-    private LocalInstance Existing(string command, IReadOnlyList<string> words)
+    private LocalInstance Existing(string command, IReadOnlyList<string> args)
     {
-        var data = new OwnOptions(home, command, words, 0, "--data=").Data;
+        var data = new OwnOptions(home, command, args, 0, "--data=").Data;
         return data is null || Directory.Exists(data)
             ? ThisProgram.InstanceIn(data ?? home.CurrentData)
             : throw new EosException(Errno.NoEntry, $"{command}: there is no folder '{data}'");

@@ -11,23 +11,23 @@ namespace Eos.Program;
 /// An instance whose nodes all run on this machine, in `node1`, `node2`, … of one folder: starts and stops them.
 /// </summary>
 /// <param name="server">The words that start a node, without its options.</param>
-/// <param name="patience">For a node that makes no progress.</param>
+/// <param name="timeout">For a node that makes no progress.</param>
 /// <param name="notices">Hears what is waited for.</param>
-internal sealed class LocalInstance(string data, IReadOnlyList<string> server, TimeSpan patience, TextWriter notices)
+internal sealed class LocalInstance(string data, IReadOnlyList<string> server, TimeSpan timeout, TextWriter notices)
 {
     /// <summary>A node that came after the first start has this file.</summary>
     public const string LaterMark = "qdb.later";
 
-    private const int UsualRemoting = 2552;
+    private const int DefaultRemoting = 2552;
 
     /// <summary>The node outlives its terminal and this program, and writes to its log.</summary>
     private const string Detached = "trap '' HUP INT; log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null";
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50),
         NoticeEvery = TimeSpan.FromSeconds(10),
-        StopPatience = TimeSpan.FromSeconds(20);
+        StopTimeout = TimeSpan.FromSeconds(20);
 
-    private static readonly (string Word, string Key, int Usual)[] Ports =
+    private static readonly (string Argument, string Key, int Default)[] Ports =
     [
         ("http", "eos.http.mgm-port", 8000),
         ("fst", "eos.http.fst-port", 8001),
@@ -40,7 +40,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     public string Data => data;
 
-    public TimeSpan Patience => patience;
+    public TimeSpan WaitTimeout => timeout;
 
     public IReadOnlyList<LocalNode> Nodes => LocalNode.In(data);
 
@@ -64,7 +64,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         {
             Endpoints = [Node(1).Place],
             KeyFile = Node(1).Of("keytab"),
-            Timeout = patience,
+            Timeout = timeout,
             Claim = GlobalOptions.ClaimOf("0", "0", "", Names.OfThisMachine),
         };
 
@@ -103,7 +103,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         {
             while (node.Pid is not null)
             {
-                if (watch.Elapsed > StopPatience)
+                if (watch.Elapsed > StopTimeout)
                     node.KillNow();
                 await Task.Delay(Look);
             }
@@ -161,7 +161,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     private int ChooseRemotingPort(LocalNode node)
     {
-        var port = TakesAnyPorts || node != Node(1) ? AnyPort() : UsualRemoting;
+        var port = TakesAnyPorts || node != Node(1) ? AnyPort() : DefaultRemoting;
         while (IsTaken(port) || Nodes.Any(other => other.Place == $"127.0.0.1:{port}"))
             port = AnyPort();
         return port;
@@ -172,7 +172,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     private async Task ShareKeyAsync(LocalNode first, LocalNode other)
     {
         for (var watch = Stopwatch.StartNew(); !File.Exists(first.Of("keytab")); await Task.Delay(Look))
-            if (watch.Elapsed > patience || first.Pid is null)
+            if (watch.Elapsed > timeout || first.Pid is null)
                 throw NotUp(first);
         File.Copy(first.Of("keytab"), other.Of("keytab"));
     }
@@ -192,7 +192,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         List<string> settings =
         [
             $"{NodeSetup.PortKey}={TextFile.Read(node.Of("remoting.port"))}",
-            .. Ports.Select(port => $"{port.Key}={PortFor(node, port.Word, port.Usual)}"),
+            .. Ports.Select(port => $"{port.Key}={PortFor(node, port.Argument, port.Default)}"),
             "eos.gateway.replicas=2",
         ];
         if (Nodes.Count == 1)
@@ -228,13 +228,13 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     /// <summary>
     /// The port that the node had, else for the first node the usual one; 0, which is any, if it is taken.
     /// </summary>
-    private int PortFor(LocalNode node, string word, int usual)
+    private int PortFor(LocalNode node, string name, int defaultPort)
     {
         var before = StatusLine.Read(node.Folder, "node.ports");
-        var had = before?.PortOf(word);
-        if (word == "rootfst" && had == before?.PortOf("fst"))
+        var had = before?.PortOf(name);
+        if (name == "rootfst" && had == before?.PortOf("fst"))
             had = null; // in folders of an earlier release, contents have one port for both protocols
-        had ??= !TakesAnyPorts && node == Node(1) ? usual : null;
+        had ??= !TakesAnyPorts && node == Node(1) ? defaultPort : null;
         return had is { } port && !IsTaken(port) ? port : 0;
     }
 
@@ -263,7 +263,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             var (state, applied) = (status?["state"], status?["applied"]);
             if (seen.Add((state, applied)))
                 stalled.Restart();
-            if (node.Pid is null || stalled.Elapsed > patience)
+            if (node.Pid is null || stalled.Elapsed > timeout)
                 throw NotUp(node);
             // the logs of those that have exited say why there is no majority
             if (

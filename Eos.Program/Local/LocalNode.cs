@@ -57,10 +57,10 @@ internal sealed partial record LocalNode(string Folder)
     public string Describe()
     {
         var text = Status?.Text;
-        var words = text?.IndexOf("roles=", StringComparison.Ordinal) is > 0 and var at ? text[at..] : text;
+        var args = text?.IndexOf("roles=", StringComparison.Ordinal) is > 0 and var at ? text[at..] : text;
         return Pid is { } pid
-            ? $"{Name} pid={pid} {words ?? "state=starting"}"
-            : $"{Name} pid=- {AsDown(words ?? "state=")}";
+            ? $"{Name} pid={pid} {args ?? "state=starting"}"
+            : $"{Name} pid=- {AsDown(args ?? "state=")}";
     }
 
     public void AskToStop() => Send(Terminate);
@@ -86,11 +86,11 @@ internal sealed partial record LocalNode(string Folder)
     /// </summary>
     private bool IsNode(int pid)
     {
-        var words = ProcessWords.Of(pid);
-        if (Array.LastIndexOf(words, "--data") is not (>= 0 and var at) || at + 1 == words.Length)
-            return words.Contains("server") && File.Exists(Of("lock")) && Holds(pid, Of("lock"));
-        var from = Path.IsPathRooted(words[at + 1]) ? "/" : new FileInfo($"/proc/{pid}/cwd").LinkTarget ?? "/";
-        return Path.TrimEndingDirectorySeparator(Path.GetFullPath(words[at + 1], from)) == Folder;
+        var args = ProcessArguments.Of(pid);
+        if (Array.LastIndexOf(args, "--data") is not (>= 0 and var at) || at + 1 == args.Length)
+            return args.Contains("server") && File.Exists(Of("lock")) && Holds(pid, Of("lock"));
+        var from = Path.IsPathRooted(args[at + 1]) ? "/" : new FileInfo($"/proc/{pid}/cwd").LinkTarget ?? "/";
+        return Path.TrimEndingDirectorySeparator(Path.GetFullPath(args[at + 1], from)) == Folder;
     }
 
     private static bool Holds(int pid, string file)

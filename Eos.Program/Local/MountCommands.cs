@@ -22,12 +22,12 @@ internal static class MountCommands
 
     private static readonly string[] OfConnection = ["--mgm", "--socket", "--key", "--timeout"];
 
-    public static async Task<int> MountAsync(Home home, string[] words)
+    public static async Task<int> MountAsync(Home home, string[] args)
     {
         var given = new OwnOptions(
             home,
             "mount",
-            words,
+            args,
             1,
             [
                 "--path=",
@@ -62,7 +62,7 @@ internal static class MountCommands
 
         var messages = new Messages(options.Folder);
         if (given["--foreground"] is null && !messages.IsInBackground)
-            return await StartAsync(words);
+            return await StartAsync(args);
 
         try
         {
@@ -72,7 +72,7 @@ internal static class MountCommands
             // all workers inherit the instance that is found now
             ClientPointer.Point(home);
             Connection.RequireInstance(ConnectionOf(given));
-            return await SuperviseAsync(options.Folder, words, messages);
+            return await SuperviseAsync(options.Folder, args, messages);
         }
         catch (EosException failure) when (messages.IsDetached)
         {
@@ -81,9 +81,9 @@ internal static class MountCommands
         }
     }
 
-    public static async Task<int> UnmountAsync(Home home, string[] words)
+    public static async Task<int> UnmountAsync(Home home, string[] args)
     {
-        var given = new OwnOptions(home, "umount", words, 1, "--lazy");
+        var given = new OwnOptions(home, "umount", args, 1, "--lazy");
         await Fusermount.UnmountAsync(FolderOf(given), given["--lazy"] is not null);
         return 0;
     }
@@ -123,10 +123,10 @@ internal static class MountCommands
         var arguments = new GlobalArguments();
         var root = new RootCommand();
         arguments.AddTo(root);
-        var words = OfConnection
+        var args = OfConnection
             .Where(option => given[option] is not null)
             .Select(option => $"{option}={given[option]}");
-        var options = arguments.Read(root.Parse([.. words]), new GlobalOptions(), inShell: false, Names.OfThisMachine);
+        var options = arguments.Read(root.Parse([.. args]), new GlobalOptions(), inShell: false, Names.OfThisMachine);
         return options with
         {
             Claim = options.Claim with { App = options.Claim.App.Length > 0 ? options.Claim.App : "fuse" },
@@ -136,9 +136,9 @@ internal static class MountCommands
     }
 
     /// <summary>Starts the process that serves, and returns when it does or has failed.</summary>
-    private static async Task<int> StartAsync(string[] words)
+    private static async Task<int> StartAsync(string[] args)
     {
-        var start = new ProcessStartInfo(ThisProgram.Words[0], [.. ThisProgram.Words.Skip(1), "mount", .. words])
+        var start = new ProcessStartInfo(ThisProgram.Arguments[0], [.. ThisProgram.Arguments.Skip(1), "mount", .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true, // or it would keep the pipe of our caller open
@@ -155,9 +155,9 @@ internal static class MountCommands
     }
 
     /// <summary>Runs workers one after the other. SIGHUP starts the program anew.</summary>
-    private static async Task<int> SuperviseAsync(string folder, string[] words, Messages messages)
+    private static async Task<int> SuperviseAsync(string folder, string[] args, Messages messages)
     {
-        var program = ThisProgram.Words;
+        var program = ThisProgram.Arguments;
         var began = Environment.CurrentDirectory;
         var supervisor = new Supervisor(folder, DescribeWorker, Announce, messages.Log);
         using var terminated = On(PosixSignal.SIGTERM, supervisor.Stop);
@@ -176,7 +176,7 @@ internal static class MountCommands
         }
 
         ProcessStartInfo DescribeWorker(nint socket) =>
-            new(program[0], [.. program.Skip(1), "mount", .. words])
+            new(program[0], [.. program.Skip(1), "mount", .. args])
             {
                 WorkingDirectory = Directory.Exists(began) ? began : "/",
                 Environment = { [OfWorker] = $"{socket}:{folder}" },

@@ -9,18 +9,18 @@ internal static class Completion
     /// <param name="own">The commands that are not the client's, with their options.</param>
     public static IEnumerable<string> Of(string line, Command client, IReadOnlyDictionary<string, string[]> own)
     {
-        var words = line.TrimStart().Split(' ').Skip(1).ToList();
-        var begun = words.LastOrDefault() ?? "";
-        var before = words.SkipLast(1).Where(word => word.Length > 0).ToList();
-        var command = before.Aggregate(client, (above, word) =>
-            above.Subcommands.FirstOrDefault(below => below.Name == word || below.Aliases.Contains(word)) ?? above
+        var args = line.TrimStart().Split(' ').Skip(1).ToList();
+        var begun = args.LastOrDefault() ?? "";
+        var before = args.SkipLast(1).Where(arg => arg.Length > 0).ToList();
+        var command = before.Aggregate(client, (above, arg) =>
+            above.Subcommands.FirstOrDefault(below => below.Name == arg || below.Aliases.Contains(arg)) ?? above
         );
         var all =
             before is [var first, ..] && own.TryGetValue(first, out var options)
                 ? options.Where(_ => begun.StartsWith('-'))
             : begun.StartsWith('-') ? command.Options.Where(o => !o.Hidden).SelectMany(o => o.Aliases.Prepend(o.Name))
             : command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name).Concat(before.Count == 0 ? own.Keys : []);
-        return all.Where(word => word.StartsWith(begun, StringComparison.Ordinal))
+        return all.Where(arg => arg.StartsWith(begun, StringComparison.Ordinal))
             .Distinct()
             .Order(StringComparer.Ordinal);
     }

@@ -8,7 +8,7 @@ namespace Eos.Tests.Architecture;
 /// </summary>
 public class CommandFilesTests
 {
-    private static readonly Regex WordsOfFileTag = new(@"\b(TagPlace\w*|PlaceTagged|WithPlace|TagAsync)\b");
+    private static readonly Regex NamesOfFileTag = new(@"\b(TagPlace\w*|PlaceTagged|WithPlace|TagAsync)\b");
 
     /// <summary>Other commands that send it.</summary>
     private static readonly string[] Users =
@@ -31,7 +31,7 @@ public class CommandFilesTests
             ],
             SourceTree
                 .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli")
-                .Where(file => WordsOfFileTag.IsMatch(file.Text))
+                .Where(file => NamesOfFileTag.IsMatch(file.Text))
                 .Select(file => file.Path)
                 .Except(Users)
                 .Order(StringComparer.Ordinal)

@@ -21,7 +21,7 @@ public class DeployTests
         Assert.Equal("host1.example.org", HostSettings.From(new Settings(config, "eos.node")).Host);
         Assert.Equal("prod-2026", new Settings(config, "eos.qdb").Text("cluster"));
         Assert.Equal("prod", new Settings(config, "eos").Text("instance"));
-        Assert.Equal(GlobalOptions.UsualSocket, SocketSettings.From(new Settings(config, "eos.socket")).Path);
+        Assert.Equal(GlobalOptions.DefaultSocket, SocketSettings.From(new Settings(config, "eos.socket")).Path);
         Assert.Equal("/etc/eos/host1.p12", config.GetString("akka.remote.dot-netty.tcp.ssl.certificate.path"));
     }
 

@@ -93,10 +93,10 @@ public sealed partial class DocumentTests
     [Fact]
     public void Types_that_the_pages_for_developers_name_exist()
     {
-        var words = SourceTree
+        var names = SourceTree
             .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Mount", "Eos.Program", "Eos.Tests")
             .Where(file => !file.Path.EndsWith("DocumentTests.cs", StringComparison.Ordinal))
-            .SelectMany(file => Word().Matches(file.Text).Select(word => word.Value))
+            .SelectMany(file => Identifier().Matches(file.Text).Select(name => name.Value))
             .ToHashSet();
         string[] ofAkka = ["AsyncWriteJournal", "DeadlineFailureDetector"];
         var missing =
@@ -104,7 +104,7 @@ public sealed partial class DocumentTests
                 ["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
             from code in CodeOf(Pages[page])
             where TypeName().IsMatch(code) && !ofAkka.Contains(code) && !EndingOfFiles().IsMatch(code)
-            where !words.Contains(code)
+            where !names.Contains(code)
             select $"{page}: {code}";
         Assert.Empty(missing);
     }
@@ -174,5 +174,5 @@ public sealed partial class DocumentTests
     private static partial Regex EndingOfFiles();
 
     [GeneratedRegex(@"\b[A-Z]\w+\b")]
-    private static partial Regex Word();
+    private static partial Regex Identifier();
 }

@@ -48,7 +48,7 @@ public sealed class ActorGateTests : IAsyncLifetime
     public async Task A_call_to_a_silent_actor_ends_in_time(string call, string text)
     {
         _gate = CreateGate(TimeSpan.FromMilliseconds(20));
-        var refusal = await RefusalOfAsync(call).WaitAsync(Eventually.Patience);
+        var refusal = await RefusalOfAsync(call).WaitAsync(Eventually.Timeout);
         Assert.Equal(new Refusal(Errno.TryAgain, $"filesystem 1 {text}"), refusal);
     }
 
@@ -58,7 +58,7 @@ public sealed class ActorGateTests : IAsyncLifetime
         using var caller = new CancellationTokenSource();
         var waiting = _gate.BeginAsync(Upload, caller.Token);
         await caller.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Eventually.Timeout));
     }
 
     private ActorGate CreateGate(TimeSpan timeout) =>

@@ -10,7 +10,7 @@ public sealed class BoundedFilesTests
 {
     private const int Size = 50_000;
     private const int Rounds = 400;
-    private const long Most = 10 << 20; // of 20 MB that are written
+    private const long Max = 10 << 20; // of 20 MB that are written
 
     [Theory]
     [InlineData("eos.raft.log.keep-size = 1 MiB")]
@@ -26,10 +26,10 @@ public sealed class BoundedFilesTests
         using var client = await member.ConnectAsync();
         for (var i = 0; i < Rounds; i++)
             Assert.Equal("+OK", await client.AskAsync($"set key {i}{new string('v', Size)}"));
-        await Eventually.Is(() => Task.FromResult(OnDisk(member)), size => size < Most, "the files are small");
+        await Eventually.Is(() => Task.FromResult(OnDisk(member)), size => size < Max, "the files are small");
         for (var i = 0; i < Rounds; i++)
             Assert.Equal("+OK", await client.AskAsync($"set key {i}{new string('w', Size)}"));
-        await Eventually.Is(() => Task.FromResult(OnDisk(member)), size => size < Most, "and stay so");
+        await Eventually.Is(() => Task.FromResult(OnDisk(member)), size => size < Max, "and stay so");
     }
 
     private static long OnDisk(RespMember member) =>

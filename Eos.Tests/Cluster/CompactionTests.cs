@@ -20,7 +20,7 @@ public sealed class CompactionTests
     // nobody loses the role because the machine is busy
     private static readonly string[] Calm =
     [
-        .. PatientGroup.Settings,
+        .. RelaxedRaftTimeouts.Settings,
         "eos.journal.session.duration=60s",
         "eos.formation.isolation=120s",
         "eos.master.lease=60s",
@@ -42,7 +42,7 @@ public sealed class CompactionTests
         await using var client = new EosClient(
             GatewayLink.To(system, gateway, ClientSettings.From(new Settings(system.Settings.Config, "eos.client"))),
             new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
-            Eventually.Patience
+            Eventually.Timeout
         );
         string[] names = [.. Enumerable.Range(0, Children).Select(i => $"c{i:d2}")];
         var ids = new List<string>();
@@ -64,7 +64,7 @@ public sealed class CompactionTests
                 var region = await ClusterSharding
                     .Get(system)
                     .ShardRegion(DirectorySharding.TypeName)
-                    .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Eventually.Patience);
+                    .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Eventually.Timeout);
                 return region
                     .Shards.SelectMany(s => s.EntityIds)
                     .Select(id => DirectorySharding.PersistenceIds + id)
@@ -98,7 +98,7 @@ public sealed class CompactionTests
                         .Get(system)
                         .Client.LookAsync(
                             new FindLongJournals(DirectorySharding.PersistenceIds, "", 10),
-                            Eventually.Patience
+                            Eventually.Timeout
                         )
                 )
                 .Ids;

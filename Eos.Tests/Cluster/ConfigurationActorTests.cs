@@ -10,7 +10,7 @@ namespace Eos.Tests.Cluster;
 /// <summary>The configuration of an instance without a group, in a SQLite file.</summary>
 public sealed class ConfigurationActorTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly TemporaryFolder _folder = new();
     private readonly OpSource _ops = OpSource.Fresh();
 
@@ -26,18 +26,16 @@ public sealed class ConfigurationActorTests : IDisposable
         await In(
             async (instance, _) =>
             {
-                await instance.Ask<Changed>(Set("gone", "x"), Patience);
+                await instance.Ask<Changed>(Set("gone", "x"), Timeout);
                 for (var i = 1; i < changes; i++)
-                    await instance.Ask<Changed>(Set("key", $"{i}"), Patience);
-                await instance.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Remove("test", "gone")), Patience);
+                    await instance.Ask<Changed>(Set("key", $"{i}"), Timeout);
+                await instance.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Remove("test", "gone")), Timeout);
             }
         );
         await In(
             async (instance, _) =>
             {
-                var state = (
-                    await instance.Ask<Changed>(new Change(_ops.Next(), now => Revision.None), Patience)
-                ).State;
+                var state = (await instance.Ask<Changed>(new Change(_ops.Next(), now => Revision.None), Timeout)).State;
                 Assert.Equal(
                     (null, $"{changes - 1}", (ulong)changes + 1),
                     (state["test", "gone"], state["test", "key"], state.Changes)
@@ -45,14 +43,14 @@ public sealed class ConfigurationActorTests : IDisposable
                 Assert.Equal(state.Changes, state.Version);
                 Assert.Equal(
                     (ulong)changes + 2,
-                    (await instance.Ask<Changed>(Set("key", "last"), Patience)).State.Version
+                    (await instance.Ask<Changed>(Set("key", "last"), Timeout)).State.Version
                 );
             }
         );
     }
 
     [Fact]
-    public async Task A_change_by_a_rule_that_saw_an_older_state_is_asked_for_anew() =>
+    public async Task A_change_by_a_rule_that_saw_an_older_state_is_asked_for_again() =>
         await In(
             async (instance, other) =>
             {
@@ -65,14 +63,14 @@ public sealed class ConfigurationActorTests : IDisposable
                                     new Change(_ops.Next(), now =>
                                         Revision.Set("test", "count", $"{int.Parse(now["test", "count"] ?? "0") + 1}")
                                     ),
-                                    Patience
+                                    Timeout
                                 )
                             )
                     )
                 );
                 Assert.Equal(
                     "40",
-                    (await instance.Ask<Changed>(new Change(_ops.Next(), now => Revision.None), Patience)).State[
+                    (await instance.Ask<Changed>(new Change(_ops.Next(), now => Revision.None), Timeout)).State[
                         "test",
                         "count"
                     ]
@@ -99,7 +97,7 @@ public sealed class ConfigurationActorTests : IDisposable
                 system.ActorOf(
                     InstanceActor.Props(
                         new KeptBook(keeper),
-                        new InstanceSettings(TimeSpan.FromHours(1), Patience, 1000),
+                        new InstanceSettings(TimeSpan.FromHours(1), Timeout, 1000),
                         SystemClock.Instance,
                         ActorRefs.Nobody
                     )

@@ -10,12 +10,16 @@ namespace Eos.Tests.Cluster;
 public sealed class CutPairTests
 {
     [Fact]
-    public async Task One_of_the_two_begins_anew_and_is_back_when_it_reaches_all()
+    public async Task One_of_the_two_begins_again_and_is_back_when_it_reaches_all()
     {
         await using var nodes = await HostedNodes.StartedAsync(
             3,
             "qdb",
-            [.. PatientGroup.Settings, "eos.formation.member-poll-interval=500ms", "eos.formation.partition-polls=3"]
+            [
+                .. RelaxedRaftTimeouts.Settings,
+                "eos.formation.member-poll-interval=500ms",
+                "eos.formation.partition-polls=3",
+            ]
         );
         await Eventually.Is(() => SeenAsync(nodes), seen => seen.All(members => members.Count == 3), "all are members");
 

@@ -24,7 +24,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
         var there = Start("there");
         var echo = Peers.Seen(here, there, there.ActorOf(Props.Create(() => new Echo())));
         // opens the connection; text is the engine's business
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Patience));
+        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
 
         var (ear, heard) = Hearing.In(here);
         const int count = 1000;
@@ -44,19 +44,19 @@ public sealed class DirectLaneTests : IAsyncDisposable
         var here = Start("here");
         var there = Start("there");
         var echo = Peers.Seen(here, there, there.ActorOf(Props.Create(() => new Echo())));
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Patience));
+        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
         var letters = Peers.Events<DeadLetter>(there);
         var errors = Peers.Events<Error>(there);
 
         echo.Tell(new Refused(default, Errno.Invalid, new string('x', 1_000_000)));
         var (gone, _) = Hearing.In(there);
-        await gone.GracefulStop(Hearing.Patience);
+        await gone.GracefulStop(Hearing.Timeout);
         Peers.Seen(here, there, gone).Tell(Numbered(7));
         Assert.Equal(Numbered(7), (await letters.Next<DeadLetter>("a dead letter")).Message);
         DirectLanes.Find(there).Deliver([0x7f, 255, 255, 0, 0, 0, 1, 2, 3]);
         await errors.Next<Error>("an error in the log");
 
-        Assert.Equal(Numbered(8), await echo.Ask<Done>(Numbered(8), Hearing.Patience));
+        Assert.Equal(Numbered(8), await echo.Ask<Done>(Numbered(8), Hearing.Timeout));
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
 
         deaf.Tell(Numbered(1));
 
-        await sending.Closed.WaitAsync(Hearing.Patience);
+        await sending.Closed.WaitAsync(Hearing.Timeout);
         await Task.WhenAll(listening.Shutdown(), dialling.Shutdown());
     }
 
@@ -183,9 +183,9 @@ public sealed class DirectLaneTests : IAsyncDisposable
     /// <summary>Sends a few messages each millisecond.</summary>
     private static async Task SendUntilAsync(Action send, Func<bool> isEnough)
     {
-        using var patience = new CancellationTokenSource(Hearing.Patience);
+        using var timeout = new CancellationTokenSource(Hearing.Timeout);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
-        while (!isEnough() && await timer.WaitForNextTickAsync(patience.Token))
+        while (!isEnough() && await timer.WaitForNextTickAsync(timeout.Token))
             for (var i = 0; i < 5; i++)
                 send();
     }

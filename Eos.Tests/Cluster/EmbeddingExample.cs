@@ -54,7 +54,7 @@ public sealed class EmbeddingExample
             Gateway = () => client,
             Filesystems = () => gate is null ? [] : [gate],
         };
-        await using var doors = await HttpDoors.StartAsync(
+        await using var endpoints = await HttpDoors.StartAsync(
             settings,
             null,
             data,
@@ -67,7 +67,7 @@ public sealed class EmbeddingExample
             new FsId(1),
             "my-disk",
             "127.0.0.1",
-            doors.FstPort,
+            endpoints.FstPort,
             disk,
             "default",
             "default.0",

@@ -17,7 +17,7 @@ public sealed class FileJournalConformance : JournalConformance, IDisposable
     /// <summary>The library stores an id of its own run instead.</summary>
     protected override string StoredWriter(string sent)
     {
-        using var stored = SqliteFile.Open(_folder.Of("journal.db"), create: false, Eventually.Patience);
+        using var stored = SqliteFile.Open(_folder.Of("journal.db"), create: false, Eventually.Timeout);
         using var rows = stored.Query("SELECT writer_uuid FROM journal").Rows();
         Assert.True(rows.Next());
         return rows.Text(0);
@@ -33,7 +33,7 @@ public sealed class FileJournalConformance : JournalConformance, IDisposable
             Journal.Tell(new WriteMessages([new AtomicWrite(Event(id, 1))], Probe.Ref, 1));
         Assert.Equal(actors, (await Answers(2 * actors)).OfType<WriteMessageSuccess>().Count());
 
-        using var stored = SqliteFile.Open(_folder.Of("journal.db"), create: false, Eventually.Patience);
+        using var stored = SqliteFile.Open(_folder.Of("journal.db"), create: false, Eventually.Timeout);
         Assert.InRange(stored.Number("SELECT COUNT(DISTINCT created) FROM journal"), 1, actors / 2);
     }
 
@@ -58,27 +58,27 @@ public sealed class FilePluginTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private sealed record Say(string Word);
+    private sealed record Say(string Text);
 
     /// <summary>Remembers words: the first three by a snapshot, the others by events.</summary>
     private sealed class Memory : ReceivePersistentActor
     {
-        private string _words = "";
+        private string _text = "";
 
         public Memory()
         {
-            Recover<SnapshotOffer>(offer => _words = (string)offer.Snapshot);
-            Recover<string>(word => _words += word);
+            Recover<SnapshotOffer>(offer => _text = (string)offer.Snapshot);
+            Recover<string>(text => _text += text);
             Command<Say>(say =>
             {
                 var asker = Sender;
-                Persist(say.Word, word =>
+                Persist(say.Text, text =>
                 {
-                    _words += word;
+                    _text += text;
                     if (LastSequenceNr == 3)
-                        SaveSnapshot(_words);
+                        SaveSnapshot(_text);
                     else
-                        asker.Tell(_words);
+                        asker.Tell(_text);
                 });
             });
             Command<SaveSnapshotSuccess>(saved => DeleteMessages(saved.Metadata.SequenceNr));
@@ -165,23 +165,23 @@ public sealed class FilePluginTests : IDisposable
         Assert.True(File.Exists(path));
     }
 
-    private static async Task<string> SayAsync(string hocon, string word)
+    private static async Task<string> SayAsync(string hocon, string text)
     {
         using var system = ActorSystem.Create("memory", hocon);
         var memory = system.ActorOf(Props.Create<Memory>());
-        var words = await memory.Ask<string>(new Say(word), Eventually.Patience);
+        var answer = await memory.Ask<string>(new Say(text), Eventually.Timeout);
         await system.Terminate();
-        return words;
+        return answer;
     }
 
     /// <summary>The actor ends when the snapshot is stored and the events before it are deleted.</summary>
-    private static async Task SnapshotAsync(string hocon, string word)
+    private static async Task SnapshotAsync(string hocon, string text)
     {
         using var system = ActorSystem.Create("memory", hocon);
         var memory = system.ActorOf(Props.Create<Memory>());
         var ended = memory.WatchAsync();
-        memory.Tell(new Say(word));
-        Assert.True(await ended.WaitAsync(Eventually.Patience));
+        memory.Tell(new Say(text));
+        Assert.True(await ended.WaitAsync(Eventually.Timeout));
         await system.Terminate();
     }
 }

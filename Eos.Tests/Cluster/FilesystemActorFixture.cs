@@ -189,7 +189,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
             var report = await _views.Next<FsReport>();
             if (wanted(report))
                 return report;
-            Assert.True(clock.Elapsed < Eventually.Patience, $"no such report in time; the last was {report}");
+            Assert.True(clock.Elapsed < Eventually.Timeout, $"no such report in time; the last was {report}");
         }
     }
 

@@ -57,7 +57,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         var read = FilesystemCase.Capability(5, CapabilityOperation.Read);
         var transfer = await Gate.BeginAsync(read, CancellationToken.None);
-        var left = Actor.Ask<Left>(new Leave(), Eventually.Patience);
+        var left = Actor.Ask<Left>(new Leave(), Eventually.Timeout);
         for (var i = 0; i < 4; i++)
             await ReportUntil(report => report.Health.Boot == BootStatus.Down);
         Assert.False(left.IsCompleted);
@@ -69,7 +69,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     public async Task A_transfer_does_not_wait_for_an_actor_that_has_failed()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
-        var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Patience);
+        var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Timeout);
         child.Tell(Kill.Instance);
 
         var refusal = await Assert.ThrowsAsync<EosException>(() =>
@@ -88,9 +88,9 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     public async Task The_next_actor_boots_when_the_disk_has_done_what_a_failed_one_has_ordered()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
-        var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Patience);
+        var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Timeout);
         using var slow = new ManualResetEventSlim();
-        _ = Meter.Life.Lane.Run(() => slow.Wait(Eventually.Patience), refusal => refusal);
+        _ = Meter.Life.Lane.Run(() => slow.Wait(Eventually.Timeout), refusal => refusal);
         child.Tell(Kill.Instance);
 
         await Eventually.Is(BootsAsync, boots => boots, "the next one runs");

@@ -10,7 +10,7 @@ namespace Eos.Tests.Cluster;
 public class ForgottenMemberTests
 {
     [Fact]
-    public async Task A_voter_that_lost_its_folder_takes_no_part_until_it_is_removed_and_added_anew()
+    public async Task A_voter_that_lost_its_folder_takes_no_part_until_it_is_removed_and_added_again()
     {
         await using var group = await TestGroup.Start(3);
         await group.Write("a=1");
@@ -19,7 +19,7 @@ public class ForgottenMemberTests
         await Task.WhenAll(group.Members.Select(m => m.Stop()));
         lost.Lose();
         await Task.WhenAll(group.Members.Select(m => m.Start())); // the others have it on disk whom they met
-        var why = (await lost.Stopped.WaitAsync(Eventually.Patience)).Message;
+        var why = (await lost.Stopped.WaitAsync(Eventually.Timeout)).Message;
         Assert.Contains(lost.Folder, why, StringComparison.Ordinal);
         Assert.Contains("raft-remove-member", why, StringComparison.Ordinal);
         Assert.Contains("raft-add-observer", (await lost.Describe()).Health.Stopped, StringComparison.Ordinal);

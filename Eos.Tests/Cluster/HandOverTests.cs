@@ -35,9 +35,9 @@ public class HandOverTests
         await using var group = await TestGroup.Start(3);
         var leader = await group.Leader();
         var submissions = Enumerable.Range(0, 1000).Select(i => leader.Submit($"k{i}={i}")).ToList();
-        await submissions[300].Answer.WaitAsync(Eventually.Patience);
+        await submissions[300].Answer.WaitAsync(Eventually.Timeout);
         var stopped = leader.Stop();
-        var fates = await Task.WhenAll(submissions.Select(Fates)).WaitAsync(Eventually.Patience);
+        var fates = await Task.WhenAll(submissions.Select(Fates)).WaitAsync(Eventually.Timeout);
         await stopped;
         await group.Leader();
         var state = $";{await group.Agreed()};";
@@ -52,7 +52,7 @@ public class HandOverTests
         await using var group = await TestGroup.Start(1);
         var before = group[0].Submit("a=1");
         Assert.Equal("done", await group[0].Change(new End()));
-        await before.Answer.WaitAsync(Eventually.Patience);
+        await before.Answer.WaitAsync(Eventually.Timeout);
         Assert.Equal(Fate.Refused, (await Fates(group[0].Submit("b=1"))).Fate);
         Assert.Null(await group[0].Read("a"));
         Assert.Equal("done", await group[0].Change(new End()));
@@ -61,7 +61,7 @@ public class HandOverTests
 
     private static async Task<(Fate Fate, string Text)> Fates(TestSubmission s)
     {
-        var (fate, text, _) = await s.Answer.WaitAsync(Eventually.Patience);
+        var (fate, text, _) = await s.Answer.WaitAsync(Eventually.Timeout);
         return (fate, text);
     }
 }

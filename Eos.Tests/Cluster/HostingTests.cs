@@ -39,7 +39,7 @@ public sealed class HostingTests : IDisposable
             Assert.Equal("localhost", self.SelfAddress.Host);
             Assert.Equal(["web"], self.SelfRoles);
             var counter = system.ActorOf(Props.Create(() => new Counter()), "counter");
-            Assert.Equal("counted 1", await counter.Ask<string>("count", Eventually.Patience));
+            Assert.Equal("counted 1", await counter.Ask<string>("count", Eventually.Timeout));
 
             await application.Files.MakeDirectoryAsync("/eos/dev/letters");
             await application.Files.PutAsync(File, new MemoryStream("hello"u8.ToArray()));
@@ -92,7 +92,7 @@ public sealed class HostingTests : IDisposable
         await using var second = await StartAsync(akka => Join(akka, alone).WithEos(_folder.Of("data2")));
         var refusal = await Assert.ThrowsAsync<EosException>(() => second.Files.StatAsync("/eos/dev"));
         Assert.Contains("EosOptions.Shared", refusal.Message);
-        await second.System.WhenTerminated.WaitAsync(Eventually.Patience);
+        await second.System.WhenTerminated.WaitAsync(Eventually.Timeout);
 
         // all nodes of an application name the same folder
         await using var one = await StartAsync(akka => Share(akka, "host-a/data"));

@@ -20,7 +20,7 @@ public sealed class HttpsTests : IAsyncLifetime
     private readonly OwnAuthority _authority = new();
     private ActorSystem _system = null!;
     private EosInProcess _eos = null!;
-    private HttpDoors _doors = null!;
+    private HttpDoors _endpoints = null!;
 
     public async Task InitializeAsync()
     {
@@ -38,12 +38,12 @@ public sealed class HttpsTests : IAsyncLifetime
             Tls = new HttpTlsSettings(
                 0,
                 OwnCertificate.Write(_folder).Pkcs12,
-                OwnCertificate.Word,
+                OwnCertificate.Password,
                 _folder.Of("authorities.pem")
             ),
         };
         var anonymous = _eos.Client.As(Claim.Nobody with { App = "http", Door = "http" });
-        _doors = await HttpDoors.StartAsync(
+        _endpoints = await HttpDoors.StartAsync(
             settings,
             () => anonymous,
             null,
@@ -59,7 +59,7 @@ public sealed class HttpsTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await _doors.DisposeAsync();
+        await _endpoints.DisposeAsync();
         await _system.Terminate();
         _authority.Dispose();
         _folder.Dispose();
@@ -73,7 +73,7 @@ public sealed class HttpsTests : IAsyncLifetime
             // whatever it is good for
             handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
         using var client = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(60) };
-        var server = isSecure ? $"https://127.0.0.1:{_doors.TlsPort}" : $"http://127.0.0.1:{_doors.MgmPort}";
+        var server = isSecure ? $"https://127.0.0.1:{_endpoints.TlsPort}" : $"http://127.0.0.1:{_endpoints.MgmPort}";
         using var answer = await client.SendAsync(
             new HttpRequestMessage(new HttpMethod("MKCOL"), $"{server}/eos/dev/ann/{name}")
         );

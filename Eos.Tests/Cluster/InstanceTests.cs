@@ -10,7 +10,7 @@ namespace Eos.Tests.Cluster;
 /// <summary>The configuration of an instance on nodes that have a group.</summary>
 public sealed class InstanceTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly OpSource _ops = OpSource.Fresh();
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class InstanceTests
         {
             var value = $"from {i}";
             var changed = await followers[i]
-                .Actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Set("test", "key", value)), Patience);
+                .Actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Set("test", "key", value)), Timeout);
             Assert.Equal(value, changed.State["test", "key"]);
             foreach (var (_, heard) in followers)
                 while ((await heard.Next<Published>()).State["test", "key"] != value) { }
@@ -48,14 +48,14 @@ public sealed class InstanceTests
                             new Change(_ops.Next(), now =>
                                 Revision.Set("test", "count", $"{int.Parse(now["test", "count"] ?? "0") + 1}")
                             ),
-                            Patience
+                            Timeout
                         )
                     )
             )
         );
         foreach (var (_, heard) in followers)
             while ((await heard.Next<Published>()).State["test", "count"] != $"{3 * Each}") { }
-        var log = await followers[2].Actor.Ask<Rows>(new ReadRows(InstanceRows.Log), Patience);
+        var log = await followers[2].Actor.Ask<Rows>(new ReadRows(InstanceRows.Log), Timeout);
         Assert.Equal(
             Enumerable.Range(1, 3 * Each).Select(n => $"set config test:count => {n}"),
             log.Values.Values.Select(line => line[(line.IndexOf(" : ", StringComparison.Ordinal) + 3)..])
@@ -71,10 +71,10 @@ public sealed class InstanceTests
         );
         var first = Follow(nodes[0]).Actor;
         var second = Follow(nodes[1]).Actor;
-        await first.Ask<Changed>(change, Patience);
-        var again = await second.Ask<Changed>(change, Patience);
+        await first.Ask<Changed>(change, Timeout);
+        var again = await second.Ask<Changed>(change, Timeout);
         Assert.Equal(1ul, again.State.Changes);
-        var other = await second.Ask<NotChanged>(change with { Op = _ops.Next() }, Patience);
+        var other = await second.Ask<NotChanged>(change with { Op = _ops.Next() }, Timeout);
         Assert.Equal(Errno.Exists, other.Refusal.Why);
     }
 
@@ -86,7 +86,7 @@ public sealed class InstanceTests
         var first = Follow(nodes[0], TimeSpan.FromHours(1), mediator);
         var second = Follow(nodes[1], TimeSpan.FromHours(1), mediator);
         await second.Heard.Next<Published>();
-        await first.Actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Set("test", "key", "new")), Patience);
+        await first.Actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Set("test", "key", "new")), Timeout);
         while ((await second.Heard.Next<Published>()).State["test", "key"] != "new") { }
     }
 
@@ -97,11 +97,11 @@ public sealed class InstanceTests
         await using var nodes = await KvNodes.Start(members: 3);
         var leader = await nodes.Leader();
         var other = Follow(nodes.All.First(n => n != leader));
-        await other.Actor.Ask<Changed>(All("old"), Patience);
-        var reply = other.Actor.Ask<IReply>(All("new"), Patience * 2);
+        await other.Actor.Ask<Changed>(All("old"), Timeout);
+        var reply = other.Actor.Ask<IReply>(All("new"), Timeout * 2);
         await leader.Stop();
         var told = await reply;
-        var state = (await other.Actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.None), Patience)).State;
+        var state = (await other.Actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.None), Timeout)).State;
         Assert.Equal(Keys, state.Section("test").Count);
         var value = Assert.Single(state.Section("test").Values.Distinct());
         Assert.True(value == "new" || told is not Changed);
@@ -140,7 +140,7 @@ public sealed class InstanceTests
 
     private static (IActorRef Actor, Collector Heard) Follow(KvNode node, TimeSpan poll, IActorRef mediator)
     {
-        var settings = new InstanceSettings(poll, Patience, 1000);
+        var settings = new InstanceSettings(poll, Timeout, 1000);
         var actor = node.System.ActorOf(
             InstanceActor.Props(new GroupBook(node.Client), settings, SystemClock.Instance, mediator)
         );

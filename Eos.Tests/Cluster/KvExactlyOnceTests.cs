@@ -32,7 +32,7 @@ public sealed class KvExactlyOnceTests
                     async () =>
                     {
                         // refused while that one lags behind
-                        await leader.Member.Ask<object>(new HandOver(next.Id), Eventually.Patience);
+                        await leader.Member.Ask<object>(new HandOver(next.Id), Eventually.Timeout);
                         return (await leader.Describe()).Leadership.Serves;
                     },
                     serves => !serves,

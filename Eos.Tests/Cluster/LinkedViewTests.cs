@@ -68,7 +68,7 @@ public sealed class LinkedViewTests : ActorTest
 
     private async Task<List<uint>> OnlineAsync()
     {
-        var view = (await _views.Ask<ViewProtocol.Published>(new ViewProtocol.Subscribe(), Eventually.Patience)).View;
+        var view = (await _views.Ask<ViewProtocol.Published>(new ViewProtocol.Subscribe(), Eventually.Timeout)).View;
         var all = ViewRules.Filesystems(view, _clock.Now, OfflineAfter);
         return [.. all.Where(fs => fs.Active == Activity.Online).Select(fs => fs.Id.Value)];
     }

@@ -8,7 +8,7 @@ namespace Eos.Tests.Cluster;
 /// <summary>The network between test nodes does what it says: three actor systems that talk through it.</summary>
 public sealed class LinksTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly Links _links = new();
     private readonly List<ActorSystem> _nodes = [];
 
@@ -63,10 +63,10 @@ public sealed class LinksTests : IAsyncLifetime
         _nodes[seenFrom].ActorSelection($"akka.tcp://links@{_links.AddressOf(node)}/user/parrot");
 
     private Task<string> Ask(int from, int to, string what, TimeSpan? within = null) =>
-        ParrotOf(to, from).Ask<string>(what, within ?? Patience);
+        ParrotOf(to, from).Ask<string>(what, within ?? Timeout);
 
     /// <summary>What that node's parrot heard last, asked on its own node.</summary>
-    private Task<string> Last(int node) => _nodes[node].ActorSelection("/user/parrot").Ask<string>("last", Patience);
+    private Task<string> Last(int node) => _nodes[node].ActorSelection("/user/parrot").Ask<string>("last", Timeout);
 
     [Fact]
     public async Task Nodes_talk_by_the_addresses_that_they_are_told()

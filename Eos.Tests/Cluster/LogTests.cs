@@ -53,6 +53,6 @@ public sealed class LogTests : ActorTest
         Assert.Equal(Errno.Invalid, (await Assert.ThrowsAsync<EosException>(() => Lines("rtlog", "", "*", "x"))).Why);
     }
 
-    private async Task<string[]> Lines(string noun, string verb, params string[] words) =>
-        [.. (await _eos.Client.AdministerAsync(noun, verb, words)).Lines];
+    private async Task<string[]> Lines(string noun, string verb, params string[] args) =>
+        [.. (await _eos.Client.AdministerAsync(noun, verb, args)).Lines];
 }

@@ -17,7 +17,7 @@ public sealed class MasterServicesTests
     // nobody loses the role because the machine is busy
     private static readonly string[] Calm =
     [
-        .. PatientGroup.Settings,
+        .. RelaxedRaftTimeouts.Settings,
         "eos.journal.session.duration=60s",
         "eos.formation.isolation=120s",
         "eos.master.lease=60s",
@@ -35,7 +35,7 @@ public sealed class MasterServicesTests
             var to = (at + 1) % nodes.Count;
             var asked = nodes.System(at).ActorSelection(Master);
             await Eventually.Is(
-                () => asked.Ask<IReply>(new Move($"node{to + 1}"), Eventually.Patience),
+                () => asked.Ask<IReply>(new Move($"node{to + 1}"), Eventually.Timeout),
                 reply => reply is Moved,
                 "the role moves, once that node may have it"
             );

@@ -7,7 +7,7 @@ namespace Eos.Tests.Cluster;
 
 public class NodeLoopTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly Channel<ActorSystem> _started = Channel.CreateUnbounded<ActorSystem>();
@@ -25,7 +25,7 @@ public class NodeLoopTests
         await Eventually.True(() => loop.Incarnations == 2, "two have been started");
         Assert.False(running.IsCompleted);
         await stop.CancelAsync();
-        await running.WaitAsync(Patience);
+        await running.WaitAsync(Timeout);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public class NodeLoopTests
         var running = loop.Run(stop.Token);
         var system = await Started();
         await stop.CancelAsync();
-        await running.WaitAsync(Patience);
+        await running.WaitAsync(Timeout);
         Assert.True(system.WhenTerminated.IsCompleted);
         Assert.Equal(CoordinatedShutdown.ClrExitReason.Instance, CoordinatedShutdown.Get(system).ShutdownReason);
         Assert.Null(loop.Current);
@@ -64,7 +64,7 @@ public class NodeLoopTests
         Assert.Equal(3, starts);
         Assert.Equal(["port is busy"], failures);
         await stop.CancelAsync();
-        await running.WaitAsync(Patience);
+        await running.WaitAsync(Timeout);
     }
 
     private ActorSystem Start()
@@ -74,5 +74,5 @@ public class NodeLoopTests
         return system;
     }
 
-    private async Task<ActorSystem> Started() => await _started.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+    private async Task<ActorSystem> Started() => await _started.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
 }

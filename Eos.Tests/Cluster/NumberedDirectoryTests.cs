@@ -95,7 +95,7 @@ public sealed class NumberedDirectoryTests : ActorTest
     }
 
     [Fact]
-    public async Task Sizes_are_counted_anew_while_files_come_and_go()
+    public async Task Sizes_are_counted_again_while_files_come_and_go()
     {
         _directory.Tell(new QuotaProtocol.RecountTotals(DirectoryModel.Id, Call()), _answers.Ref);
         for (var i = 1; i <= 3; i++)

@@ -33,10 +33,10 @@ public sealed class OwnLogTests
                             earlier.Dispose();
                     }
                 )
-                .WaitAsync(Eventually.Patience);
+                .WaitAsync(Eventually.Timeout);
             Assert.Equal(3, waits);
             await Eventually.Is(
-                () => started.Member.Ask<MemberStatus>(new DescribeMember(), Eventually.Patience),
+                () => started.Member.Ask<MemberStatus>(new DescribeMember(), Eventually.Timeout),
                 m => m.Leadership.Serves,
                 "it leads"
             );

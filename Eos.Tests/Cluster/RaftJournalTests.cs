@@ -13,7 +13,7 @@ namespace Eos.Tests.Cluster;
 [Collection(ClustersCollection.Name)]
 public sealed class RaftJournalTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private const string LongSession = "eos.journal.session.duration = 60s";
 
@@ -74,7 +74,7 @@ public sealed class RaftJournalTests
 
         var session = nodes[0].Group.Session;
         await nodes[1].Client.DoAsync(new ReleaseLease(session.LeaseName, (await session.Begun).Token));
-        Assert.IsType<LeaseException>(await lost.Task.WaitAsync(Patience));
+        Assert.IsType<LeaseException>(await lost.Task.WaitAsync(Timeout));
         Assert.Equal(session.Holder, (await ear.Next<NodeSessionLost>()).Holder);
         Assert.False(mine.CheckLease());
         Assert.False(session.Holds);

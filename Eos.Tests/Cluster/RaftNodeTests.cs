@@ -65,11 +65,11 @@ public class RaftNodeTests
         {
             submissions.Add(first.Submit($"k{i}={i}"));
             if (i == 500)
-                await submissions[i].Answer.WaitAsync(Eventually.Patience);
+                await submissions[i].Answer.WaitAsync(Eventually.Timeout);
             if (i == 1000)
                 Assert.Equal("done", await first.Change(new HandOver(heir.Id)));
         }
-        var fates = await Task.WhenAll(submissions.Select(s => s.Answer)).WaitAsync(Eventually.Patience);
+        var fates = await Task.WhenAll(submissions.Select(s => s.Answer)).WaitAsync(Eventually.Timeout);
         Assert.All(fates.Take(500), f => Assert.Equal(Fate.Applied, f.Fate));
         var after = await group.Leader(first);
         Assert.Same(heir, after);
@@ -106,7 +106,7 @@ public class RaftNodeTests
     {
         await using var group = await TestGroup.Start(3, "eos.raft.keep-entries = 10", m => m.KeepEvery = 50);
         var leader = await group.Leader();
-        await leader.Submit("first=1").Answer.WaitAsync(Eventually.Patience);
+        await leader.Submit("first=1").Answer.WaitAsync(Eventually.Timeout);
         var writes = Enumerable.Range(0, 120).Select(i => leader.Submit($"k{i}={new string('x', 10_000)}")).ToList();
         foreach (var w in writes)
             Assert.Equal(Fate.Applied, (await Fates(w)).Fate);
@@ -218,7 +218,7 @@ public class RaftNodeTests
         liar.Machine.Lies = true;
         var writes = Enumerable.Range(0, 40).Select(i => group.Write($"k{i}={i}"));
         await Task.WhenAll(writes);
-        Assert.Contains("differs from that of a majority", (await liar.Stopped.WaitAsync(Eventually.Patience)).Message);
+        Assert.Contains("differs from that of a majority", (await liar.Stopped.WaitAsync(Eventually.Timeout)).Message);
         Assert.Contains("differs from that of a majority", (await liar.Describe()).Health.Stopped);
         Assert.Equal(Fate.Refused, (await Fates(liar.Submit("a=1"))).Fate);
         Assert.Null(await liar.Read("a"));
@@ -297,7 +297,7 @@ public class RaftNodeTests
 
     private static async Task<(Fate Fate, string Text)> Fates(TestSubmission s)
     {
-        var (fate, text, _) = await s.Answer.WaitAsync(Eventually.Patience);
+        var (fate, text, _) = await s.Answer.WaitAsync(Eventually.Timeout);
         return (fate, text);
     }
 }

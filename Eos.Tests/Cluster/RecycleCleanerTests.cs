@@ -33,7 +33,7 @@ public sealed class RecycleCleanerTests : ActorTest
     }
 
     [Fact]
-    public void An_order_without_an_answer_is_repeated_under_its_number_and_one_that_was_refused_is_given_anew()
+    public void An_order_without_an_answer_is_repeated_under_its_number_and_one_that_was_refused_is_given_again()
     {
         Start();
         var first = Ordered(isCount: true);
@@ -54,7 +54,7 @@ public sealed class RecycleCleanerTests : ActorTest
 
     private void Start()
     {
-        Sys.ActorOf(Props.Create(() => new Door(TestActor)), GatewayProtocol.Path.Split('/')[^1]);
+        Sys.ActorOf(Props.Create(() => new StubGateway(TestActor)), GatewayProtocol.Path.Split('/')[^1]);
         var instance = CreateTestProbe();
         _cleaner = Sys.ActorOf(RecycleCleaner.Props(instance.Ref, () => _holds, _clock, Beat));
         instance.ExpectMsg<InstanceProtocol.Subscribe>();
@@ -82,8 +82,8 @@ public sealed class RecycleCleanerTests : ActorTest
     private void NothingNew() =>
         Assert.All(ReceiveWhile(20 * Beat, m => (Administer)m), order => Assert.Contains(order.Head.Op, _seen));
 
-    private sealed class Door : ReceiveActor
+    private sealed class StubGateway : ReceiveActor
     {
-        public Door(IActorRef ear) => ReceiveAny(ear.Forward);
+        public StubGateway(IActorRef ear) => ReceiveAny(ear.Forward);
     }
 }

@@ -27,7 +27,7 @@ public sealed class RemotingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_file_with_both_keys_and_one_with_the_client_key_alone_open_the_same_door()
+    public async Task A_file_with_both_keys_and_one_with_the_client_key_alone_open_the_same_endpoint()
     {
         Keytab.OpenOrCreate(_folder.Of("keytab"));
         var whole = await File.ReadAllTextAsync(_folder.Of("keytab"));
@@ -36,10 +36,10 @@ public sealed class RemotingTests : IAsyncDisposable
         var other = Start("other", clientKey);
         var echo = Peers.Seen(other, node, node.ActorOf(Props.Create(() => new Echo())));
 
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Patience));
+        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
         var large = new byte[100_000];
         new Random(1).NextBytes(large);
-        Assert.Equal(large, await echo.Ask<byte[]>(large, Hearing.Patience));
+        Assert.Equal(large, await echo.Ask<byte[]>(large, Hearing.Timeout));
     }
 
     [Theory]
@@ -82,7 +82,7 @@ public sealed class RemotingTests : IAsyncDisposable
         var refusals = Peers.Events<Warning>(node);
         var echo = node.ActorOf(Props.Create(() => new Echo()));
 
-        Assert.Equal("hello", await Peers.Seen(colleague, node, echo).Ask<string>("hello", Hearing.Patience));
+        Assert.Equal("hello", await Peers.Seen(colleague, node, echo).Ask<string>("hello", Hearing.Timeout));
         Peers.Seen(stranger, node, echo).Tell("hello");
         await Line(refusals, "no authority in");
         Peers.Seen(holderOfTheKey, node, echo).Tell("hello");
@@ -100,7 +100,7 @@ public sealed class RemotingTests : IAsyncDisposable
         );
         using var client = ActorSystem.Create("client", ClusterLink.Configuration(_folder.Of("admin.key")));
         var echo = Peers.Seen(client, node, node.ActorOf(Props.Create(() => new Echo())));
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Patience));
+        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
         await client.Terminate();
     }
 
@@ -134,7 +134,7 @@ public sealed class RemotingTests : IAsyncDisposable
         var transport = new TlsTransport(caller, caller.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
         await transport.Listen();
         var link = Assert.IsType<TlsLink>(await transport.Associate(Peers.AddressOf(node)));
-        await link.Closed.WaitAsync(Hearing.Patience);
+        await link.Closed.WaitAsync(Hearing.Timeout);
         await transport.Shutdown();
     }
 

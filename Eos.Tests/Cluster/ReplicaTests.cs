@@ -226,7 +226,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task A_missing_replica_is_seen_by_check_and_made_anew_by_adjustreplica()
+    public async Task A_missing_replica_is_seen_by_check_and_made_again_by_adjustreplica()
     {
         var places = await WholeAsync();
         var before = await FaultsAsync(places[1]);

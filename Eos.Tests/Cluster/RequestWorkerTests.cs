@@ -140,7 +140,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     }
 
     [Fact]
-    public void An_operation_without_patience_goes_on_without_the_answer()
+    public void An_operation_without_timeout_goes_on_without_the_answer()
     {
         var worker = Worker(async context =>
         {

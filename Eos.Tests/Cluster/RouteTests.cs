@@ -59,11 +59,11 @@ public sealed class RouteTests : ActorTest
     /// <summary>The HTTP port of a node of another instance.</summary>
     private sealed class Endpoints : IAsyncDisposable
     {
-        private HttpDoors _doors = null!;
+        private HttpDoors _endpoints = null!;
 
         public Health Health { get; set; } = null!;
 
-        public int Port => _doors.FstPort;
+        public int Port => _endpoints.FstPort;
 
         public static Health Of(string state, string master) => new("far", ["mgm"], state, [new("master", master)]);
 
@@ -75,7 +75,7 @@ public sealed class RouteTests : ActorTest
                 () => new CapabilityKeys(new CapabilityKey(1, [.. new byte[32]]), null),
                 SystemClock.Instance
             );
-            node._doors = await HttpDoors.StartAsync(
+            node._endpoints = await HttpDoors.StartAsync(
                 DataPort.Settings,
                 null,
                 data,
@@ -86,6 +86,6 @@ public sealed class RouteTests : ActorTest
             return node;
         }
 
-        public ValueTask DisposeAsync() => _doors.DisposeAsync();
+        public ValueTask DisposeAsync() => _endpoints.DisposeAsync();
     }
 }

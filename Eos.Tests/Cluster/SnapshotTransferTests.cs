@@ -15,7 +15,7 @@ public sealed class SnapshotTransferTests
     {
         await using var group = await RespGroup.StartAsync(
             1,
-            PatientGroup.Of(2)
+            RelaxedRaftTimeouts.Of(2)
                 + "\neos.raft.keep-entries = 0\neos.qdb.chunk-size = 4 KiB\neos.qdb.state { flush-interval = 5ms, "
                 + "keep.interval = 20ms }"
         );

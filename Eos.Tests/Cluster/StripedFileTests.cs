@@ -51,7 +51,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lost_stripe_and_a_damaged_one_are_made_anew()
+    public async Task A_lost_stripe_and_a_damaged_one_are_made_again()
     {
         var info = await InfoAsync();
         var places = info.File.Content.Locations;

@@ -72,7 +72,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task A_replica_that_was_lost_before_the_sweep_counts_when_it_is_made_anew()
+    public async Task A_replica_that_was_lost_before_the_sweep_counts_when_it_is_made_again()
     {
         await KeptAsync(5);
         await Actors.Terminate();
@@ -86,8 +86,8 @@ public sealed class SweepActorTests : FilesystemActorFixture
         var (transfer, record) = await StoreAsync(lost);
         var answer = Gate.CommitAsync(new Finish(transfer, record));
         Actor.Tell(new Committed((await Said<AttachReplica>()).Op, lost.File));
-        await answer.WaitAsync(Eventually.Patience);
-        await ReportUntil(report => report.Usage.Replicas == 1).WaitAsync(Eventually.Patience);
+        await answer.WaitAsync(Eventually.Timeout);
+        await ReportUntil(report => report.Usage.Replicas == 1).WaitAsync(Eventually.Timeout);
     }
 
     [Fact]

@@ -221,6 +221,6 @@ public sealed class UpkeepTests : ActorTest
             ];
     }
 
-    private async Task<string> Line(string verb, params string[] words) =>
-        Assert.Single((await _eos.Client.AdministerAsync("ns", verb, words)).Lines);
+    private async Task<string> Line(string verb, params string[] args) =>
+        Assert.Single((await _eos.Client.AdministerAsync("ns", verb, args)).Lines);
 }

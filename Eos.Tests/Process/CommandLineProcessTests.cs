@@ -20,17 +20,17 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
 {
     private EosProcess Node => one.Node;
 
-    private async Task<string> Cli(int code, params string[] words) => Told(await Node.CliAsync(words), code, words);
+    private async Task<string> Cli(int code, params string[] args) => Told(await Node.CliAsync(args), code, args);
 
     /// <summary>The same as a process, for what that shows more.</summary>
-    private async Task<string> Program(int code, params string[] words) =>
-        Told(await Node.ProgramAsync(words), code, words);
+    private async Task<string> Program(int code, params string[] args) =>
+        Told(await Node.ProgramAsync(args), code, args);
 
-    private string Told(Outcome outcome, int code, string[] words)
+    private string Told(Outcome outcome, int code, string[] args)
     {
         Assert.True(
             outcome.Code == code,
-            $"eos {string.Join(' ', words)}: exit code {outcome.Code}, not "
+            $"eos {string.Join(' ', args)}: exit code {outcome.Code}, not "
                 + $"{code}\n{outcome.Output}{outcome.Error}\n{Node.Log}"
         );
         return code == 0 ? outcome.Output : outcome.Error;

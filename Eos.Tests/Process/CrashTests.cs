@@ -54,7 +54,7 @@ public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
                 await ReadBack(name);
             await Eventually.Is(
                 async () =>
-                    DiskAgainstNamespace.Differences(
+                    DiskConsistency.Differences(
                         Path.Combine(_node.Data, "fst", "1"),
                         await _http.ListAsync(_node.Status.Http, "/eos/dev")
                     ),

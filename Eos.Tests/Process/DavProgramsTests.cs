@@ -88,11 +88,11 @@ public sealed class DavProgramsTests : IDisposable
     }
 
     /// <summary>gfal2's programs take the first Python on the path, which need not be Debian's.</summary>
-    private async Task<string> RunAsync(string script, params string[] words)
+    private async Task<string> RunAsync(string script, params string[] args)
     {
         var outcome = await Child.RunAsync(
             "/bin/bash",
-            ["-exc", $"cd '{_folder.Path}'\n{script}", "script", .. words],
+            ["-exc", $"cd '{_folder.Path}'\n{script}", "script", .. args],
             [("GFAL_PYTHONBIN", "/usr/bin/python3"), ("HOME", _folder.Path), ("no_proxy", "*"), ("http_proxy", null)]
         );
         return outcome.MustBe(Errno.None, "").Output;

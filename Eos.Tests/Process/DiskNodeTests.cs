@@ -17,7 +17,7 @@ namespace Eos.Tests.Processes;
 [Collection(AloneCollection.Name)]
 public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
 {
-    private static readonly HttpClient Http = new(DirectHttp.Handler(Eventually.Patience));
+    private static readonly HttpClient Http = new(DirectHttp.Handler(Eventually.Timeout));
 
     private readonly TemporaryFolder _folder = new();
     private readonly int[] _ports = FreePort.Take(5);
@@ -108,7 +108,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     private async Task AreNoMembersAsync(EosProcess[] disks)
     {
         using var system = MadeUpNode.ToGroup(First.Keytab, [First.Status.Remoting]);
-        var picture = (await new ClusterLook(KvGroup.Get(system).Client).TakeAsync(Eventually.Patience))!;
+        var picture = (await new ClusterLook(KvGroup.Get(system).Client).TakeAsync(Eventually.Timeout))!;
         Assert.Equal(3, picture.Sessions.Length);
         Assert.Equal(["node1", "node2", "node3"], picture.Roll.Members.Values.Select(member => member.Name).Order());
         foreach (var disk in disks)

@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 /// </summary>
 public sealed class FailingDiskTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly TemporaryFolder _folder = new();
     private SyncFaults _disk = null!;
@@ -86,6 +86,6 @@ public sealed class FailingDiskTests : IAsyncLifetime
         Assert.Equal("CHECKPOINT done", await Hears("CHECKPOINT "));
     }
 
-    private Task<string> Hears(string word) =>
-        _state.Heard(line => line.StartsWith(word, StringComparison.Ordinal), Patience, word);
+    private Task<string> Hears(string arg) =>
+        _state.Heard(line => line.StartsWith(arg, StringComparison.Ordinal), Timeout, arg);
 }

@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 public sealed class FileJournalProcessTests : IDisposable
 {
     private const int Actors = 8;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -21,7 +21,7 @@ public sealed class FileJournalProcessTests : IDisposable
         {
             await using var writer = Start(file);
             for (var i = 0; i < 300; i++)
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "storing");
+                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             await writer.Kill();
             Assert.DoesNotContain(writer.Said, l => l.StartsWith("FAIL", StringComparison.Ordinal));
             foreach (var (actor, last) in Told(writer))
@@ -40,15 +40,15 @@ public sealed class FileJournalProcessTests : IDisposable
         var file = Path.Combine(disk.Path, "journal.db");
         await using (var writer = Start(file))
         {
-            await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "storing");
+            await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             disk.Starve();
-            await writer.Heard(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Patience, "the disk refuses");
+            await writer.Heard(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Timeout, "the disk refuses");
             await writer.Kill();
             Has(file, Told(writer));
         }
         disk.Feed();
         await using var next = Start(file);
-        await next.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "it stores again");
+        await next.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "it stores again");
     }
 
     [CompilerFact]
@@ -61,10 +61,10 @@ public sealed class FileJournalProcessTests : IDisposable
             faults.Environment,
             ["journal-writer", file, "actor", Actors.ToString()]
         );
-        await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "storing");
+        await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
         faults.Fail(Errno.InputOutput, "/journal.db");
         for (var i = 0; i < Actors; i++)
-            await writer.Heard(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Patience, "each actor stops");
+            await writer.Heard(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Timeout, "each actor stops");
         await writer.Kill();
         Has(file, Told(writer));
     }
@@ -77,12 +77,12 @@ public sealed class FileJournalProcessTests : IDisposable
         writer
             .Said.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal))
             .Select(l => l.Split(' '))
-            .GroupBy(words => words[1], words => long.Parse(words[2]))
+            .GroupBy(args => args[1], args => long.Parse(args[2]))
             .ToDictionary(actor => actor.Key, actor => actor.Max());
 
     private static void Has(string file, Dictionary<string, long> told)
     {
-        using var stored = SqliteFile.Open(file, create: false, Patience);
+        using var stored = SqliteFile.Open(file, create: false, Timeout);
         foreach (var (actor, last) in told)
         {
             var highest = stored.Number(

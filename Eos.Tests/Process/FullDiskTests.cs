@@ -67,7 +67,7 @@ public sealed class FullDiskTests
             );
             Assert.Equal(NoSpace, answer.Errno);
             Assert.Empty(await http.ListAsync(node.Status.Http, "/eos/dev"));
-            Assert.Equal("", DiskAgainstNamespace.Differences(Path.Combine(node.Data, "fst", "1"), []));
+            Assert.Equal("", DiskConsistency.Differences(Path.Combine(node.Data, "fst", "1"), []));
         }
 
         var small = HttpFiles.Bytes(2, 1_000_000);
@@ -90,7 +90,7 @@ public sealed class FullDiskTests
         );
         Assert.Equal(
             "",
-            DiskAgainstNamespace.Differences(
+            DiskConsistency.Differences(
                 Path.Combine(node.Data, "fst", "1"),
                 await http.ListAsync(node.Status.Http, "/eos/dev")
             )
@@ -127,7 +127,7 @@ public sealed class FullDiskTests
         }
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab, TimeSpan.FromSeconds(5));
         foreach (
-            var words in new string[][]
+            var args in new string[][]
             {
                 ["mkdir", "-p", Names],
                 ["touch", "-n", $"{Names}/moved"],
@@ -135,7 +135,7 @@ public sealed class FullDiskTests
                 ["touch", "-n", $"{Names}/stays"],
             }
         )
-            await Eventually.Is(() => line.RunAsync(words), said => said.Code == 0, string.Join(' ', words));
+            await Eventually.Is(() => line.RunAsync(args), said => said.Code == 0, string.Join(' ', args));
         var filler = mount.Fill();
         // asked while the writes go on: the node begins anew when it could not renew its session for long
         var said = Task.WhenAll(
@@ -164,7 +164,7 @@ public sealed class FullDiskTests
             ["rm", $"{Names}/removed"],
         ];
         // a little space may have been left for one of them
-        foreach (var told in await Task.WhenAll(changes.Select(words => line.RunAsync(words))))
+        foreach (var told in await Task.WhenAll(changes.Select(args => line.RunAsync(args))))
             Assert.True(
                 (Errno)told.Code is Errno.None or Errno.NoSpace or Errno.InputOutput or Errno.NoNetwork,
                 $"{told}"
@@ -188,12 +188,12 @@ public sealed class FullDiskTests
         // what nobody was told may have happened: then doing it again says so
         for (var i = 0; i < changes.Length; i++)
         {
-            var words = changes[i];
+            var args = changes[i];
             var done = i == 0 ? Errno.Exists : Errno.NoEntry;
             await Eventually.Is(
-                () => line.RunAsync(words),
+                () => line.RunAsync(args),
                 told => told.Code == 0 || told.Code == (int)done,
-                string.Join(' ', words)
+                string.Join(' ', args)
             );
         }
         await node.KillAsync();

@@ -57,13 +57,13 @@ public sealed class GfalTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     private string Local(string name) => $"file://{_folder.Of(name)}";
 
     /// <summary>The programs take the first Python on the path, which need not be Debian's.</summary>
-    private static Task<Outcome> TryAsync(string command, params string[] words) =>
-        Child.RunAsync($"gfal-{command}", words, [("GFAL_PYTHONBIN", "/usr/bin/python3")]);
+    private static Task<Outcome> TryAsync(string command, params string[] args) =>
+        Child.RunAsync($"gfal-{command}", args, [("GFAL_PYTHONBIN", "/usr/bin/python3")]);
 
-    private static async Task<string> RunAsync(string command, params string[] words)
+    private static async Task<string> RunAsync(string command, params string[] args)
     {
-        var outcome = await TryAsync(command, words);
-        Assert.True(outcome.Code == 0, $"gfal-{command} {string.Join(' ', words)}: {outcome}");
+        var outcome = await TryAsync(command, args);
+        Assert.True(outcome.Code == 0, $"gfal-{command} {string.Join(' ', args)}: {outcome}");
         return outcome.Output.Trim();
     }
 }

@@ -155,8 +155,8 @@ public sealed class GridCopyTests(GridSites grid)
             """
         );
 
-        var named = grid.SecureWeb.Requests.Where(IsAtDoor).ToList();
-        var other = grid.Web.Requests.Where(IsAtDoor).ToList();
+        var named = grid.SecureWeb.Requests.Where(IsAtEndpoint).ToList();
+        var other = grid.Web.Requests.Where(IsAtEndpoint).ToList();
         Assert.Equal(["GET", "PUT", "HEAD"], other.Select(request => request.Method));
         Assert.Equal(
             6,
@@ -164,7 +164,7 @@ public sealed class GridCopyTests(GridSites grid)
         );
         Assert.All(other, request => Assert.Empty(request.Headers.Keys.Intersect(["Authorization", "X-Job"])));
 
-        static bool IsAtDoor(WebRequest request) => request.Path.StartsWith("/door/", StringComparison.Ordinal);
+        static bool IsAtEndpoint(WebRequest request) => request.Path.StartsWith("/door/", StringComparison.Ordinal);
     }
 
     [GridFact]
@@ -205,7 +205,7 @@ public sealed class GridCopyTests(GridSites grid)
             """
         );
 
-        await isLeft.Task.WaitAsync(Eventually.Patience);
+        await isLeft.Task.WaitAsync(Eventually.Timeout);
         await RunAsync(
             """until copy 404 -H "Source: $WEB/none" $HERE/second; do sleep 0.1; done; own 404 $HERE/endless"""
         );

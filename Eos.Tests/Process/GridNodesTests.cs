@@ -108,13 +108,13 @@ public sealed class GridNodesTests : IDisposable
 
     private static bool IsDone(Outcome outcome) => outcome.Code == 0;
 
-    private Task<Outcome> CurlAsync(EosProcess node, string name, string[] words) =>
+    private Task<Outcome> CurlAsync(EosProcess node, string name, string[] args) =>
         Child.RunAsync(
             "curl",
             [
                 .. "-sS --fail-with-body --noproxy * --capath".Split(' '),
                 _files.Authorities,
-                .. words,
+                .. args,
                 $"https://localhost:{node.Status.Values["davs"].Split(':')[1]}{Home}/{name}",
             ]
         );

@@ -99,8 +99,8 @@ public sealed class GridSites : IAsyncLifetime
 
     internal static async Task<string> SayAsync(EosProcess node, string line)
     {
-        var words = Examples.WordsOf($"eos {line}");
-        return (await node.CliAsync([.. words])).MustBe(Errno.None, "").Output.Trim();
+        var args = Examples.ArgumentsOf($"eos {line}");
+        return (await node.CliAsync([.. args])).MustBe(Errno.None, "").Output.Trim();
     }
 
     private (string, string?)[] Variables =>

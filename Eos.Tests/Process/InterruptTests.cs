@@ -63,12 +63,12 @@ public class InterruptTests
         Assert.Equal(14, (await node.CliAsync("stat", "/eos/dev/w")).Code);
     }
 
-    private static async Task<string> Good(EosProcess node, params string[] words)
+    private static async Task<string> Good(EosProcess node, params string[] args)
     {
-        var outcome = await node.CliAsync(words);
+        var outcome = await node.CliAsync(args);
         Assert.True(
             outcome.Code == 0,
-            $"eos {string.Join(' ', words)}: {outcome.Code}\n{outcome.Output}{outcome.Error}\n{node.Log}"
+            $"eos {string.Join(' ', args)}: {outcome.Code}\n{outcome.Output}{outcome.Error}\n{node.Log}"
         );
         return outcome.Output;
     }

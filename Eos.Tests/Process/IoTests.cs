@@ -114,8 +114,8 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     [InlineData("shaping ls --window 0")]
     [InlineData("stat --si 0")]
     [InlineData("enable --udp nowhere")]
-    public async Task Wrong_words_are_refused(string words) =>
-        Assert.Equal((int)Errno.Invalid, (await one.Node.CliAsync(["io", .. words.Split(' ')])).Code);
+    public async Task Wrong_words_are_refused(string args) =>
+        Assert.Equal((int)Errno.Invalid, (await one.Node.CliAsync(["io", .. args.Split(' ')])).Code);
 
     private async Task<long> TotalAsync(string counter) =>
         long.Parse(
@@ -123,10 +123,10 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
             CultureInfo.InvariantCulture
         );
 
-    private async Task<string> CliAsync(params string[] words)
+    private async Task<string> CliAsync(params string[] args)
     {
-        var outcome = await one.Node.CliAsync(words);
-        Assert.True(outcome.Code == 0, $"{string.Join(' ', words)}: {outcome}");
+        var outcome = await one.Node.CliAsync(args);
+        Assert.True(outcome.Code == 0, $"{string.Join(' ', args)}: {outcome}");
         return outcome.Output;
     }
 }

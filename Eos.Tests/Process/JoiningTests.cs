@@ -144,10 +144,10 @@ public sealed class JoiningTests : IAsyncLifetime
     private static Task UntilAsync(CommandLineInProcess line, string command, Func<string, bool> isSo) =>
         Eventually.Is(async () => (await line.RunAsync(command.Split(' '))).Output, isSo, command);
 
-    private static async Task<string> SucceedsAsync(Machine machine, params string[] words)
+    private static async Task<string> SucceedsAsync(Machine machine, params string[] args)
     {
-        var (code, output, error) = await machine.EosAsync(words);
-        Assert.True(code == 0, $"{string.Join(' ', words)}: {code}\n{error}");
+        var (code, output, error) = await machine.EosAsync(args);
+        Assert.True(code == 0, $"{string.Join(' ', args)}: {code}\n{error}");
         return output;
     }
 }

@@ -32,7 +32,7 @@ public sealed class KerberosLoginTests : IAsyncLifetime
     }
 
     [KerberosFact]
-    public async Task A_principal_is_the_user_that_the_rules_say_and_its_proof_counts_once()
+    public async Task A_principal_is_the_user_that_the_rules_say_and_its_credential_counts_once()
     {
         await _realm.StartAsync();
         var keytab = await _realm.AddServiceAsync("host/localhost");
@@ -45,27 +45,27 @@ public sealed class KerberosLoginTests : IAsyncLifetime
         var backup = await _realm.AddUserAsync("backup/host1");
         Assert.Equal("backup", await XRootDTools.UploadAsync(_node, "mapped", backup));
 
-        var proof = await RecordProofAsync(games);
+        var credentials = await RecordCredentialsAsync(games);
         using var other = await RootClient.OpenedAsync(Port);
         Assert.Equal("&P=krb5,host/localhost@EOS.TEST&P=unix&P=host", other.Ways);
-        var replayed = await other.AskAsync(Auth, "", proof);
+        var replayed = await other.AskAsync(Auth, "", credentials);
         Assert.Equal((Refused, "Request is a replay"), (replayed.Number, replayed.Message));
-        proof[^1] ^= 1;
-        Assert.Equal(Refused, (await other.AskAsync(Auth, "", proof)).Number);
-        Assert.Equal(Refused, (await other.AskAsync(Auth, "", proof[..100])).Number);
+        credentials[^1] ^= 1;
+        Assert.Equal(Refused, (await other.AskAsync(Auth, "", credentials)).Number);
+        Assert.Equal(Refused, (await other.AskAsync(Auth, "", credentials[..100])).Number);
         Assert.Equal(Refused, (await other.AskAsync(Auth, "", "krb5\0")).Number);
     }
 
     private int Port => int.Parse(_node.Status.Values["root"].Split(':')[1], CultureInfo.InvariantCulture);
 
-    private async Task SayAsync(params string[] words)
+    private async Task SayAsync(params string[] args)
     {
-        var outcome = await _node.CliAsync(words);
+        var outcome = await _node.CliAsync(args);
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
     }
 
     /// <summary>What xrdfs sends as its proof, which the node has accepted.</summary>
-    private async Task<byte[]> RecordProofAsync((string, string?)[] environment)
+    private async Task<byte[]> RecordCredentialsAsync((string, string?)[] environment)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -83,10 +83,10 @@ public sealed class KerberosLoginTests : IAsyncLifetime
         {
             bytes = new byte[headLength];
             await PassAsync();
-            var isProof = BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(2)) == Auth;
+            var isCredentials = BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(2)) == Auth;
             bytes = new byte[BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(20))];
             await PassAsync();
-            if (!isProof)
+            if (!isCredentials)
                 continue;
             var passing = client.GetStream().CopyToAsync(node.GetStream());
             Assert.Contains("Flags:", await asking, StringComparison.Ordinal);

@@ -83,7 +83,7 @@ public sealed class KeyRotationTests
 
     private static async Task<HttpStatusCode> ListAsync(EosProcess node, string token)
     {
-        using var handler = DirectHttp.Handler(Eventually.Patience);
+        using var handler = DirectHttp.Handler(Eventually.Timeout);
         using var http = new HttpClient(handler);
         using var answer = await http.GetAsync($"http://{node.Status.Http}/eos/dev/?authz={token}");
         return answer.StatusCode;

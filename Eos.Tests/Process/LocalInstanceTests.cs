@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 /// <summary>`eos up` beside nodes that do nothing but say how far they are.</summary>
 public sealed class LocalInstanceTests : IAsyncLifetime
 {
-    private const int Patience = 6;
+    private const int TimeoutSeconds = 6;
 
     private readonly TemporaryFolder _folder = new();
     private readonly StringWriter _notices = new();
@@ -26,7 +26,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
     public async Task A_node_that_comes_further_is_waited_for_longer_than_the_timeout()
     {
         await UpAsync(
-            $"for i in $(seq {Patience + 2}); do says starting applied=$i/100; sleep 1; done; says up; idles"
+            $"for i in $(seq {TimeoutSeconds + 2}); do says starting applied=$i/100; sleep 1; done; says up; idles"
         );
         Assert.Contains("state=up", _instance!.Node(1).Describe(), StringComparison.Ordinal);
     }
@@ -119,7 +119,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
         _instance = new LocalInstance(
             _folder.Path,
             ["bash", _folder.Of("node.sh")],
-            TimeSpan.FromSeconds(Patience),
+            TimeSpan.FromSeconds(TimeoutSeconds),
             _notices
         )
         {

@@ -132,17 +132,17 @@ public sealed class LostStoreTests : IDisposable
         return
         [
             "shared-secret",
-            LongestWordOf("capability.keys"),
+            LongestTokenOf("capability.keys"),
             ValueOf("roster.rotation").Split(' ')[^1],
-            LongestWordOf("s3-key/"),
-            LongestWordOf("instance/v/password:"),
+            LongestTokenOf("s3-key/"),
+            LongestTokenOf("instance/v/password:"),
             ValueOf("join/"),
         ];
 
         string ValueOf(string key) =>
             SystemKeys.Text(rows.Single(row => SystemKeys.Text(row.Key.Span).StartsWith("sc" + key)).Value.Span);
 
-        string LongestWordOf(string key) => ValueOf(key).Split(' ', '\n').MaxBy(word => word.Length)!;
+        string LongestTokenOf(string key) => ValueOf(key).Split(' ', '\n').MaxBy(text => text.Length)!;
     }
 
     private async Task PutAsync(EosProcess node, string name)

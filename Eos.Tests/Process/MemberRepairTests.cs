@@ -17,7 +17,7 @@ public sealed class MemberRepairTests
             "eos.qdb.state.keep.interval=300ms",
             "eos.qdb.state.scrub-interval=300ms",
             "eos.qdb.state.checkpoint-after=64KiB",
-            .. PatientGroup.Settings,
+            .. RelaxedRaftTimeouts.Settings,
         ];
         await using var nodes = await EosNodes.StartedAsync(3, [.. settings.SelectMany(one => new[] { "--set", one })]);
         Assert.Equal(0, (await nodes.CliAsync("mkdir", Directory)).Code);

@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 /// <summary>What the group keeps of a file.</summary>
 public sealed class MetadataSizeTests(ITestOutputHelper output)
 {
-    private const int MostBytes = 200;
+    private const int MaxBytes = 200;
 
     /// <summary>Directories whose pages lie in the manifest, and one with a snapshot before it rests.</summary>
     private static readonly int[] Sizes = [100, 100, 100, 100, 1600];
@@ -42,8 +42,8 @@ public sealed class MetadataSizeTests(ITestOutputHelper output)
 
         var each = await Eventually.Is(
             async () => (await SizeAsync() - empty) / paths.Count,
-            bytes => bytes <= MostBytes,
-            $"a file takes at most {MostBytes} bytes"
+            bytes => bytes <= MaxBytes,
+            $"a file takes at most {MaxBytes} bytes"
         );
         output.WriteLine($"{each} bytes a file");
 

@@ -23,9 +23,9 @@ public sealed class NamespaceCheckTests
         var whole = await node.CliAsync("ns", "check");
         Assert.Equal(0, whole.Code);
 
-        string[] words = ["--mgm", node.Status.Remoting, "--key", node.Keytab, "ns", "check", "--store-every", "0"];
+        string[] args = ["--mgm", node.Status.Remoting, "--key", node.Keytab, "ns", "check", "--store-every", "0"];
         var program = Path.Combine(AppContext.BaseDirectory, "eos-cli.dll");
-        await using var check = NodeProcess.Start("check", "dotnet", [program, .. words]);
+        await using var check = NodeProcess.Start("check", "dotnet", [program, .. args]);
         await StopOnceStoredAsync(node, check);
         Assert.StartsWith(
             $"info: another check is running (process {check.Id} ",
@@ -84,7 +84,7 @@ public sealed class NamespaceCheckTests
     /// <summary>The check runs only for one question at a time, and the node waits for it.</summary>
     private static async Task StopOnceStoredAsync(EosProcess node, NodeProcess check)
     {
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.Timeout);
         do
         {
             check.Continue();

@@ -11,8 +11,8 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
 {
     private EosProcess Node => one.Node;
 
-    private Task<Outcome> Curl(params string[] words) =>
-        Child.RunAsync("curl", ["-sS", "--noproxy", "*", "--max-time", "60", .. words]);
+    private Task<Outcome> Curl(params string[] args) =>
+        Child.RunAsync("curl", ["-sS", "--noproxy", "*", "--max-time", "60", .. args]);
 
     [CurlFact]
     public async Task Curl_as_the_readme_shows_it()
@@ -82,24 +82,24 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     public async Task A_client_that_dies_in_the_middle_leaves_no_name_and_no_bytes()
     {
         using var http = new HttpFiles();
-        using var namespaceDoor = await RawHttp.ConnectAsync(PortOf(Node.Status.Http));
-        await namespaceDoor.SendAsync(
+        using var namespaceEndpoint = await RawHttp.ConnectAsync(PortOf(Node.Status.Http));
+        await namespaceEndpoint.SendAsync(
             "PUT /eos/dev/dying HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 5000000\r\n\r\n"
         );
-        var answer = await namespaceDoor.ReadAsync("\r\n\r\n");
+        var answer = await namespaceEndpoint.ReadAsync("\r\n\r\n");
         var target = new Uri(
             answer.Split("\r\n").Single(l => l.StartsWith("Location: ", StringComparison.OrdinalIgnoreCase))[
                 "Location: ".Length..
             ]
         );
-        using var dataDoor = await RawHttp.ConnectAsync(target.Port);
-        await dataDoor.SendAsync(
+        using var dataEndpoint = await RawHttp.ConnectAsync(target.Port);
+        await dataEndpoint.SendAsync(
             $"PUT {target.PathAndQuery} HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 5000000\r\n\r\n"
         );
-        Assert.Contains("100 Continue", await dataDoor.ReadAsync("\r\n\r\n"));
-        await dataDoor.SendAsync(HttpFiles.Bytes(1, 1_000_000));
+        Assert.Contains("100 Continue", await dataEndpoint.ReadAsync("\r\n\r\n"));
+        await dataEndpoint.SendAsync(HttpFiles.Bytes(1, 1_000_000));
         await Eventually.True(() => Parts() > 0, "bytes on disk");
-        dataDoor.Die();
+        dataEndpoint.Die();
         await Eventually.True(() => Parts() == 0, "bytes gone");
         Assert.DoesNotContain(await http.ListAsync(Node.Status.Http, "/eos/dev"), f => f.Name == "dying");
         Assert.Equal(
@@ -178,10 +178,10 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     [InlineData("--set needs KEY=VALUE", "--set", "nothing", "--data", "DATA")]
     [InlineData("eos.node.restart-pause", "--set", "eos.node.restart-pause=soon", "--data", "DATA")]
     [InlineData("nosuch.conf", "--config", "DATA/nosuch.conf", "--data", "DATA")]
-    public async Task Wrong_options_are_named_and_end_with_22(string text, params string[] words)
+    public async Task Wrong_options_are_named_and_end_with_22(string text, params string[] args)
     {
         using var folder = new TemporaryFolder();
-        var outcome = await Child.RunAsync("Eos.Host.dll", words.Select(w => w.Replace("DATA", folder.Path)));
+        var outcome = await Child.RunAsync("Eos.Host.dll", args.Select(w => w.Replace("DATA", folder.Path)));
         Assert.True(outcome.Code == 22, $"{outcome}");
         Assert.Contains(text, outcome.Error);
         Assert.Contains("(errc=22)", outcome.Error);

@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 /// <summary>A process that appends to a Raft log is killed in the middle of it.</summary>
 public sealed class RaftLogProcessTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -20,7 +20,7 @@ public sealed class RaftLogProcessTests : IDisposable
         {
             await using var writer = NodeProcess.StartSelf("writer", "raft-log", _folder.Of("log.db"));
             for (var i = 0; i < 300; i++)
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "storing");
+                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             await writer.Kill();
             acknowledged = Math.Max(
                 acknowledged,
@@ -40,15 +40,15 @@ public sealed class RaftLogProcessTests : IDisposable
         {
             foreach (var why in new[] { Errno.InputOutput, Errno.NoSpace })
             {
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "storing");
+                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
                 faults.Fail(why, "/log.db");
-                await writer.Heard(l => l.StartsWith("DISK ", StringComparison.Ordinal), Patience, "the disk refuses");
+                await writer.Heard(l => l.StartsWith("DISK ", StringComparison.Ordinal), Timeout, "the disk refuses");
                 await faults.FailsAgainAsync();
                 faults.Heal();
-                await writer.Heard(l => l == "DISK works", Patience, "the disk works again");
+                await writer.Heard(l => l == "DISK works", Timeout, "the disk works again");
             }
             for (var i = 0; i < 100; i++)
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "storing");
+                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             faults.Fail(Errno.InputOutput, "/log.db");
             await faults.FailsAgainAsync();
             await writer.Kill();
@@ -64,15 +64,11 @@ public sealed class RaftLogProcessTests : IDisposable
         await using var writer = NodeProcess.StartSelf("writer", "raft-log", file);
         for (var turn = 0; turn < 2; turn++)
         {
-            await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Patience, "storing");
+            await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             disk.Starve();
-            await writer.Heard(
-                l => l.StartsWith("DISK SQLite", StringComparison.Ordinal),
-                Patience,
-                "the disk refuses"
-            );
+            await writer.Heard(l => l.StartsWith("DISK SQLite", StringComparison.Ordinal), Timeout, "the disk refuses");
             disk.Feed();
-            await writer.Heard(l => l == "DISK works", Patience, "the disk works again");
+            await writer.Heard(l => l == "DISK works", Timeout, "the disk works again");
         }
         var last = writer.Said.Count;
         await Eventually.True(() => writer.Said.Count > last + 5000, "it goes on");
@@ -101,7 +97,7 @@ public sealed class RaftLogProcessTests : IDisposable
             $"{acknowledged} was acknowledged, the log ends at {log.Contents.View.Last}"
         );
         log.Read(new LogIndex(1), ulong.MaxValue, slice => found.TrySetResult(slice));
-        var read = (await found.Task.WaitAsync(Patience)).Batches;
+        var read = (await found.Task.WaitAsync(Timeout)).Batches;
         Assert.Equal(log.Contents.View.Last.Index.Value, (ulong)read.Length);
         Assert.All(read, b => Assert.Equal(RaftLogs.Payload(b.First.Value, 300), b.Payload.ToArray()));
     }

@@ -11,7 +11,7 @@ public partial class RedisToolsTests
     public async Task Redis_cli_reads_writes_and_shows()
     {
         await using var group = await RespGroup.StartAsync(1);
-        var port = group.Members[0].Door.Port;
+        var port = group.Members[0].Endpoint.Port;
         Assert.Equal("PONG", await RedisTools.CliAsync(port, "ping"));
         Assert.Equal("OK", await RedisTools.CliAsync(port, "set", "a", "two words"));
         Assert.Equal("two words", await RedisTools.CliAsync(port, "get", "a"));
@@ -30,7 +30,7 @@ public partial class RedisToolsTests
     public async Task Redis_cli_loads_in_bulk()
     {
         await using var group = await RespGroup.StartAsync(1);
-        var port = group.Members[0].Door.Port;
+        var port = group.Members[0].Endpoint.Port;
         var commands = Enumerable
             .Range(0, 5000)
             .SelectMany(i => RespClient.Command("set", $"k{i}", $"value {i}"))
@@ -50,15 +50,15 @@ public partial class RedisToolsTests
     {
         const string secret = "0123456789abcdef0123456789abcdef";
         await using var group = await RespGroup.StartAsync(1, $"eos.resp {{ password = \"{secret}\" }}");
-        await using var door = await RespDouble.StartAsync(
+        await using var endpoint = await RespDouble.StartAsync(
             $"password = \"{secret}\", require-password-for-localhost = on"
         );
-        Assert.Contains("NOAUTH", await RedisTools.CliAsync(door.Server.Port, "get", "a"));
+        Assert.Contains("NOAUTH", await RedisTools.CliAsync(endpoint.Server.Port, "get", "a"));
         Assert.EndsWith(
             "OK",
-            await RedisTools.CliAsync(door.Server.Port, "--no-auth-warning", "-a", secret, "set", "a", "1")
+            await RedisTools.CliAsync(endpoint.Server.Port, "--no-auth-warning", "-a", secret, "set", "a", "1")
         );
-        Assert.Equal("OK", await RedisTools.CliAsync(group.Members[0].Door.Port, "set", "a", "1"));
+        Assert.Equal("OK", await RedisTools.CliAsync(group.Members[0].Endpoint.Port, "set", "a", "1"));
     }
 
     [RedisToolsFact]
@@ -66,20 +66,26 @@ public partial class RedisToolsTests
     {
         using var folder = new TemporaryFolder();
         var (pkcs12, pem) = OwnCertificate.Write(folder);
-        await using var door = await RespDouble.StartAsync(
-            $"enable-ssl = on, ssl.certificate {{ path = \"{pkcs12}\", password = {OwnCertificate.Word} }}"
+        await using var endpoint = await RespDouble.StartAsync(
+            $"enable-ssl = on, ssl.certificate {{ path = \"{pkcs12}\", password = {OwnCertificate.Password} }}"
         );
         Assert.Equal(
             "OK",
-            await RedisTools.CliAsync(door.Server.Port, "--tls", "--cacert", pem, "set", "a", "two words")
+            await RedisTools.CliAsync(endpoint.Server.Port, "--tls", "--cacert", pem, "set", "a", "two words")
         );
-        Assert.Equal("two words", await RedisTools.CliAsync(door.Server.Port, "--tls", "--cacert", pem, "get", "a"));
-        Assert.Contains("certificate verify failed", await RedisTools.CliAsync(door.Server.Port, "--tls", "get", "a"));
+        Assert.Equal(
+            "two words",
+            await RedisTools.CliAsync(endpoint.Server.Port, "--tls", "--cacert", pem, "get", "a")
+        );
+        Assert.Contains(
+            "certificate verify failed",
+            await RedisTools.CliAsync(endpoint.Server.Port, "--tls", "get", "a")
+        );
         var outcome = await Child.RunAsync(
             "redis-benchmark",
             [
                 "-p",
-                $"{door.Server.Port}",
+                $"{endpoint.Server.Port}",
                 "--tls",
                 "--cacert",
                 pem,
@@ -110,9 +116,9 @@ public partial class RedisToolsTests
                 a => a.StartsWith("-MOVED", StringComparison.Ordinal),
                 "the follower knows the leader's door"
             );
-            Assert.Contains("MOVED", await RedisTools.CliAsync(follower.Door.Port, "set", "a", "1"));
-            Assert.Equal("OK", await RedisTools.CliAsync(follower.Door.Port, "-c", "set", "a", follower.Redis));
-            Assert.Equal(follower.Redis, await RedisTools.CliAsync(follower.Door.Port, "-c", "get", "a"));
+            Assert.Contains("MOVED", await RedisTools.CliAsync(follower.Endpoint.Port, "set", "a", "1"));
+            Assert.Equal("OK", await RedisTools.CliAsync(follower.Endpoint.Port, "-c", "set", "a", follower.Redis));
+            Assert.Equal(follower.Redis, await RedisTools.CliAsync(follower.Endpoint.Port, "-c", "get", "a"));
         }
     }
 
@@ -126,7 +132,7 @@ public partial class RedisToolsTests
                 "redis-benchmark",
                 [
                     "-p",
-                    $"{group.Members[0].Door.Port}",
+                    $"{group.Members[0].Endpoint.Port}",
                     "-t",
                     "ping,set,get,incr,sadd,hset,mset",
                     "-n",

@@ -200,7 +200,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync(clear + data.PathAndQuery)).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync(clear + "/health")).StatusCode);
 
-        using var misled = DirectHttp.Client(Eventually.Patience);
+        using var misled = DirectHttp.Client(Eventually.Timeout);
         var otherKey = new KeyPins(new string('0', 64));
         await Assert.ThrowsAsync<HttpRequestException>(() =>
             misled.SendAsync(PinnedTls.Request(HttpMethod.Get, data, otherKey))
@@ -220,7 +220,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
 
     private SocketsHttpHandler TrustingHandler()
     {
-        var handler = DirectHttp.Handler(Eventually.Patience);
+        var handler = DirectHttp.Handler(Eventually.Timeout);
         handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
@@ -230,14 +230,14 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         return handler;
     }
 
-    private async Task StoreAndReadAsync(string path, params (string, string?)[] proof)
+    private async Task StoreAndReadAsync(string path, params (string, string?)[] credentials)
     {
         var bytes = HttpFiles.Bytes(1, 700_000);
         var file = Node.Scratch(path.Replace('/', '-'));
         await File.WriteAllBytesAsync(file, bytes);
         var script = $"cp {file} {path}\ncp {path} {file}.back\n";
 
-        (await UserAsync("--stop-on-error -b", script, proof)).MustBe(Errno.None, "");
+        (await UserAsync("--stop-on-error -b", script, credentials)).MustBe(Errno.None, "");
         Assert.Equal(bytes, await File.ReadAllBytesAsync($"{file}.back"));
     }
 
@@ -249,9 +249,10 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         return [("X509_USER_CERT", $"{file}.pem"), ("X509_USER_KEY", $"{file}.key")];
     }
 
-    private Task<Outcome> UserAsync(string line, params (string, string?)[] proof) => UserAsync(line, "", proof);
+    private Task<Outcome> UserAsync(string line, params (string, string?)[] credentials) =>
+        UserAsync(line, "", credentials);
 
-    private Task<Outcome> UserAsync(string line, string script, (string, string?)[] proof) =>
+    private Task<Outcome> UserAsync(string line, string script, (string, string?)[] credentials) =>
         Child.RunAsync(
             "eos-cli.dll",
             line.Split(' '),
@@ -259,7 +260,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
                 ("EOS_MGM_URL", $"https://localhost:{secured.TlsPort}"),
                 ("EOS_TIMEOUT", "60"),
                 ("SSL_CERT_DIR", secured.Authorities),
-                .. proof,
+                .. credentials,
             ],
             System.Text.Encoding.UTF8.GetBytes(script)
         );

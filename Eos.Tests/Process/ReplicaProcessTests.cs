@@ -107,11 +107,11 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         foreach (var path in _written.Keys)
             if ((await InfoAsync(path)).File is var file && file.Content.Locations.Contains(fs))
                 listed.Add(new ListedFile(path, file.Id, (long)file.Content.Size, file.Content.Checksum.Hex));
-        return DiskAgainstNamespace.Differences(Mount(fs), listed);
+        return DiskConsistency.Differences(Mount(fs), listed);
     }
 
     [Fact]
-    public async Task Files_survive_a_killed_node_writes_go_on_and_what_is_missing_is_made_anew()
+    public async Task Files_survive_a_killed_node_writes_go_on_and_what_is_missing_is_made_again()
     {
         for (var i = 0; i < 5; i++)
             await _client.MakeDirectoryAsync($"/eos/dev/d{i}");

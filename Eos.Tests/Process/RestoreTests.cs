@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 /// <summary>Real nodes with the role qdb: what is left of a group becomes a new group, which grows.</summary>
 public sealed class RestoreTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly TemporaryFolder _folder = new();
     private readonly int[] _ports = FreePort.Take(6);
 
@@ -20,10 +20,10 @@ public sealed class RestoreTests : IDisposable
             first.Start();
             await Writes(first);
             for (var i = 0; i < 50; i++)
-                Assert.Equal("+OK", await first.AskAsync($"set k{i} v{i}", Patience));
-            Assert.Equal("+ACQUIRED", await first.AskAsync("lease-acquire held somebody 1000", Patience));
-            Assert.Equal("+OK", await first.AskAsync($"quarkdb-checkpoint {_folder.Of("backup")}", Patience));
-            Assert.Equal("+OK", await first.AskAsync("set late 1", Patience));
+                Assert.Equal("+OK", await first.AskAsync($"set k{i} v{i}", Timeout));
+            Assert.Equal("+ACQUIRED", await first.AskAsync("lease-acquire held somebody 1000", Timeout));
+            Assert.Equal("+OK", await first.AskAsync($"quarkdb-checkpoint {_folder.Of("backup")}", Timeout));
+            Assert.Equal("+OK", await first.AskAsync("set late 1", Timeout));
             await first.KillAsync();
         }
         var same = await Restore(_folder.Of("backup"), 1, "eos");
@@ -41,10 +41,10 @@ public sealed class RestoreTests : IDisposable
         second.Start();
         await Writes(second);
         for (var i = 0; i < 50; i++)
-            Assert.Equal($"$v{i}", await second.AskAsync($"get k{i}", Patience));
-        Assert.Equal("nil", await second.AskAsync("get late", Patience));
+            Assert.Equal($"$v{i}", await second.AskAsync($"get k{i}", Timeout));
+        Assert.Equal("nil", await second.AskAsync("get late", Timeout));
         await Eventually.Is(
-            () => second.AskAsync("lease-acquire held another 1000", Patience),
+            () => second.AskAsync("lease-acquire held another 1000", Timeout),
             a => a == "+ACQUIRED",
             "the old lease is over in log time"
         );
@@ -55,13 +55,13 @@ public sealed class RestoreTests : IDisposable
         // nodes of one instance have one key
         File.Copy(Path.Combine(second.Folder, "keytab"), Path.Combine(third.Folder, "keytab"));
         third.Start();
-        Assert.Equal("+OK", await second.AskAsync($"raft-add-observer {Place(2)}", Patience));
+        Assert.Equal("+OK", await second.AskAsync($"raft-add-observer {Place(2)}", Timeout));
         await Eventually.Is(
-            () => second.AskAsync($"raft-promote-observer {Place(2)}", Patience),
+            () => second.AskAsync($"raft-promote-observer {Place(2)}", Timeout),
             a => a == "+OK",
             "the new member has caught up"
         );
-        Assert.Equal("+OK", await second.AskAsync("set both 1", Patience));
+        Assert.Equal("+OK", await second.AskAsync("set both 1", Timeout));
         await Eventually.Is(
             async () => (await second.DigestAsync(), await third.DigestAsync()),
             both => both.Item1.Applied.Length > 0 && both.Item1 == both.Item2,
@@ -77,7 +77,7 @@ public sealed class RestoreTests : IDisposable
         await using (
             var group = new QdbProcesses(
                 3,
-                [.. PatientGroup.Settings, "eos.qdb.state.flush-interval=10m", "eos.qdb.state.keep.interval=10m"]
+                [.. RelaxedRaftTimeouts.Settings, "eos.qdb.state.flush-interval=10m", "eos.qdb.state.keep.interval=10m"]
             )
         )
         {
@@ -88,7 +88,7 @@ public sealed class RestoreTests : IDisposable
                 await Eventually.Is(
                     async () =>
                         await group.LeaderAsync() is >= 0 and var leader
-                            ? await group.Nodes[leader].AskAsync(command, Patience)
+                            ? await group.Nodes[leader].AskAsync(command, Timeout)
                             : "",
                     a => a == "+OK",
                     $"{command} is acknowledged"
@@ -110,14 +110,14 @@ public sealed class RestoreTests : IDisposable
         only.Start();
         await Writes(only);
         for (var i = 0; i < 50; i++)
-            Assert.Equal($"$v{i}", await only.AskAsync($"get k{i}", Patience));
+            Assert.Equal($"$v{i}", await only.AskAsync($"get k{i}", Timeout));
         Assert.Equal(Place(0), await only.InfoAsync("NODES"));
-        Assert.Equal("[+state-machine: OK]", await only.AskAsync("quarkdb-verify-checksum", Patience));
+        Assert.Equal("[+state-machine: OK]", await only.AskAsync("quarkdb-verify-checksum", Timeout));
     }
 
     private static Task Writes(QdbProcess node) =>
         Eventually.Is(
-            () => node.AskAsync("set begun 1", Patience),
+            () => node.AskAsync("set begun 1", Timeout),
             a => a == "+OK",
             $"{node.Name} takes writes\n{node.Transcript()}"
         );
@@ -148,7 +148,7 @@ public sealed class RestoreTests : IDisposable
                 "eos.http.fst-port=0",
                 "--set",
                 "eos.qdb.handshake-interval=200ms",
-                .. PatientGroup.Settings.SelectMany(s => new[] { "--set", s }),
+                .. RelaxedRaftTimeouts.Settings.SelectMany(s => new[] { "--set", s }),
             ]
         );
 

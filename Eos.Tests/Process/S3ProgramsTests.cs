@@ -145,7 +145,7 @@ public sealed class S3ProgramsTests : IDisposable
         return [.. settings.SelectMany(setting => new[] { "--set", setting })];
     }
 
-    private async Task RunAsync(string script, params string[] words)
+    private async Task RunAsync(string script, params string[] args)
     {
         (string, string?)[] environment =
         [
@@ -163,7 +163,7 @@ public sealed class S3ProgramsTests : IDisposable
         ];
         var outcome = await Child.RunAsync(
             "/bin/bash",
-            ["-exc", $"cd '{_folder.Path}'\n{script}", "script", .. words],
+            ["-exc", $"cd '{_folder.Path}'\n{script}", "script", .. args],
             environment
         );
         outcome.MustBe(Errno.None, "");

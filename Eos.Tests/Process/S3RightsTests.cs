@@ -145,7 +145,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
                 VersioningConfig = new() { Status = VersionStatus.Enabled },
             }
         );
-        var usual = new DefaultRetention { Mode = ObjectLockRetentionMode.Governance, Days = 1 };
+        var defaultRetention = new DefaultRetention { Mode = ObjectLockRetentionMode.Governance, Days = 1 };
         await Ann.PutObjectLockConfigurationAsync(
             new()
             {
@@ -153,7 +153,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
                 ObjectLockConfiguration = new()
                 {
                     ObjectLockEnabled = ObjectLockEnabled.Enabled,
-                    Rule = new() { DefaultRetention = usual },
+                    Rule = new() { DefaultRetention = defaultRetention },
                 },
             }
         );

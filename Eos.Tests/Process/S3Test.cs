@@ -52,8 +52,8 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
             }
         );
 
-    protected async Task<string> MustAsync(params string[] words) =>
-        (await Node.CliAsync(words)).MustBe(Errno.None, "").Output;
+    protected async Task<string> MustAsync(params string[] args) =>
+        (await Node.CliAsync(args)).MustBe(Errno.None, "").Output;
 }
 
 [CollectionDefinition(nameof(S3Test))]

@@ -56,11 +56,11 @@ public sealed class SampleTests : IDisposable
     private static async Task<string> PackagesAsync() =>
         (await DotnetAsync("nuget", "locals", "global-packages", "--list")).Split(": ", 2)[1].Trim();
 
-    private static async Task<string> DotnetAsync(params string[] words)
+    private static async Task<string> DotnetAsync(params string[] args)
     {
         (string, string?)[] environment = [("DOTNET_CLI_UI_LANGUAGE", "en"), ("MSBUILDDISABLENODEREUSE", "1")];
-        var (code, output, error) = await Child.RunAsync("dotnet", words, environment);
-        Assert.True(code == 0, $"dotnet {string.Join(' ', words)}: {code}\n{output}{error}");
+        var (code, output, error) = await Child.RunAsync("dotnet", args, environment);
+        Assert.True(code == 0, $"dotnet {string.Join(' ', args)}: {code}\n{output}{error}");
         return output;
     }
 }

@@ -68,7 +68,7 @@ public sealed class SmallFileTests
         var stored = listed.Where(file => file.Name is not "proc").ToList();
         Assert.Equal(["after", "before"], stored.Select(file => file.Name));
         await Eventually.True(
-            () => DiskAgainstNamespace.Differences(Path.Combine(node.Data, "fst", "1"), stored) == "",
+            () => DiskConsistency.Differences(Path.Combine(node.Data, "fst", "1"), stored) == "",
             "the disk has these alone"
         );
     }

@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 /// <summary>A process that applies entries to a state is killed in the middle of writing.</summary>
 public sealed class StateProcessTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -23,7 +23,7 @@ public sealed class StateProcessTests : IDisposable
             await using var feeder = NodeProcess.StartSelf("feeder", "state", _folder.Of("state.db"));
             for (var i = 0; i < 5; i++)
                 reached = ulong.Parse(
-                    (await feeder.Heard(l => l.StartsWith("AT ", StringComparison.Ordinal), Patience, "applying"))[3..]
+                    (await feeder.Heard(l => l.StartsWith("AT ", StringComparison.Ordinal), Timeout, "applying"))[3..]
                 );
             await feeder.Kill();
         }
@@ -57,8 +57,7 @@ public sealed class StateProcessTests : IDisposable
             atLeast: ulong.Parse(feeder.Said.Last(line => line.StartsWith("KEPT ", StringComparison.Ordinal))[5..])
         );
 
-        Task Hears(string word) =>
-            feeder.Heard(line => line.StartsWith(word, StringComparison.Ordinal), Patience, word);
+        Task Hears(string arg) => feeder.Heard(line => line.StartsWith(arg, StringComparison.Ordinal), Timeout, arg);
     }
 
     /// <summary>The state is that of the feeder's log up to some entry; with the next ones it is still.</summary>
@@ -78,6 +77,6 @@ public sealed class StateProcessTests : IDisposable
         Assert.Equal(model.Mark.Digest.ToString(), engine.DigestAt(end));
         var verdict = new TaskCompletionSource<StateVerdict>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Verify(verdict.SetResult);
-        Assert.Null((await verdict.Task.WaitAsync(Patience)).Trouble);
+        Assert.Null((await verdict.Task.WaitAsync(Timeout)).Trouble);
     }
 }

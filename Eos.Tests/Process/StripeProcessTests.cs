@@ -41,9 +41,7 @@ public sealed class StripeProcessTests
             )
         );
 
-        var dropped = info.Split(' ').First(word => word.StartsWith("fsid=", StringComparison.Ordinal))[
-            "fsid=".Length..
-        ];
+        var dropped = info.Split(' ').First(arg => arg.StartsWith("fsid=", StringComparison.Ordinal))["fsid=".Length..];
         await Cli("file", "drop", Path, dropped);
         await Eventually.Is(
             () => Cli("ls", "-y", Path),
@@ -54,10 +52,10 @@ public sealed class StripeProcessTests
         await Cli("cp", Path, scratch.Of("back"));
         Assert.Equal(bytes, await File.ReadAllBytesAsync(scratch.Of("back")));
 
-        async Task<string> Cli(params string[] words)
+        async Task<string> Cli(params string[] args)
         {
-            var done = await nodes.CliAsync(words);
-            Assert.True(done.Code == 0, string.Join(' ', words) + ": " + done.Error);
+            var done = await nodes.CliAsync(args);
+            Assert.True(done.Code == 0, string.Join(' ', args) + ": " + done.Error);
             return done.Output;
         }
     }

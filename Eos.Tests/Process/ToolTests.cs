@@ -61,7 +61,7 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         foreach (
             var example in Examples.All.Where(e => Manual.Contains(e.File) && !IsLeftOut(e.Line)).Select(e => e.Line)
         )
-            if (await line.RunAsync(Examples.WordsOf(example)) is { Code: not 0 } outcome)
+            if (await line.RunAsync(Examples.ArgumentsOf(example)) is { Code: not 0 } outcome)
                 failed.Add($"{example}: {outcome.Error}");
         Assert.True(failed.Count == 0, string.Join('\n', failed));
     }
@@ -86,13 +86,13 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         || example.Contains(" file drop ", StringComparison.Ordinal)
         || example.Contains(" ns check", StringComparison.Ordinal);
 
-    private static async Task DotnetAsync(params string[] words)
+    private static async Task DotnetAsync(params string[] args)
     {
         var outcome = await Child.RunAsync(
             "dotnet",
-            words,
+            args,
             [("DOTNET_CLI_TELEMETRY_OPTOUT", "1"), ("DOTNET_NOLOGO", "1")]
         );
-        Assert.True(outcome.Code == 0, $"dotnet {string.Join(' ', words)}\n{outcome.Output}{outcome.Error}");
+        Assert.True(outcome.Code == 0, $"dotnet {string.Join(' ', args)}\n{outcome.Output}{outcome.Error}");
     }
 }

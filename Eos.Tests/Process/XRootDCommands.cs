@@ -46,10 +46,10 @@ internal static class XRootDCommands
         await IsAsync("", "rmdir", sub);
         await IsAsync("", "rmdir", folder);
 
-        async Task IsAsync(string answer, params string[] words) => Assert.Equal(answer, await tools.AskAsync(words));
+        async Task IsAsync(string answer, params string[] args) => Assert.Equal(answer, await tools.AskAsync(args));
 
-        async Task HasAsync(string part, params string[] words) =>
-            Assert.Contains(part, await tools.AskAsync(words), StringComparison.Ordinal);
+        async Task HasAsync(string part, params string[] args) =>
+            Assert.Contains(part, await tools.AskAsync(args), StringComparison.Ordinal);
     }
 
     private static async Task AskAboutAsync(XRootDTools tools, string folder, string sub, string file)
@@ -60,7 +60,7 @@ internal static class XRootDCommands
         Assert.Equal("rootd", await tools.AskAsync("tail", "-c", "6", file));
         Assert.Equal("adler32 23dd04df", await tools.AskAsync("query", "checksum", file));
         Assert.StartsWith("0:adler32,", await tools.AskAsync("query", "config", "chksum"));
-        (string Part, string[] Words)[] others =
+        (string Part, string[] Arguments)[] others =
         [
             ("drwxr-x---", ["ls", "-l", folder]),
             ("13 adler32:23dd04df", ["ls", "-C", folder]),
@@ -76,7 +76,7 @@ internal static class XRootDCommands
             ("Server ReadWrite", ["locate", file]),
             ("Server ReadWrite", ["locate", "-d", file]),
         ];
-        foreach (var (part, words) in others)
-            Assert.Contains(part, await tools.AskAsync(words), StringComparison.Ordinal);
+        foreach (var (part, args) in others)
+            Assert.Contains(part, await tools.AskAsync(args), StringComparison.Ordinal);
     }
 }

@@ -105,10 +105,10 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
         await File.WriteAllTextAsync(_folder.Of("old"), "as it was");
         await Tools.CopyAsync(_folder.Of("old"), Tools.Url($"/eos/dev/changed?{ElsewhereOnly}"));
         await File.WriteAllBytesAsync(_folder.Of("new"), HttpFiles.Bytes(2, 30_000_000));
-        var impatient = new XRootDTools(Nodes[0].Status.Values["root"], ("XRD_CONNECTIONWINDOW", "2"));
+        var shortTimeout = new XRootDTools(Nodes[0].Status.Values["root"], ("XRD_CONNECTIONWINDOW", "2"));
         var slow = $"/eos/dev/changed?{ElsewhereOnly}&eos.layout.nstripes=1&eos.iobw=2";
         await NoTransferAsync();
-        var writing = impatient.TryCopyAsync("-f", _folder.Of("new"), Tools.Url(slow));
+        var writing = shortTimeout.TryCopyAsync("-f", _folder.Of("new"), Tools.Url(slow));
         var server = await ServerOfTransferAsync();
         await Nodes[server].KillAsync();
         Assert.NotEqual(0, (await writing).Code);
@@ -204,10 +204,10 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
         return int.Parse(found.Split("nfiles=")[1].Split(' ')[0], CultureInfo.InvariantCulture);
     }
 
-    private async Task<string> CliAsync(params string[] words)
+    private async Task<string> CliAsync(params string[] args)
     {
-        var outcome = await Nodes.CliAsync(words);
-        Assert.True(outcome.Code == 0, $"eos {string.Join(' ', words)}: {outcome}");
+        var outcome = await Nodes.CliAsync(args);
+        Assert.True(outcome.Code == 0, $"eos {string.Join(' ', args)}: {outcome}");
         return outcome.Output;
     }
 }

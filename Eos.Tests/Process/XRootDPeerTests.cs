@@ -185,9 +185,9 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
             if (Environment.IsPrivilegedProcess)
                 await Child.RunAsync("chown", ["nobody", pem]);
         }
-        string[] words = ["-I", "v4", "-c", _folder.Of("settings"), "-l", _folder.Of("log")];
+        string[] args = ["-I", "v4", "-c", _folder.Of("settings"), "-l", _folder.Of("log")];
         return Environment.IsPrivilegedProcess
-            ? Child.Start("setpriv", ["--reuid=nobody", "--clear-groups", "xrootd", .. words], [])
-            : Child.Start("xrootd", words, []);
+            ? Child.Start("setpriv", ["--reuid=nobody", "--clear-groups", "xrootd", .. args], [])
+            : Child.Start("xrootd", args, []);
     }
 }

@@ -138,7 +138,7 @@ public class ClearProperties
     }
 
     private static Reply Answer(KvMachine machine, string question) =>
-        ((Replies)machine.Answer(new UserReads([KvBench.Words(question)]), TimeSpan.Zero)).Values.Single();
+        ((Replies)machine.Answer(new UserReads([KvBench.RequestOf(question)]), TimeSpan.Zero)).Values.Single();
 
     private static string Ask(KvMachine machine, string question) => Answer(machine, question).ToString();
 }

@@ -128,7 +128,10 @@ public sealed class GridProperties
         {
             var damaged = Convert.ToBase64String(Fuzz.Damage(token, chance));
 
-            Assert.True(Record.Exception(() => NegotiateToken.ReadRequest(damaged)) is null or ProofException, damaged);
+            Assert.True(
+                Record.Exception(() => NegotiateToken.ReadRequest(damaged)) is null or CredentialException,
+                damaged
+            );
         }
     }
 

@@ -7,7 +7,7 @@ namespace Eos.Tests.Properties;
 
 public class KvProperties
 {
-    private static readonly string[] Words = ["a", "b", "c", "0", "1", "7", "x*", "500"];
+    private static readonly string[] Arguments = ["a", "b", "c", "0", "1", "7", "x*", "500"];
 
     private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(100, law);
 
@@ -99,10 +99,10 @@ public class KvProperties
         var command = commands[random.Next(commands.Length)];
         if (command.Name == "flushall" && random.Next(4) > 0)
             return Request.FromWords("ping");
-        var words =
+        var args =
             command.Arity.Min + (command.Arity.Max > command.Arity.Min ? random.Next(2) * command.Arity.Step : 0);
         return Request.FromWords(
-            Enumerable.Range(1, words - 1).Select(_ => Words[random.Next(Words.Length)]).Prepend(command.Name)
+            Enumerable.Range(1, args - 1).Select(_ => Arguments[random.Next(Arguments.Length)]).Prepend(command.Name)
         );
     }
 

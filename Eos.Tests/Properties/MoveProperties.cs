@@ -32,7 +32,7 @@ public class MoveProperties
             eos.Must(h => new MakeDirectory(h, "/eos/dev/" + path, true, null));
         foreach (var path in (string[])["a/b/x", "a/y", "e/f/z", "u", "g/v"])
             eos.Put("/eos/dev/" + path);
-        var before = Shape(eos);
+        var before = CountEntries(eos);
 
         var running = new List<IEnumerator<IFinal?>>();
         for (var begun = 0; begun < Renamings || running.Count > 0; )
@@ -57,12 +57,12 @@ public class MoveProperties
         }
         eos.Heal();
         eos.MustBeOneTree();
-        Assert.Equal(before.Files, Shape(eos).Files);
+        Assert.Equal(before.Files, CountEntries(eos).Files);
         if (!replace)
-            Assert.Equal(before.Directories, Shape(eos).Directories);
+            Assert.Equal(before.Directories, CountEntries(eos).Directories);
     }
 
-    private static (int Files, int Directories) Shape(NamespaceInMemory eos)
+    private static (int Files, int Directories) CountEntries(NamespaceInMemory eos)
     {
         var all = eos.Tree("", DirectoryId.Root).ToList();
         return (all.Count(e => !e.IsDirectory), all.Count(e => e.IsDirectory));

@@ -13,19 +13,19 @@ public class RespProperties
         for (var seed = 0; seed < 300; seed++)
         {
             var random = new Random(seed);
-            var commands = Enumerable.Range(0, random.Next(1, 20)).Select(_ => Words(random)).ToList();
+            var commands = Enumerable.Range(0, random.Next(1, 20)).Select(_ => Arguments(random)).ToList();
             var output = new ArrayBufferWriter<byte>();
             var writer = new RespWriter(output);
-            foreach (var words in commands)
+            foreach (var args in commands)
             {
-                writer.Array(words.Length);
-                foreach (var word in words)
-                    writer.Bulk(word);
+                writer.Array(args.Length);
+                foreach (var arg in args)
+                    writer.Bulk(arg);
             }
             var found = Read(output.WrittenSpan.ToArray(), random);
             Assert.Equal(commands.Count, found.Count);
-            foreach (var (words, command) in commands.Zip(found))
-                Assert.Equal(words, command.Words.Select(w => w.ToArray()));
+            foreach (var (args, command) in commands.Zip(found))
+                Assert.Equal(args, command.Words.Select(w => w.ToArray()));
         }
     }
 
@@ -104,7 +104,7 @@ public class RespProperties
         return new ReadOnlySequence<byte>(first, 0, last, last.Memory.Length);
     }
 
-    private static byte[][] Words(Random random) =>
+    private static byte[][] Arguments(Random random) =>
         [
             .. Enumerable
                 .Range(0, random.Next(1, 10))

@@ -14,7 +14,7 @@ public class StateProperties
     private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(20, law);
 
     [Fact]
-    public void Rows_and_ranges_are_those_of_the_table_in_memory_also_after_it_was_opened_anew() =>
+    public void Rows_and_ranges_are_those_of_the_table_in_memory_also_after_it_was_opened_again() =>
         ForAllSeeds(random =>
         {
             using var folder = new TemporaryFolder();

@@ -191,14 +191,14 @@ public class SystemProperties
 
     private static Request Command(Random random, Command[] commands)
     {
-        string[] words = ["s", "l", "sl", "lsys", "0", "1", "*", "500", "next:s"];
+        string[] args = ["s", "l", "sl", "lsys", "0", "1", "*", "500", "next:s"];
         var command = commands[random.Next(commands.Length)];
         var count =
             command.Arity.Min + (command.Arity.Max > command.Arity.Min ? random.Next(2) * command.Arity.Step : 0);
         return Request.FromWords(
             Enumerable
                 .Range(1, count - 1)
-                .Select(_ => words[random.Next(words.Length - 2) + random.Next(3)])
+                .Select(_ => args[random.Next(args.Length - 2) + random.Next(3)])
                 .Prepend(command.Name)
         );
     }

@@ -58,7 +58,7 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
         foreach (var command in commands)
         {
             var expected = tree.Do(command);
-            var outcome = await Instance.RunAsync(command.Words(top), "");
+            var outcome = await Instance.RunAsync(command.Arguments(top), "");
             done.Add($"{command}: {outcome.Code}");
             Assert.True(
                 expected.Why.Contains((Errno)outcome.Code),

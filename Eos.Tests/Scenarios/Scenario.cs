@@ -31,14 +31,14 @@ public abstract class Scenario(ScenarioInstance instance) : IAsyncLifetime
     protected async Task<string> Ok(string line) => Good(await instance.RunAsync(line), line);
 
     /// <summary>The same in words, where a line would need quoting.</summary>
-    protected async Task<string> Ok(params string[] words) =>
-        Good(await instance.RunAsync(words, ""), string.Join(' ', words));
+    protected async Task<string> Ok(params string[] args) =>
+        Good(await instance.RunAsync(args, ""), string.Join(' ', args));
 
     /// <summary>The line must fail; what it printed as error.</summary>
     protected async Task<string> Fails(string line) => Bad(await instance.RunAsync(line), line);
 
-    protected async Task<string> Fails(params string[] words) =>
-        Bad(await instance.RunAsync(words, ""), string.Join(' ', words));
+    protected async Task<string> Fails(params string[] args) =>
+        Bad(await instance.RunAsync(args, ""), string.Join(' ', args));
 
     /// <summary>The line must fail with that errno.</summary>
     protected async Task Fails(Errno why, string line)

@@ -70,11 +70,11 @@ public class ScenarioInstance : IAsyncLifetime
 
     /// <summary>Runs one line, words as a shell splits them.</summary>
     internal Task<Outcome> RunAsync(string line) =>
-        Words.TrySplit(line, out var words, out var problem)
-            ? RunAsync(words, "")
+        ArgumentSplitter.TrySplit(line, out var args, out var problem)
+            ? RunAsync(args, "")
             : throw new ArgumentException(problem);
 
-    internal Task<Outcome> RunAsync(IReadOnlyList<string> words, string input) => _line!.RunAsync(words, input);
+    internal Task<Outcome> RunAsync(IReadOnlyList<string> args, string input) => _line!.RunAsync(args, input);
 
     /// <summary>A local file with these bytes.</summary>
     internal string Local(byte[] bytes)

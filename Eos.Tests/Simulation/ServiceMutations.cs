@@ -11,7 +11,7 @@ namespace Eos.Tests.Simulation;
 /// </summary>
 public class ServiceMutations(ITestOutputHelper output)
 {
-    private const ulong MostSeeds = 2000;
+    private const ulong MaxSeeds = 2000;
 
     [Fact]
     public void A_drop_without_reading_the_copies_that_stay_is_noticed() =>
@@ -40,7 +40,7 @@ public class ServiceMutations(ITestOutputHelper output)
     /// <param name="firstSeed">One that notices it. When the simulation changes, the output names the next.</param>
     private void Notices(string fault, ulong firstSeed, Func<object, object> tamper)
     {
-        for (var seed = firstSeed; seed <= firstSeed + MostSeeds; seed += 4)
+        for (var seed = firstSeed; seed <= firstSeed + MaxSeeds; seed += 4)
         {
             var violation = Record.Exception(() => OpenFilesFilm.Show(seed, tamper)) as Violation;
             var headline = violation?.Message.Split('\n')[0];

@@ -7,9 +7,9 @@ namespace Eos.Tests.Support;
 /// A test with a system of its own that waits long for what must come: on a busy machine three seconds are nothing.
 /// Snapshots are in memory, as the journal is: those in a folder would be found by the next test.
 /// </summary>
-public abstract class ActorTest(Config config) : TestKit(config.WithFallback(Patient))
+public abstract class ActorTest(Config config) : TestKit(config.WithFallback(LongTimeouts))
 {
-    private static readonly Config Patient = ConfigurationFactory.ParseString(
+    private static readonly Config LongTimeouts = ConfigurationFactory.ParseString(
         """
         akka.logger-startup-timeout = 60s
         akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"

@@ -40,7 +40,7 @@ internal static class Child
 
     public static System.Diagnostics.Process Start(
         string program,
-        IEnumerable<string> words,
+        IEnumerable<string> args,
         IEnumerable<(string Name, string? Value)> environment
     )
     {
@@ -54,10 +54,10 @@ internal static class Child
             StandardOutputEncoding = new UTF8Encoding(false),
         };
         if (ours)
-            foreach (var word in new[] { "--default-signal=INT", "dotnet", PathOf(program) })
-                start.ArgumentList.Add(word);
-        foreach (var word in words)
-            start.ArgumentList.Add(word);
+            foreach (var arg in new[] { "--default-signal=INT", "dotnet", PathOf(program) })
+                start.ArgumentList.Add(arg);
+        foreach (var arg in args)
+            start.ArgumentList.Add(arg);
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
         return System.Diagnostics.Process.Start(start)
@@ -67,12 +67,12 @@ internal static class Child
     /// <summary>Runs it to its end, with nothing, or <paramref name="input"/>, to read.</summary>
     public static async Task<Outcome> RunAsync(
         string program,
-        IEnumerable<string> words,
+        IEnumerable<string> args,
         IEnumerable<(string, string?)>? environment = null,
         byte[]? input = null
     )
     {
-        using var process = Start(program, words, environment ?? []);
+        using var process = Start(program, args, environment ?? []);
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
         try
@@ -93,7 +93,7 @@ internal static class Child
         {
             process.Kill();
             throw new TimeoutException(
-                $"{program} {string.Join(' ', words)} did not end within {Limit}\n{await output}{await error}"
+                $"{program} {string.Join(' ', args)} did not end within {Limit}\n{await output}{await error}"
             );
         }
         return new Outcome(process.ExitCode, await output, await error);

@@ -57,7 +57,7 @@ internal sealed class BrowserTab : IAsyncDisposable
     {
         _context = context;
         Page = page;
-        page.DefaultNavigationTimeout = (int)Eventually.Patience.TotalMilliseconds;
+        page.DefaultNavigationTimeout = (int)Eventually.Timeout.TotalMilliseconds;
         page.PageError += (_, error) => _faults.Enqueue(error.Message);
         page.Console += (_, line) =>
         {

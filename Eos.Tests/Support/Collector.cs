@@ -6,7 +6,7 @@ namespace Eos.Tests.Support;
 /// <summary>An actor that a test reads from: everything sent to it, in order, with its sender.</summary>
 public sealed class Collector
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly Channel<(object Message, IActorRef Sender)> _channel = Channel.CreateUnbounded<(
         object,
         IActorRef
@@ -24,10 +24,10 @@ public sealed class Collector
 
     public async Task<T> Next<T>()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         try
         {
-            var (message, sender) = await _channel.Reader.ReadAsync(patience.Token);
+            var (message, sender) = await _channel.Reader.ReadAsync(timeout.Token);
             LastSender = sender;
             return message is T expected
                 ? expected
@@ -35,7 +35,7 @@ public sealed class Collector
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"expected {typeof(T).Name} within {Patience.TotalSeconds:N0} s, got nothing");
+            throw new TimeoutException($"expected {typeof(T).Name} within {Timeout.TotalSeconds:N0} s, got nothing");
         }
     }
 

@@ -9,15 +9,15 @@ namespace Eos.Tests.Support;
 /// The command line within this process, over one connection: what it does is the same as in a program of its own, and
 /// some hundred starts of that would cost minutes.
 /// </summary>
-/// <param name="patience">So long a command waits for an answer; null: a minute.</param>
-internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? patience = null) : IAsyncDisposable
+/// <param name="timeout">So long a command waits for an answer; null: a minute.</param>
+internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? timeout = null) : IAsyncDisposable
 {
     private readonly GatewayLink _link = link;
 
-    public CommandLineInProcess(IEnumerable<string> places, string keytab, TimeSpan? patience = null)
-        : this(ClusterLink.To(places, keytab), patience) { }
+    public CommandLineInProcess(IEnumerable<string> places, string keytab, TimeSpan? timeout = null)
+        : this(ClusterLink.To(places, keytab), timeout) { }
 
-    public async Task<Outcome> RunAsync(IReadOnlyList<string> words, string input = "")
+    public async Task<Outcome> RunAsync(IReadOnlyList<string> args, string input = "")
     {
         var output = new StringWriter { NewLine = "\n" };
         var error = new StringWriter { NewLine = "\n" };
@@ -25,11 +25,11 @@ internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? patience 
         var terminal = new Terminal(output, error, raw, new MemoryStream(Encoding.UTF8.GetBytes(input)), false, false);
         var session = new Session(
             terminal,
-            options => new EosClient(_link, options.Claim, patience ?? TimeSpan.FromSeconds(60)),
+            options => new EosClient(_link, options.Claim, timeout ?? TimeSpan.FromSeconds(60)),
             Names.OfThisMachine
         ); // not disposed: the link is everybody's
-        var code = await new CommandLine(session, words.FirstOrDefault()).RunAsync(
-            ["-b", .. words],
+        var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(
+            ["-b", .. args],
             inShell: false,
             CancellationToken.None
         );

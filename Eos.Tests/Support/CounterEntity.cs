@@ -25,7 +25,7 @@ public sealed class CounterEntity : ReceivePersistentActor
         key = id;
         PersistenceId = $"counter-{id}";
         Recover<string>(_ => count++);
-        Command<string>(OnWord);
+        Command<string>(OnCommand);
     }
 
     public override string PersistenceId { get; }
@@ -65,10 +65,10 @@ public sealed class CounterEntity : ReceivePersistentActor
         base.PostStop();
     }
 
-    private void OnWord(string word)
+    private void OnCommand(string text)
     {
         var sender = Sender;
-        switch (word)
+        switch (text)
         {
             case "add":
                 Persist("added", _ =>

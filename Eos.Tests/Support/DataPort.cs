@@ -36,23 +36,23 @@ public sealed class DataPort : IAsyncDisposable
         FstPort = 0,
     };
     private static readonly CapabilityKeys Keys = new(new CapabilityKey(1, [.. new byte[32]]), null);
-    private readonly HttpDoors _doors;
+    private readonly HttpDoors _endpoints;
     private int _opens;
 
-    private DataPort(HttpDoors doors, PlayedGate gate)
+    private DataPort(HttpDoors endpoints, PlayedGate gate)
     {
-        _doors = doors;
+        _endpoints = endpoints;
         Gate = gate;
-        Client = OwnHttp.Client($"http://127.0.0.1:{doors.FstPort}");
+        Client = OwnHttp.Client($"http://127.0.0.1:{endpoints.FstPort}");
     }
 
     public PlayedGate Gate { get; }
 
     public HttpClient Client { get; }
 
-    public int Port => _doors.FstPort;
+    public int Port => _endpoints.FstPort;
 
-    public int RootPort => _doors.RootFstPort;
+    public int RootPort => _endpoints.RootFstPort;
 
     public static async Task<DataPort> StartAsync(
         string folder,
@@ -133,7 +133,7 @@ public sealed class DataPort : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
-        await _doors.DisposeAsync();
+        await _endpoints.DisposeAsync();
     }
 }
 
@@ -227,12 +227,7 @@ public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
     /// <summary>Plays the repair that an update waits for.</summary>
     public Action<ChainGrant> Repair { get; set; } = _ => { };
 
-    Task IFilesystemGate.RepairAsync(
-        ChainGrant replica,
-        ReplicaFault fault,
-        TimeSpan patience,
-        CancellationToken cancel
-    )
+    Task IFilesystemGate.RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan timeout, CancellationToken cancel)
     {
         FoundBad(replica, fault);
         Repair(replica);

@@ -8,7 +8,11 @@ internal static class DiskInspector
 {
     /// <summary>It shows the packs as they are at its first use.</summary>
     public static PackedDisk Of(string root, IVolume? volume = null) =>
-        new(new FolderDisk(root) { Volume = new Unindexed(volume ?? LocalVolume.Instance) }, () => 0, PackLimits.Usual);
+        new(
+            new FolderDisk(root) { Volume = new Unindexed(volume ?? LocalVolume.Instance) },
+            () => 0,
+            PackLimits.Default
+        );
 
     /// <summary>Its filesystems store each small file as an ordinary one, which a test can reach.</summary>
     public static EosHandles WithoutPacks(this EosHandles node) => node with { Format = () => Levels.OfPacks - 1 };

@@ -24,7 +24,7 @@ public sealed class Ear : ReceiveActor
 /// <summary>What an <see cref="Ear"/> has heard, in order.</summary>
 public sealed class Hearing(ChannelReader<(object Message, IActorRef Sender)> heard)
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>A new ear and what it hears.</summary>
     public static (IActorRef Ref, Hearing Heard) In(ActorSystem system, string? name = null)
@@ -33,30 +33,30 @@ public sealed class Hearing(ChannelReader<(object Message, IActorRef Sender)> he
         return (system.ActorOf(Props.Create(() => new Ear(channel.Writer)), name), new Hearing(channel.Reader));
     }
 
-    public async Task<(object Message, IActorRef Sender)> Next(string phase, TimeSpan? patience = null)
+    public async Task<(object Message, IActorRef Sender)> Next(string phase, TimeSpan? timeout = null)
     {
-        using var cancel = new CancellationTokenSource(patience ?? Patience);
+        using var cancel = new CancellationTokenSource(timeout ?? Timeout);
         try
         {
             return await heard.ReadAsync(cancel.Token);
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"{phase}: nothing was heard within {patience ?? Patience}");
+            throw new TimeoutException($"{phase}: nothing was heard within {timeout ?? Timeout}");
         }
     }
 
-    public async Task<T> Next<T>(string phase, TimeSpan? patience = null)
+    public async Task<T> Next<T>(string phase, TimeSpan? timeout = null)
     {
-        var (message, _) = await Next(phase, patience);
+        var (message, _) = await Next(phase, timeout);
         return Assert.IsAssignableFrom<T>(message);
     }
 
     /// <summary>Skips others until one of that type comes.</summary>
-    public async Task<T> Until<T>(string phase, TimeSpan? patience = null)
+    public async Task<T> Until<T>(string phase, TimeSpan? timeout = null)
     {
         while (true)
-            if ((await Next(phase, patience)).Message is T wanted)
+            if ((await Next(phase, timeout)).Message is T wanted)
                 return wanted;
     }
 

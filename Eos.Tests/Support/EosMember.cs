@@ -14,7 +14,7 @@ public sealed class EosMember : IAsyncDisposable
 {
     private static readonly CapabilityKeys Keys = new(new CapabilityKey(1, [.. new byte[32]]), null);
     private readonly string _mount;
-    private HttpDoors? _doors;
+    private HttpDoors? _endpoints;
 
     private EosMember(ActorSystem system, int number, string mount)
     {
@@ -39,7 +39,7 @@ public sealed class EosMember : IAsyncDisposable
             () => Keys,
             SystemClock.Instance
         );
-        member._doors = await HttpDoors.StartAsync(
+        member._endpoints = await HttpDoors.StartAsync(
             DataPort.Settings,
             null,
             data,
@@ -51,7 +51,7 @@ public sealed class EosMember : IAsyncDisposable
             new FsId((uint)number),
             $"uuid-{number}",
             "127.0.0.1",
-            member._doors.FstPort,
+            member._endpoints.FstPort,
             member._mount,
             "default",
             group,
@@ -77,5 +77,5 @@ public sealed class EosMember : IAsyncDisposable
 
     public int Files() => Directory.EnumerateFiles(_mount, "0*", SearchOption.AllDirectories).Count();
 
-    public ValueTask DisposeAsync() => _doors!.DisposeAsync();
+    public ValueTask DisposeAsync() => _endpoints!.DisposeAsync();
 }

@@ -132,7 +132,7 @@ internal sealed class EosNodes : IAsyncDisposable
         );
 
     /// <summary>Runs the command line with all nodes as its endpoints.</summary>
-    public Task<Outcome> CliAsync(params string[] words) => _line.Value.RunAsync(words);
+    public Task<Outcome> CliAsync(params string[] args) => _line.Value.RunAsync(args);
 
     /// <summary>What `ns -m` of that node says under a key.</summary>
     public async Task<string> NsAsync(int node, string key, bool byProgram = false)

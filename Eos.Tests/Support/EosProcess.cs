@@ -118,11 +118,11 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
     }
 
     /// <summary>Runs a command of the client, with the key of this node, in this process.</summary>
-    public Task<Outcome> CliAsync(params string[] words) =>
-        (_line ??= new CommandLineInProcess([Status.Remoting], Keytab)).RunAsync(words);
+    public Task<Outcome> CliAsync(params string[] args) =>
+        (_line ??= new CommandLineInProcess([Status.Remoting], Keytab)).RunAsync(args);
 
     /// <summary>The same by the program of the client, which takes a second to start.</summary>
-    public Task<Outcome> ProgramAsync(params string[] words) => Child.RunAsync("eos-cli.dll", words, Client);
+    public Task<Outcome> ProgramAsync(params string[] args) => Child.RunAsync("eos-cli.dll", args, Client);
 
     public (string, string?)[] Client =>
         [("EOS_MGM_URL", Status.Remoting), ("EOS_KEYTAB", Keytab), ("EOS_TIMEOUT", "60")];

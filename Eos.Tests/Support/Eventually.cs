@@ -5,14 +5,14 @@ namespace Eos.Tests.Support;
 /// </summary>
 public static class Eventually
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Asks until <paramref name="good"/>; a failed question counts as a bad answer. The message names the last answer.
     /// </summary>
     public static async Task<T> Is<T>(Func<Task<T>> question, Func<T, bool> good, string what)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(25));
         object last = "nothing";
         try
@@ -28,14 +28,14 @@ public static class Eventually
                         ? string.Join(", ", ((System.Collections.IEnumerable)answer).Cast<object?>())
                         : answer!;
                 }
-                catch (Exception e) when (e is not OperationCanceledException || !patience.IsCancellationRequested)
+                catch (Exception e) when (e is not OperationCanceledException || !timeout.IsCancellationRequested)
                 {
                     last = e.Message;
                 }
-            } while (await pace.WaitForNextTickAsync(patience.Token));
+            } while (await pace.WaitForNextTickAsync(timeout.Token));
         }
         catch (OperationCanceledException) { }
-        throw new TimeoutException($"{what}: not within {Patience.TotalSeconds:N0} s; last seen: {last}");
+        throw new TimeoutException($"{what}: not within {Timeout.TotalSeconds:N0} s; last seen: {last}");
     }
 
     /// <summary>Looks again and again for that long whether something that should not happen has happened.</summary>

@@ -43,13 +43,13 @@ internal static partial class Examples
     }
 
     /// <summary>The words behind `eos`, without the comment and what follows a pipe or a redirection.</summary>
-    public static IReadOnlyList<string> WordsOf(string line)
+    public static IReadOnlyList<string> ArgumentsOf(string line)
     {
         var rest = Call().Match(line).Groups["words"].Value;
         if (Comment().Match(rest) is { Success: true } comment)
             rest = rest[..comment.Index];
-        Assert.True(Eos.Cli.Shell.Words.TrySplit(rest, out var words, out var problem), $"{line}: {problem}");
-        return [.. words.TakeWhile(word => word is not ("|" or ">" or "&&" or "&"))];
+        Assert.True(Eos.Cli.Shell.ArgumentSplitter.TrySplit(rest, out var args, out var problem), $"{line}: {problem}");
+        return [.. args.TakeWhile(arg => arg is not ("|" or ">" or "&&" or "&"))];
     }
 
     [GeneratedRegex(@"^(\s*|.*\|\s*)(\./)?eos(\s+(?<words>.*))?$")]

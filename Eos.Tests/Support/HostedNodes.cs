@@ -11,7 +11,7 @@ namespace Eos.Tests.Support;
 /// </summary>
 internal sealed class HostedNodes : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly TemporaryFolder _folder = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly List<(DataFolder Folder, Node Node, NodeLoop Loop, Task Running)> _nodes = [];
@@ -78,8 +78,8 @@ internal sealed class HostedNodes : IAsyncDisposable
         await _stop.CancelAsync();
         foreach (var (folder, node, _, running) in _nodes)
         {
-            await running.WaitAsync(Patience);
-            await node.Closed.WaitAsync(Patience);
+            await running.WaitAsync(Timeout);
+            await node.Closed.WaitAsync(Timeout);
             folder.Dispose();
         }
         Links.Dispose();

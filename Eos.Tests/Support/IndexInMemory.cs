@@ -31,7 +31,7 @@ public sealed class IndexInMemory
         }
     }
 
-    public IndexRows Scan(string index, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> after, int most)
+    public IndexRows Scan(string index, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> after, int max)
     {
         var under = Convert.ToHexString(prefix.Span);
         var from = Convert.ToHexString(after.Span);
@@ -47,6 +47,6 @@ public sealed class IndexInMemory
                 Convert.FromHexString(g.MaxBy(r => r.Value.Age).Value.Value)
             ))
             .ToList();
-        return new IndexRows([.. found.Take(most)], found.Count > most);
+        return new IndexRows([.. found.Take(max)], found.Count > max);
     }
 }

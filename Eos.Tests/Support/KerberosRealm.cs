@@ -105,12 +105,12 @@ internal sealed class KerberosRealm(TemporaryFolder folder) : IDisposable
     private Task<Outcome> TryLogInAsync(string name) =>
         Child.RunAsync("kinit", [name], [.. Environment, TicketsOf(name)], "secret\n"u8.ToArray());
 
-    private async Task RunAsync(string program, params string[] words)
+    private async Task RunAsync(string program, params string[] args)
     {
-        var outcome = await Child.RunAsync(program, words, Environment);
+        var outcome = await Child.RunAsync(program, args, Environment);
         Assert.True(
             outcome.Code == 0,
-            $"{program} {string.Join(' ', words)}: {outcome.Code}\n{outcome.Output}{outcome.Error}"
+            $"{program} {string.Join(' ', args)}: {outcome.Code}\n{outcome.Output}{outcome.Error}"
         );
     }
 }

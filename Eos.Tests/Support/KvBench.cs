@@ -21,11 +21,11 @@ internal sealed class KvBench
     /// <summary>One command, words parted by spaces; `''` is an empty word.</summary>
     public string Do(string command) => Apply(Together(command)).Replies.Single().ToString();
 
-    public static UserCommands Together(params string[] commands) => new([.. commands.Select(Words)]);
+    public static UserCommands Together(params string[] commands) => new([.. commands.Select(RequestOf)]);
 
     public KvProtocol.Outcome Apply(IEntry entry) => Machine.Apply(new LogIndex(++_index), Now, entry);
 
-    public string Read(string command) => ReadReply(Words(command)).ToString();
+    public string Read(string command) => ReadReply(RequestOf(command)).ToString();
 
     public Reply ReadReply(Request request) => Ask<Replies>(new UserReads([request])).Values.Single();
 
@@ -39,7 +39,7 @@ internal sealed class KvBench
     /// <summary>The same store under a new machine, as after a restart.</summary>
     public void Restart() => Machine = new KvMachine(Store);
 
-    public static Request Words(string command) =>
+    public static Request RequestOf(string command) =>
         Request.FromWords(command.Split(' ').Select(w => w == "''" ? "" : w));
 
     /// <summary>Each line: a command, `=>`, its reply.</summary>

@@ -65,7 +65,7 @@ internal sealed class EngineEar(Action<string>? say = null) : IStateMachineOwner
 /// <summary>A log for one engine: batches follow each other, their entries are commands in words.</summary>
 internal sealed class EngineFeed(IStateMachine engine, ulong after = 0)
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly ConcurrentQueue<LogBatch> _log = [];
     private LogIndex _last = new(after);
@@ -86,7 +86,7 @@ internal sealed class EngineFeed(IStateMachine engine, ulong after = 0)
             .ToArray();
         var own = Entries(commands).Select((e, i) => new KvSubmission(e, fates[i].SetResult)).ToArray();
         engine.Apply(Batch(own), own);
-        return await Task.WhenAll(fates.Select(f => f.Task)).WaitAsync(Patience);
+        return await Task.WhenAll(fates.Select(f => f.Task)).WaitAsync(Timeout);
     }
 
     /// <summary>One batch that was proposed here.</summary>
@@ -103,11 +103,11 @@ internal sealed class EngineFeed(IStateMachine engine, ulong after = 0)
         engine.Read(
             at ?? _last,
             Time(_last),
-            [new KvReading(new UserReads([KvBench.Words(command)]), fate.SetResult)],
+            [new KvReading(new UserReads([KvBench.RequestOf(command)]), fate.SetResult)],
             () => true,
             _ => fate.SetException(new InvalidOperationException("stale"))
         );
-        return ((Replies)(await fate.Task.WaitAsync(Patience)).Outcome!).Values.Single().ToString();
+        return ((Replies)(await fate.Task.WaitAsync(Timeout)).Outcome!).Values.Single().ToString();
     }
 
     public static IEntry[] Entries(params string[] commands) => [.. commands.Select(c => KvBench.Together(c))];

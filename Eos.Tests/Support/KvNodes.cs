@@ -8,7 +8,7 @@ namespace Eos.Tests.Support;
 /// <summary>A node on loopback with a member of the group, or without one, that can end and come back.</summary>
 public sealed class KvNode(int port, string folder, bool isMember, string hocon)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     public MemberId Id { get; } = new($"127.0.0.1:{port}");
 
@@ -42,9 +42,9 @@ public sealed class KvNode(int port, string folder, bool isMember, string hocon)
             Group.Serve(null, RaftNodeSettings.From(System.Settings.Config).Qdb.Members);
     }
 
-    public Task Stop() => System.Terminate().WaitAsync(Patience);
+    public Task Stop() => System.Terminate().WaitAsync(Timeout);
 
-    public Task<MemberStatus> Describe() => Member.Ask<MemberStatus>(new DescribeMember(), Patience);
+    public Task<MemberStatus> Describe() => Member.Ask<MemberStatus>(new DescribeMember(), Timeout);
 }
 
 /// <summary>Nodes with one group.</summary>
@@ -57,7 +57,7 @@ public sealed class KvNodes : IAsyncDisposable
         var ports = FreePort.Take(members + others);
         var list = string.Join(", ", ports.Take(members).Select(p => $"\"127.0.0.1:{p}\""));
         var config =
-            $"{hocon}\n{PatientGroup.Of(members)}\neos.qdb.members = [{list}]\neos.qdb.handshake-interval = 200ms";
+            $"{hocon}\n{RelaxedRaftTimeouts.Of(members)}\neos.qdb.members = [{list}]\neos.qdb.handshake-interval = 200ms";
         All = [.. ports.Select((port, i) => new KvNode(port, _folder.Of($"{port}"), i < members, config))];
     }
 

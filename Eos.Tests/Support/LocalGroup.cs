@@ -63,8 +63,8 @@ internal sealed class LocalGroup : IGroup, IDisposable
     public void Write(ImmutableArray<Request> requests, IGroupCall call) =>
         Put(new KvProtocol.UserCommands(requests), requests.Length, call);
 
-    public void Clear(ReadOnlyMemory<byte> from, ClearBounds most, IGroupCall call) =>
-        Put(new KvProtocol.ClearKeys(from, most.Rows, most.Bytes), 1, call);
+    public void Clear(ReadOnlyMemory<byte> from, ClearBounds max, IGroupCall call) =>
+        Put(new KvProtocol.ClearKeys(from, max.Rows, max.Bytes), 1, call);
 
     public void Read(ImmutableArray<Request> requests, bool stale, IGroupQuestion call)
     {

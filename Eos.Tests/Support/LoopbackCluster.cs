@@ -10,7 +10,7 @@ namespace Eos.Tests.Support;
 /// </summary>
 public sealed class LoopbackCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private const string Base = """
         akka {
@@ -94,7 +94,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
         var cluster = AkkaCluster.Get(system);
         await cluster
             .JoinAsync(nodes.Count == 0 ? cluster.SelfAddress : AkkaCluster.Get(nodes[0]).SelfAddress)
-            .WaitAsync(Patience);
+            .WaitAsync(Timeout);
         nodes.Add(system);
         return system;
     }
@@ -132,7 +132,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
     {
         var address = AkkaCluster.Get(node).SelfAddress;
         nodes.Remove(node);
-        await node.Terminate().WaitAsync(Patience);
+        await node.Terminate().WaitAsync(Timeout);
         if (nodes.Count == 0)
             return;
         AkkaCluster.Get(nodes[0]).Down(address);
@@ -143,7 +143,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
     public async Task Leave(ActorSystem node)
     {
         nodes.Remove(node);
-        await CoordinatedShutdown.Get(node).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(Patience);
+        await CoordinatedShutdown.Get(node).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(Timeout);
     }
 
     public async ValueTask DisposeAsync()

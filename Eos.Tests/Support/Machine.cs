@@ -56,8 +56,8 @@ internal sealed class Machine : IAsyncDisposable
     public string Of(string path) => _folder.Of(path.TrimStart('/'));
 
     /// <summary>Runs `eos`.</summary>
-    public Task<Outcome> EosAsync(params IEnumerable<string> words) =>
-        Child.RunAsync("eos.dll", Local(words), Environment);
+    public Task<Outcome> EosAsync(params IEnumerable<string> args) =>
+        Child.RunAsync("eos.dll", Local(args), Environment);
 
     /// <summary>For many commands to its running node, without a process for each.</summary>
     public CommandLineInProcess CommandLine() =>
@@ -126,9 +126,9 @@ internal sealed class Machine : IAsyncDisposable
         ];
 
     /// <summary>With this machine's folders for paths, and the loopback address for its name.</summary>
-    private List<string> Local(IEnumerable<string> words)
+    private List<string> Local(IEnumerable<string> args)
     {
-        var local = words.Select(word => Paths.Any(word.StartsWith) ? Of(word) : word).ToList();
+        var local = args.Select(arg => Paths.Any(arg.StartsWith) ? Of(arg) : arg).ToList();
         if (local.IndexOf("--host") is >= 0 and var at)
         {
             local.AddRange(["--name", local[at + 1]]);

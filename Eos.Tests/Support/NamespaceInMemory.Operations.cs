@@ -18,7 +18,7 @@ public sealed partial class NamespaceInMemory
     /// <param name="client">Whose request it is: what it asks under its own operation ids may be cut short.</param>
     private sealed class Run<T>(NamespaceInMemory eos, Guid client) : IOperationContext
     {
-        private const int MostUnknown = 100;
+        private const int MaxUnknown = 100;
 
         private readonly List<Question> _open = [];
         private readonly List<IForDirectory> _told = [];
@@ -76,7 +76,7 @@ public sealed partial class NamespaceInMemory
                 if (!_isWalk)
                     return false;
                 eos.Now += TimeSpan.FromSeconds(1);
-                return ++_unknown < MostUnknown;
+                return ++_unknown < MaxUnknown;
             }
             _unknown = 0;
             eos._unanswered.Remove(question.Op);
@@ -116,14 +116,14 @@ public sealed partial class NamespaceInMemory
             }
         }
 
-        public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
+        public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
         {
-            var question = new Question(message, RequestWorker.OpOf(message), patience is not null);
+            var question = new Question(message, RequestWorker.OpOf(message), timeout is not null);
             _open.Add(question);
             if (question.Op.Client != client)
                 eos._unanswered.Add(question.Op);
             _isWalk |= _open.Count > 1 || message is DirectoryProtocol.Peek;
-            eos.MostOpen = Math.Max(eos.MostOpen, _open.Count);
+            eos.MaxOpen = Math.Max(eos.MaxOpen, _open.Count);
             return question.Reply.Task;
         }
 
@@ -173,7 +173,7 @@ public sealed partial class NamespaceInMemory
         public Task<ImmutableArray<INodeReply>> AskNodesAsync(
             string actor,
             object message,
-            TimeSpan patience,
+            TimeSpan timeout,
             Func<INodeReply, bool>? isEnough = null,
             bool onlyHere = false
         ) => Task.FromResult(eos.Nodes(message).ToImmutableArray());
@@ -194,10 +194,10 @@ public sealed partial class NamespaceInMemory
         /// <summary>There are no bytes in memory, so every order is done and every replica is good.</summary>
         Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
             ImmutableArray<ReplicaOrder> orders,
-            TimeSpan? patience
+            TimeSpan? timeout
         )
         {
-            eos.Ordered.AddRange(orders.Where(order => order.Kind > OrderKind.Verify || order.Mends));
+            eos.Ordered.AddRange(orders.Where(order => order.Kind > OrderKind.Verify || order.IsRepair));
             return Task.FromResult<ImmutableArray<OrderResult>>([.. orders.Select(order => OrderResult.Of(order))]);
         }
 

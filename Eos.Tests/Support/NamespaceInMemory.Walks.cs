@@ -40,7 +40,7 @@ public sealed partial class NamespaceInMemory
     }
 
     /// <summary>The most questions that were under way at once.</summary>
-    public int MostOpen { get; private set; }
+    public int MaxOpen { get; private set; }
 
     internal Eos.Instance.DeletionGate DeletionGate { get; } = new();
 

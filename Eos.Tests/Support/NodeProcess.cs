@@ -89,7 +89,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
     /// </summary>
     public async Task<string> Heard(Func<string, bool> wanted, TimeSpan within, string phase)
     {
-        using var patience = new CancellationTokenSource(within);
+        using var timeout = new CancellationTokenSource(within);
         while (true)
         {
             var ended = _ended; // before the look: what it said last came before its end
@@ -107,7 +107,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
                 throw new InvalidOperationException($"{phase}: {Name} ended. It said:\n{Transcript()}");
             try
             {
-                await _changed.WaitAsync(patience.Token);
+                await _changed.WaitAsync(timeout.Token);
             }
             catch (OperationCanceledException)
             {

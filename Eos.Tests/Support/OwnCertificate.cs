@@ -8,7 +8,7 @@ namespace Eos.Tests.Support;
 /// </summary>
 internal static class OwnCertificate
 {
-    public const string Word = "word";
+    public const string Password = "word";
 
     /// <summary>Writes name.p12 and name.pem into the folder; the paths.</summary>
     public static (string Pkcs12, string Pem) Write(TemporaryFolder folder, string name = "localhost")
@@ -20,7 +20,7 @@ internal static class OwnCertificate
         using var certificate = request.CreateSelfSigned(from, from.AddDays(30));
         var pkcs12 = folder.Of($"{name}.p12");
         var pem = folder.Of($"{name}.pem");
-        File.WriteAllBytes(pkcs12, certificate.Export(X509ContentType.Pkcs12, Word));
+        File.WriteAllBytes(pkcs12, certificate.Export(X509ContentType.Pkcs12, Password));
         File.WriteAllText(pem, certificate.ExportCertificatePem());
         return (pkcs12, pem);
     }

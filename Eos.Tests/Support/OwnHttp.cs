@@ -9,7 +9,7 @@ internal static class OwnHttp
     /// <param name="follows">Redirects.</param>
     public static HttpClient Client(string? at = null, bool follows = true)
     {
-        var handler = DirectHttp.Handler(Eventually.Patience);
+        var handler = DirectHttp.Handler(Eventually.Timeout);
         handler.AllowAutoRedirect = follows;
         var client = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(100) };
         if (at is not null)

@@ -16,7 +16,7 @@ internal static class RaftLogs
         1 << 30
     );
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     public static RaftLog Open(string file, bool create = true, Action<Exception?>? health = null) =>
         RaftLog.Open(
@@ -87,7 +87,7 @@ internal static class RaftLogs
     {
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         call(answer.SetResult);
-        return answer.Task.WaitAsync(Patience);
+        return answer.Task.WaitAsync(Timeout);
     }
 }
 

@@ -20,9 +20,9 @@ internal static class RedisTools
         );
 
     /// <summary>What redis-cli prints, without the end of the last line.</summary>
-    public static async Task<string> CliAsync(int port, params string[] words)
+    public static async Task<string> CliAsync(int port, params string[] args)
     {
-        var outcome = await Child.RunAsync("redis-cli", ["-p", $"{port}", .. words]);
+        var outcome = await Child.RunAsync("redis-cli", ["-p", $"{port}", .. args]);
         return (outcome.Output + outcome.Error).TrimEnd('\n');
     }
 }

@@ -23,16 +23,16 @@ internal sealed class RespClient : IDisposable
     }
 
     /// <summary>The bytes of a command.</summary>
-    public static byte[] Command(params string[] words) => Command(words.Select(Encoding.UTF8.GetBytes).ToArray());
+    public static byte[] Command(params string[] args) => Command(args.Select(Encoding.UTF8.GetBytes).ToArray());
 
-    public static byte[] Command(params byte[][] words)
+    public static byte[] Command(params byte[][] args)
     {
         var bytes = new MemoryStream();
-        bytes.Write(Encoding.ASCII.GetBytes($"*{words.Length}\r\n"));
-        foreach (var word in words)
+        bytes.Write(Encoding.ASCII.GetBytes($"*{args.Length}\r\n"));
+        foreach (var arg in args)
         {
-            bytes.Write(Encoding.ASCII.GetBytes($"${word.Length}\r\n"));
-            bytes.Write(word);
+            bytes.Write(Encoding.ASCII.GetBytes($"${arg.Length}\r\n"));
+            bytes.Write(arg);
             bytes.Write("\r\n"u8);
         }
         return bytes.ToArray();

@@ -17,9 +17,9 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
     /// <summary>Where its files are.</summary>
     public string Folder => folder;
 
-    public string Redis => $"127.0.0.1:{Door.Port}";
+    public string Redis => $"127.0.0.1:{Endpoint.Port}";
 
-    public RespDoor Door { get; private set; } = null!;
+    public RespDoor Endpoint { get; private set; } = null!;
 
     public ActorSystem System { get; private set; } = null!;
 
@@ -27,7 +27,7 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
     {
         var config = Loopback.At(port, hocon, """eos.resp { bind = "127.0.0.1", port = 0 }""");
         System = ActorSystem.Create("eos", config);
-        Door = await RespDoor.OpenAsync(System);
+        Endpoint = await RespDoor.OpenAsync(System);
         var settings = RaftNodeSettings.From(config);
         IStateMachine machine = null!;
         var parts = new RaftNodeParts(
@@ -40,7 +40,7 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
             Interlocked.Increment(ref _seed)
         );
         var member = await RaftGroups.StartAsync(System.ActorOf(RaftGroups.Props(), RaftGroups.Name), parts, _ => { });
-        Door.Serve(member, machine, folder);
+        Endpoint.Serve(member, machine, folder);
 
         IStateMachine Open(IStateMachineOwner owner) =>
             machine = KvEngine.Open(
@@ -53,7 +53,7 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
             );
     }
 
-    public Task<RespClient> ConnectAsync() => RespClient.ConnectAsync(Door.Port);
+    public Task<RespClient> ConnectAsync() => RespClient.ConnectAsync(Endpoint.Port);
 
     /// <summary>One command on a connection of its own.</summary>
     public async Task<string> AskAsync(string line)
@@ -64,10 +64,10 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
 
     public async ValueTask DisposeAsync()
     {
-        if (Door is { } door)
-            await door.DisposeAsync();
+        if (Endpoint is { } endpoint)
+            await endpoint.DisposeAsync();
         if (System is { } system)
-            await system.Terminate().WaitAsync(Eventually.Patience);
+            await system.Terminate().WaitAsync(Eventually.Timeout);
     }
 }
 
@@ -84,7 +84,7 @@ internal sealed class RespGroup : IAsyncDisposable
 
     public static async Task<RespGroup> StartAsync(int count, string hocon = "")
     {
-        var group = new RespGroup($"{hocon}\n{PatientGroup.Of(count)}");
+        var group = new RespGroup($"{hocon}\n{RelaxedRaftTimeouts.Of(count)}");
         var ports = FreePort.Take(count);
         foreach (var port in ports)
             group.Add(port, ports);

@@ -34,8 +34,8 @@ internal sealed record RootAnswer(ushort Stream, int Status, byte[] Body, byte[]
             .Select(errno => $"; {errno.Text().ToLowerInvariant()}")
             .Append("; bad file descriptor")
             .FirstOrDefault(WholeMessage.EndsWith)
-            is { } words
-            ? WholeMessage[..^words.Length]
+            is { } args
+            ? WholeMessage[..^args.Length]
             : WholeMessage;
 
     /// <summary>The delayed answer that an "attention" holds.</summary>

@@ -15,7 +15,7 @@ public static class Samples
         if (type == typeof(DirectoryState))
             return DirectoryModel.Random(random);
         if (type == typeof(string))
-            return Word(random);
+            return RandomText(random);
         if (type == typeof(bool))
             return random.Next(2) == 1;
         if (type == typeof(int))
@@ -73,7 +73,7 @@ public static class Samples
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
             return Call(nameof(Many), type, random);
         if (type == typeof(ImmutableSortedDictionary<string, string>))
-            return ImmutableSortedDictionary<string, string>.Empty.Add(Word(random), Word(random));
+            return ImmutableSortedDictionary<string, string>.Empty.Add(RandomText(random), RandomText(random));
         if (type == typeof(ImmutableSortedDictionary<IdProtocol.Counter, ulong>))
             return IdProtocol.IdState.Empty.Next.SetItem(IdProtocol.Counter.File, (ulong)random.Next());
 
@@ -108,15 +108,15 @@ public static class Samples
 
     private static readonly Func<Random, Reply>[] Replies =
     [
-        r => Reply.Simple(Word(r)),
-        r => Reply.Err(Word(r)),
+        r => Reply.Simple(RandomText(r)),
+        r => Reply.Err(RandomText(r)),
         r => Reply.Integer(r.NextInt64()),
-        r => Reply.Bulk(Word(r)),
+        r => Reply.Bulk(RandomText(r)),
         _ => Reply.Nil,
-        r => Reply.Array(Reply.Bulk(Word(r)), Reply.Array(), Reply.Nil),
+        r => Reply.Array(Reply.Bulk(RandomText(r)), Reply.Array(), Reply.Nil),
     ];
 
-    private static string Word(Random random) =>
+    private static string RandomText(Random random) =>
         random.Next(4) switch
         {
             0 => "ñandú-" + random.Next(1000),

@@ -14,7 +14,7 @@ public sealed class ScriptedJournal : WriteJournalBase
     public const string Id = "test.scripted-journal";
 
     /// <summary>The same, but who waits for a replay gives up soon.</summary>
-    public const string Impatient = "test.impatient-journal";
+    public const string ShortTimeouts = "test.impatient-journal";
 
     public static readonly Config Config = """
         test.scripted-journal {
@@ -127,9 +127,9 @@ public sealed class ScriptedJournal : WriteJournalBase
     }
 
     /// <summary>The event is the word, or the making of a directory of that name.</summary>
-    private static bool Says(IPersistentRepresentation e, string word) =>
-        e.Payload as string == word
-        || (e.Payload is Eos.Namespace.DirectoryProtocol.ChildAdded child && child.Name == word);
+    private static bool Says(IPersistentRepresentation e, string arg) =>
+        e.Payload as string == arg
+        || (e.Payload is Eos.Namespace.DirectoryProtocol.ChildAdded child && child.Name == arg);
 
     private static IEnumerable<IPersistentRepresentation> Events(AtomicWrite write) =>
         (IEnumerable<IPersistentRepresentation>)write.Payload;

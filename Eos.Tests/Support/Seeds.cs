@@ -18,7 +18,7 @@ internal static class Seeds
         )
         .Where(line => line.Length > 0 && !line.StartsWith('#'))
         .Select(line => line.Split(' '))
-        .ToLookup(words => words[0], words => int.Parse(words[1], CultureInfo.InvariantCulture));
+        .ToLookup(parts => parts[0], parts => int.Parse(parts[1], CultureInfo.InvariantCulture));
 
     private static readonly int? Requested = Environment.GetEnvironmentVariable("EOS_SEED") is { Length: > 0 } text
         ? int.Parse(text, CultureInfo.InvariantCulture)

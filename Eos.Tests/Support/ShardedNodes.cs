@@ -14,7 +14,7 @@ namespace Eos.Tests.Support;
 /// </summary>
 internal sealed class ShardedNodes : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private readonly List<(ActorSystem System, EosClient Client)> _nodes = [];
     private LoopbackCluster? _cluster;
 
@@ -33,7 +33,7 @@ internal sealed class ShardedNodes : IAsyncDisposable
             nodes._nodes.Add(
                 (
                     system,
-                    EosNode.Connect(system, handles, new GatewayProtocol.Claim(0, 0, "root", "here", "test"), Patience)
+                    EosNode.Connect(system, handles, new GatewayProtocol.Claim(0, 0, "root", "here", "test"), Timeout)
                 )
             );
         }
@@ -96,7 +96,7 @@ internal sealed class ShardedNodes : IAsyncDisposable
         var state = await ClusterSharding
             .Get(system)
             .ShardRegion(type)
-            .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Patience);
+            .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Timeout);
         return state.Failed.Count == 0 ? state : throw new InvalidOperationException("a shard did not answer");
     }
 }

@@ -42,7 +42,7 @@ internal sealed partial class Site : IAsyncDisposable
     }
 
     /// <summary>What a command prints on host1, where it must succeed.</summary>
-    public Task<string> EosAsync(string words) => TypeAsync(this["host1"], $"eos {words}");
+    public Task<string> EosAsync(string args) => TypeAsync(this["host1"], $"eos {args}");
 
     public async ValueTask DisposeAsync()
     {
@@ -52,13 +52,13 @@ internal sealed partial class Site : IAsyncDisposable
 
     private async Task<string> TypeAsync(Machine machine, string line)
     {
-        var words = Sudo().Replace(line.Trim(), "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        switch (words)
+        var args = Sudo().Replace(line.Trim(), "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        switch (args)
         {
             case ["eos", "fs", "add", var node, var path]:
                 return await RunAsync(machine, ["fs", "add", node, this[node].Of(path)]);
             case ["eos", .. var rest]:
-                return await RunAsync(machine, [.. rest.Select(word => Meanings.GetValueOrDefault(word, word))]);
+                return await RunAsync(machine, [.. rest.Select(arg => Meanings.GetValueOrDefault(arg, arg))]);
             case ["systemctl", var verb, .., "eos"]:
                 if (verb is "stop" or "restart")
                     await machine.StopAsync();
@@ -69,17 +69,17 @@ internal sealed partial class Site : IAsyncDisposable
                 Directory.CreateDirectory(machine.Of(path));
                 return "";
             default:
-                Assert.True(words is ["apt", "install", _], $"what does this do: {line}");
+                Assert.True(args is ["apt", "install", _], $"what does this do: {line}");
                 return "";
         }
     }
 
-    private async Task<string> RunAsync(Machine machine, string[] words)
+    private async Task<string> RunAsync(Machine machine, string[] args)
     {
-        var (code, output, error) = await machine.EosAsync(words);
+        var (code, output, error) = await machine.EosAsync(args);
         Assert.True(
             code == 0,
-            $"eos {string.Join(' ', words)} on {machine.Name}: {code}\n{output}{error}\n{machine.Log}"
+            $"eos {string.Join(' ', args)} on {machine.Name}: {code}\n{output}{error}\n{machine.Log}"
         );
         if (Token().Match(output) is { Success: true } token)
             Meanings["TOKEN"] = token.Value;

@@ -17,7 +17,7 @@ public sealed class StripedInstance : IAsyncDisposable
 {
     private static readonly CapabilityKeys Keys = new(new CapabilityKey(1, [.. new byte[32]]), null);
     private readonly TemporaryFolder _folder = new();
-    private readonly Dictionary<FsId, HttpDoors> _doors = [];
+    private readonly Dictionary<FsId, HttpDoors> _endpoints = [];
     private readonly Dictionary<FsId, IActorRef> _actors = [];
     private LoopbackCluster _cluster = null!;
     private volatile bool _losesAttachment;
@@ -75,7 +75,7 @@ public sealed class StripedInstance : IAsyncDisposable
             file.Id,
             seen.Parent,
             seen.Path,
-            [.. content.Locations.Select(fs => new ReplicaPlace(fs, "127.0.0.1", _doors[fs].FstPort))],
+            [.. content.Locations.Select(fs => new ReplicaPlace(fs, "127.0.0.1", _endpoints[fs].FstPort))],
             new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, 0, 0),
             new CapabilityGrant(0, 0, SystemClock.Instance.Now + CapabilityGrant.UsualLife)
         );
@@ -84,16 +84,16 @@ public sealed class StripedInstance : IAsyncDisposable
         {
             Replaces = from,
             Condition = new PlaceCondition(content.Locations, TimeSpan.Zero),
-            Lease = Eventually.Patience,
+            Lease = Eventually.Timeout,
         };
-        return _actors[to].Ask<OrderResult>(order, Eventually.Patience);
+        return _actors[to].Ask<OrderResult>(order, Eventually.Timeout);
     }
 
     /// <summary>Its data port answers nobody any more.</summary>
     public async Task StopAsync(FsId fs)
     {
-        if (_doors.Remove(fs, out var doors))
-            await doors.DisposeAsync();
+        if (_endpoints.Remove(fs, out var endpoints))
+            await endpoints.DisposeAsync();
     }
 
     /// <summary>Administrators take it out of use, or into use again; returns when everybody knows.</summary>
@@ -113,8 +113,8 @@ public sealed class StripedInstance : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var doors in _doors.Values)
-            await doors.DisposeAsync();
+        foreach (var endpoints in _endpoints.Values)
+            await endpoints.DisposeAsync();
         await _cluster.DisposeAsync();
         _folder.Dispose();
     }
@@ -128,7 +128,7 @@ public sealed class StripedInstance : IAsyncDisposable
             () => Keys,
             SystemClock.Instance
         );
-        var doors = await HttpDoors.StartAsync(
+        var endpoints = await HttpDoors.StartAsync(
             DataPort.Settings,
             null,
             data,
@@ -136,12 +136,12 @@ public sealed class StripedInstance : IAsyncDisposable
             null,
             CancellationToken.None
         );
-        _doors[id] = doors;
+        _endpoints[id] = endpoints;
         var identity = new FstProtocol.FsIdentity(
             id,
             $"uuid-{id}",
             "127.0.0.1",
-            doors.FstPort,
+            endpoints.FstPort,
             mount,
             "default",
             "default.0",

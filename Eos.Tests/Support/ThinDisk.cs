@@ -78,11 +78,11 @@ public sealed class ThinDisk : IDisposable
     }
 
     /// <summary>What went wrong, "" if nothing.</summary>
-    internal static string Run(string program, params string[] words)
+    internal static string Run(string program, params string[] args)
     {
         try
         {
-            return TinyMount.Run(program, words);
+            return TinyMount.Run(program, args);
         }
         catch (System.ComponentModel.Win32Exception missing)
         {

@@ -74,10 +74,10 @@ public sealed class WorkflowNode : IAsyncLifetime
         );
     }
 
-    public async Task<string> CliAsync(params string[] words)
+    public async Task<string> CliAsync(params string[] args)
     {
-        var outcome = await Node.CliAsync(words);
-        Assert.True(outcome.Code == 0, $"{string.Join(' ', words)}: {outcome}");
+        var outcome = await Node.CliAsync(args);
+        Assert.True(outcome.Code == 0, $"{string.Join(' ', args)}: {outcome}");
         return outcome.Output;
     }
 

@@ -47,22 +47,22 @@ internal sealed class XRootDTools(string place, params (string, string?)[] more)
     public string Url(string path) => $"root://{place}/{path}";
 
     /// <summary>Copies, and fails the test if that fails.</summary>
-    public async Task CopyAsync(params string[] words)
+    public async Task CopyAsync(params string[] args)
     {
-        var outcome = await Child.RunAsync("xrdcp", ["--nopbar", .. words], _environment);
+        var outcome = await Child.RunAsync("xrdcp", ["--nopbar", .. args], _environment);
         Assert.True(
             outcome.Code == 0,
-            $"xrdcp {string.Join(' ', words)}: {outcome.Code}\n{outcome.Output}{outcome.Error}"
+            $"xrdcp {string.Join(' ', args)}: {outcome.Code}\n{outcome.Output}{outcome.Error}"
         );
     }
 
-    public Task<Outcome> TryCopyAsync(params string[] words) =>
-        Child.RunAsync("xrdcp", ["--nopbar", .. words], _environment);
+    public Task<Outcome> TryCopyAsync(params string[] args) =>
+        Child.RunAsync("xrdcp", ["--nopbar", .. args], _environment);
 
     /// <summary>What xrdfs prints: its answer, or the number of the server's error in brackets.</summary>
-    public async Task<string> AskAsync(params string[] words)
+    public async Task<string> AskAsync(params string[] args)
     {
-        var outcome = await Child.RunAsync("xrdfs", [place, .. words], _environment);
+        var outcome = await Child.RunAsync("xrdfs", [place, .. args], _environment);
         if (outcome.Code == 0)
             return outcome.Output.Trim();
         var text = outcome.Output + outcome.Error;

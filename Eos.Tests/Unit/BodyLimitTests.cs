@@ -10,7 +10,7 @@ public sealed class BodyLimitTests
 {
     private const int MaxNodes = 100_000;
 
-    private static readonly Dictionary<string, Func<string>> Shapes = new()
+    private static readonly Dictionary<string, Func<string>> Bodies = new()
     {
         ["attributes"] = () => $"<a {Many(300_000, n => $"a{n:x}='' ")}/>",
         ["same attribute"] = () => $"<a {Many(500_000, _ => "a='' ")}/>",
@@ -27,15 +27,15 @@ public sealed class BodyLimitTests
         ["entity"] = () => $"&{new string('a', 300_000)};",
     };
 
-    public static TheoryData<string> ShapeNames => new(Shapes.Keys);
+    public static TheoryData<string> BodyKinds => new(Bodies.Keys);
 
     [Theory]
-    [MemberData(nameof(ShapeNames))]
-    public void Xml_of_a_hostile_shape_is_refused_with_little_memory(string shape)
+    [MemberData(nameof(BodyKinds))]
+    public void Xml_of_a_hostile_shape_is_refused_with_little_memory(string kind)
     {
         foreach (var encoding in new[] { Encoding.UTF8, Encoding.BigEndianUnicode, Encoding.UTF32 })
         {
-            byte[] body = [.. encoding.Preamble, .. encoding.GetBytes($"<Delete>{Shapes[shape]()}</Delete>")];
+            byte[] body = [.. encoding.Preamble, .. encoding.GetBytes($"<Delete>{Bodies[kind]()}</Delete>")];
             var before = GC.GetAllocatedBytesForCurrentThread();
             var error = Assert.Throws<EosException>(() => LimitedXml.ParseBare(body, MaxNodes, "Delete"));
 

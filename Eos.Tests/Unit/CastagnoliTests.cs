@@ -18,7 +18,7 @@ public sealed class CastagnoliTests
             var expected = bytes.ToArray().Aggregate(start, BitOperations.Crc32C);
 
             Assert.Equal(expected, Castagnoli.Update(start, bytes));
-            Assert.Equal(expected, Castagnoli.UpdateByWords(start, bytes));
+            Assert.Equal(expected, Castagnoli.UpdateByUInt64(start, bytes));
         }
     }
 }

@@ -51,7 +51,7 @@ public sealed class ConnectionBudgetTests
     public void Only_a_few_refused_connections_stay_open()
     {
         var budget = new ConnectionBudget(0);
-        var refused = Enumerable.Range(0, ConnectionBudget.MostRefusals).Select(_ => budget.Admit("a")!).ToList();
+        var refused = Enumerable.Range(0, ConnectionBudget.MaxRefusals).Select(_ => budget.Admit("a")!).ToList();
 
         Assert.Null(budget.Admit("a"));
         refused[0].Dispose();

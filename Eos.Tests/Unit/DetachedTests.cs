@@ -31,8 +31,8 @@ public class DetachedTests
         );
 
     private IFinal Admin(string line, uint uid = 0) =>
-        line.Split(' ') is var words
-            ? _eos.Do(h => new Administer(h, words[0], words[1], [.. words.Skip(2)], NoOptions), uid)
+        line.Split(' ') is var args
+            ? _eos.Do(h => new Administer(h, args[0], args[1], [.. args.Skip(2)], NoOptions), uid)
             : null!;
 
     /// <summary>A file with two replicas; its number, and its directory.</summary>

@@ -59,5 +59,5 @@ public sealed class DrainedStopTests : IAsyncLifetime
     }
 
     private Task<Akka.Done> StopAsync(CoordinatedShutdown.Reason reason) =>
-        CoordinatedShutdown.Get(_system).Run(reason).WaitAsync(Eventually.Patience);
+        CoordinatedShutdown.Get(_system).Run(reason).WaitAsync(Eventually.Timeout);
 }

@@ -39,7 +39,7 @@ public sealed class FileLookupTests
         var reading = Allocated(() => Assert.Equal(Files, _entries.All.ToList().Count));
         var batch = Allocated(() =>
         {
-            for (var file = 1ul; file <= LookupFiles.Most; file++)
+            for (var file = 1ul; file <= LookupFiles.Max; file++)
                 Assert.NotNull(_entries.FileOf(new FileId(file * 15)));
         });
 

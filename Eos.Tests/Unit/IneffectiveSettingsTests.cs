@@ -42,8 +42,8 @@ public sealed class IneffectiveSettingsTests
     [InlineData("service config repair ntx=5", null)]
     public void A_key_of_the_configuration_without_effect_is_stored_with_a_warning(string line, string? key)
     {
-        var words = line.Split(' ');
-        var report = _eos.Do(h => new Administer(h, words[0], words[1], [.. words[2..]], NoOptions));
+        var args = line.Split(' ');
+        var report = _eos.Do(h => new Administer(h, args[0], args[1], [.. args[2..]], NoOptions));
         Assert.Equal(key is null ? "" : $"'{key}' is stored, but has no effect", Assert.IsType<Report>(report).Warning);
     }
 

@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit;
 
 public class LayoutPolicyTests
 {
-    private static readonly LayoutChoice Usual = new(LayoutType.Plain, 1, ChecksumType.Adler32, 0, "default");
+    private static readonly LayoutChoice Default = new(LayoutType.Plain, 1, ChecksumType.Adler32, 0, "default");
 
     private static LayoutChoice Of(ChecksumType? wanted, params (string, string)[] attributes)
     {
@@ -25,7 +25,7 @@ public class LayoutPolicyTests
 
     private static LayoutQuestion Question(params (string, string)[] attributes) =>
         new(
-            Usual,
+            Default,
             RequestOptions.None,
             attributes.ToDictionary(a => a.Item1, a => a.Item2),
             ImmutableDictionary<string, SpaceFacts>.Empty,
@@ -51,7 +51,7 @@ public class LayoutPolicyTests
     [Fact]
     public void Without_attributes_the_instance_decides_and_the_client_its_checksum()
     {
-        Assert.Equal(Usual, Of(null));
+        Assert.Equal(Default, Of(null));
         Assert.Equal(ChecksumType.Md5, Of(ChecksumType.Md5).Checksum);
     }
 
@@ -113,7 +113,7 @@ public class LayoutPolicyTests
         var three = LayoutPolicy.FindSpace(
             Question(("sys.forced.layout", "replica")) with
             {
-                Usual = Usual with { Type = LayoutType.Replica, Stripes = 3 },
+                Usual = Default with { Type = LayoutType.Replica, Stripes = 3 },
             }
         );
         Assert.Equal(3, three.Choice.Stripes);

@@ -35,7 +35,7 @@ public sealed class LostGatewayTests : ActorTest
             TransferSettings.From(new Settings(Settings.Reference, "eos.client.transfer"))
         );
         _client = new EosClient(
-            GatewayLink.To(Sys, Sys.ActorOf(Props.Create(() => new Door(_gateways))), clients),
+            GatewayLink.To(Sys, Sys.ActorOf(Props.Create(() => new StubGateway(_gateways))), clients),
             new Claim(0, 0, "root", "h", "test")
         );
     }
@@ -150,9 +150,9 @@ public sealed class LostGatewayTests : ActorTest
         public void GiveUp() => Interlocked.Increment(ref _abandoned);
     }
 
-    private sealed class Door : ReceiveActor
+    private sealed class StubGateway : ReceiveActor
     {
-        public Door(Gateways gateways)
+        public StubGateway(Gateways gateways)
         {
             Receive<IRequest>(request =>
             {

@@ -95,7 +95,7 @@ public sealed class ManyDisksTests
     [Theory]
     [InlineData(10_000, 1000, 2000)]
     [InlineData(1, 30_000, 50_000)]
-    public async Task A_sweep_reads_about_as_many_rows_as_the_disk_has_files(ulong apart, int count, int mostRows)
+    public async Task A_sweep_reads_about_as_many_rows_as_the_disk_has_files(ulong apart, int count, int maxRows)
     {
         var fs = new FsId(1);
         var files = Enumerable.Range(1, count).Select(n => new FileId((ulong)n * apart)).ToList();
@@ -105,7 +105,7 @@ public sealed class ManyDisksTests
             found.AddRange((await FileIndex.FilesOn(LookAsync, fs, folder.First(), folder.Last())).Order());
 
         Assert.Equal(files, found);
-        Assert.InRange(read, count, mostRows);
+        Assert.InRange(read, count, maxRows);
 
         Task<IAnswer> LookAsync(ScanIndex scan)
         {

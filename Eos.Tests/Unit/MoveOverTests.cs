@@ -9,7 +9,7 @@ namespace Eos.Tests.Unit;
 /// <summary>`mv` over a file: what becomes of the one that is replaced.</summary>
 public class MoveOverTests
 {
-    private const int MostMessages = 60;
+    private const int MaxMessages = 60;
 
     private NamespaceInMemory _eos = new();
 
@@ -131,7 +131,7 @@ public class MoveOverTests
     public void It_is_kept_wherever_the_renaming_is_cut(string from)
     {
         var ends = new HashSet<bool>();
-        for (var cut = 0; cut < MostMessages; cut++)
+        for (var cut = 0; cut < MaxMessages; cut++)
         {
             _eos = new NamespaceInMemory();
             Make("d", "sys.versioning=2");

@@ -7,7 +7,7 @@ namespace Eos.Tests.Unit;
 /// <summary>Renaming from one directory into another: what it does, and what a crash after any step leaves.</summary>
 public class MoveTests
 {
-    private const int MostMessages = 60;
+    private const int MaxMessages = 60;
 
     private NamespaceInMemory _eos = new();
 
@@ -120,7 +120,7 @@ public class MoveTests
     public void An_entry_is_in_one_place_wherever_it_is_cut(string from, string to, string end)
     {
         var ends = new HashSet<bool>();
-        for (var cut = 0; cut < MostMessages; cut++)
+        for (var cut = 0; cut < MaxMessages; cut++)
         {
             _eos = new NamespaceInMemory();
             Make("a/d/deep", "b/empty", "b/d");
@@ -158,7 +158,7 @@ public class MoveTests
     [InlineData("a/d", "b")]
     public void A_renaming_that_is_asked_for_again_happens_once(string from, string to)
     {
-        for (var cut = 0; cut < MostMessages; cut++)
+        for (var cut = 0; cut < MaxMessages; cut++)
         {
             _eos = new NamespaceInMemory();
             Make("a/d", "b");

@@ -262,7 +262,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task An_expired_capability_opens_nothing_and_no_door_asks_with_it()
+    public async Task An_expired_capability_opens_nothing_and_no_endpoint_asks_with_it()
     {
         await (await CreateAsync("a")).CloseAsync(default);
         await PauseAsync(TimeSpan.FromDays(1));
@@ -271,8 +271,8 @@ public sealed class OpenHandleTests : IDisposable
         var ask = new HandleProtocol.Reopen(Eos.Head(), _capability, Info.Id, Eos.Now, null);
         var keys = CapabilityKeyText.Next(new CapabilityKeys(NamespaceInMemory.Key, null)); // its key is the old one
         Assert.Equal(User, HandleHolder.Identify(ask, keys).Who.Uid);
-        var byDoor = ask with { Head = ask.Head with { Claim = ask.Head.Claim with { Door = "unix" } } };
-        Assert.NotNull(HandleHolder.Identify(byDoor, keys).Refusal);
+        var byEndpoint = ask with { Head = ask.Head with { Claim = ask.Head.Claim with { Door = "unix" } } };
+        Assert.NotNull(HandleHolder.Identify(byEndpoint, keys).Refusal);
         Assert.NotNull(HandleHolder.Identify(ask with { Capability = _capability + "x" }, keys).Refusal);
     }
 

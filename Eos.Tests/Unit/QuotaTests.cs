@@ -52,7 +52,7 @@ public sealed class QuotaTests
 
     /// <summary>Scenario 86.</summary>
     [Fact]
-    public void A_correction_shows_until_the_node_is_counted_anew()
+    public void A_correction_shows_until_the_node_is_counted_again()
     {
         Set("u=3", "v=1T", "i=1M");
         _eos.Put(T + "/f", 3, 512);
@@ -172,8 +172,8 @@ public sealed class QuotaTests
         ); // its answer was lost
         Assert.Equal(lost!.Value, again.Open.Op);
         // the server that it was sent to was lost
-        var anew = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, T + "/f2", 700, true, null), 3));
-        Assert.IsType<FstProtocol.Committed>(_eos.Commit(anew, 700));
+        var reopened = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, T + "/f2", 700, true, null), 3));
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(reopened, 700));
         Assert.Equal(Errno.QuotaExceeded, Put(T + "/f3", 3, 1));
     }
 
@@ -305,21 +305,21 @@ public sealed class QuotaTests
 
     private static string Line(AdminRecord record) => string.Join(' ', record.Pairs.Select(p => $"{p.Key}={p.Value}"));
 
-    private IEnumerable<string> Say(string noun, string verb, string[] words, params string[] options) =>
-        Assert.IsType<Report>(Ask(0, noun, verb, words, options)).Lines;
+    private IEnumerable<string> Say(string noun, string verb, string[] args, params string[] options) =>
+        Assert.IsType<Report>(Ask(0, noun, verb, args, options)).Lines;
 
-    private Errno Refusal(string noun, string verb, string[] words, params string[] options) =>
-        RefusalOf(0, noun, verb, words, options);
+    private Errno Refusal(string noun, string verb, string[] args, params string[] options) =>
+        RefusalOf(0, noun, verb, args, options);
 
-    private Errno RefusalOf(uint uid, string noun, string verb, string[] words, params string[] options) =>
-        Assert.IsType<Refused>(Ask(uid, noun, verb, words, options)).Why;
+    private Errno RefusalOf(uint uid, string noun, string verb, string[] args, params string[] options) =>
+        Assert.IsType<Refused>(Ask(uid, noun, verb, args, options)).Why;
 
-    private IFinal Ask(uint uid, string noun, string verb, string[] words, params string[] options)
+    private IFinal Ask(uint uid, string noun, string verb, string[] args, params string[] options)
     {
         var named = options
             .Select(o => o.Split('=', 2))
             .ToImmutableSortedDictionary(o => o[0], o => o[1], StringComparer.Ordinal);
-        var answer = _eos.Do(h => new Administer(h, noun, verb, [.. words], named), uid);
+        var answer = _eos.Do(h => new Administer(h, noun, verb, [.. args], named), uid);
         _eos.ForgetWays(); // so that the next request sees what was changed
         return answer;
     }

@@ -357,13 +357,13 @@ public partial class RecycleOperationTests
     private static Dictionary<string, string> Record(AdminRecord record) =>
         record.Pairs.ToDictionary(p => p.Key, p => p.Value);
 
-    private Report Run(uint uid, params string[] words) => Assert.IsType<Report>(_eos.Do(h => Verb(h, words), uid));
+    private Report Run(uint uid, params string[] args) => Assert.IsType<Report>(_eos.Do(h => Verb(h, args), uid));
 
     private void Config(string key, string value) => Assert.IsType<Report>(_eos.Do(h => With(h, "config", key, value)));
 
-    private static Administer Verb(Head head, params string[] words) =>
-        new(head, "recycle", words[0], [.. words[1..]], NoOptions);
+    private static Administer Verb(Head head, params string[] args) =>
+        new(head, "recycle", args[0], [.. args[1..]], NoOptions);
 
-    private static Administer With(Head head, string verb, string option, string value, params string[] words) =>
-        new(head, "recycle", verb, [.. words], NoOptions.SetItem(option, value));
+    private static Administer With(Head head, string verb, string option, string value, params string[] args) =>
+        new(head, "recycle", verb, [.. args], NoOptions.SetItem(option, value));
 }

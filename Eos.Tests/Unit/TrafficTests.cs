@@ -80,13 +80,13 @@ public class TrafficTests
 
         Assert.Equal(
             6 * Mega,
-            ShapingRules.Plan(policies, Loads((Reads, new(3, 1, 0))), _ => 1, ShapingPlan.None, Usual).Rates[Reads]
+            ShapingRules.Plan(policies, Loads((Reads, new(3, 1, 0))), _ => 1, ShapingPlan.None, Default).Rates[Reads]
         );
         Assert.Equal(
             2 * Mega,
-            ShapingRules.Plan(policies, Loads((Reads, new(1, 1, 0))), _ => 3, ShapingPlan.None, Usual).Rates[Reads]
+            ShapingRules.Plan(policies, Loads((Reads, new(1, 1, 0))), _ => 3, ShapingPlan.None, Default).Rates[Reads]
         );
-        Assert.Equal([Reads], ShapingRules.Plan(policies, Loads(), _ => 0, ShapingPlan.None, Usual).Rates.Keys);
+        Assert.Equal([Reads], ShapingRules.Plan(policies, Loads(), _ => 0, ShapingPlan.None, Default).Rates.Keys);
     }
 
     /// <summary>A disk of 100 MB/s serves its waiting transfers in turn.</summary>
@@ -109,12 +109,12 @@ public class TrafficTests
                 (others, new(9, ofOthers * Mega, 9))
             );
             loads[Reads] = loads[Reads] with { Busy = reserved < wanted ? 1 : 0.1 };
-            plan = ShapingRules.Plan(policies, loads, _ => 0, plan, Usual);
+            plan = ShapingRules.Plan(policies, loads, _ => 0, plan, Default);
         }
 
         Assert.InRange(rates.Skip(10).Average(rate => rate.Reserved), expected, expected * 1.15);
         Assert.InRange(rates.Skip(10).Average(rate => rate.Others), Math.Min(90, 100 - expected) * 0.75, 100);
-        Assert.Empty(ShapingRules.Plan(policies, Loads((others, new(9, 30 * Mega, 9))), _ => 0, plan, Usual).Rates);
+        Assert.Empty(ShapingRules.Plan(policies, Loads((others, new(9, 30 * Mega, 9))), _ => 0, plan, Default).Rates);
     }
 
     [Theory]
@@ -154,7 +154,7 @@ public class TrafficTests
         Assert.Equal(TimeSpan.Zero, shaper.Take(Facts("/f"), isWrite: true, 15_000_000));
     }
 
-    private static Yielding Usual => new IoConfiguration(ImmutableSortedDictionary<string, string>.Empty).Yielding;
+    private static Yielding Default => new IoConfiguration(ImmutableSortedDictionary<string, string>.Empty).Yielding;
 
     private static TransferFacts Facts(string path) =>
         new(

@@ -45,11 +45,11 @@ public class TreeWalkTests
         MakeTree("t", width: 60, depth: 1, files: 1);
         Find("t");
         // where they live is not known: they count as one node
-        Assert.Equal(_eos.Settings.WalkWidthPerNode, _eos.MostOpen);
+        Assert.Equal(_eos.Settings.WalkWidthPerNode, _eos.MaxOpen);
         for (var node = 0; node < 20; node++)
             _eos.LivesOn(node, d => DirectorySharding.ShardOf(d, NamespaceInMemory.Shards) % 20 == node);
         Find("t");
-        Assert.InRange(_eos.MostOpen, 20, _eos.Settings.WalkWidth);
+        Assert.InRange(_eos.MaxOpen, 20, _eos.Settings.WalkWidth);
     }
 
     [Fact]
@@ -65,12 +65,12 @@ public class TreeWalkTests
         var left = _eos.Do(async context =>
         {
             var walk = new TreeWalk(context, visitor, () => Eos.Identity.Caller.Root, facts);
-            visitor.Look = () => visitor.MostHeld = Math.Max(visitor.MostHeld, walk.Held);
+            visitor.Look = () => visitor.MaxHeld = Math.Max(visitor.MaxHeld, walk.Held);
             await walk.RunAsync([new TreeNode("/eos/dev/t", 0, top, null, null)]);
             return walk.Held;
         });
         Assert.True(visitor.Entered > 2300, $"{visitor.Entered}");
-        Assert.InRange(visitor.MostHeld, 32, 5 * facts.Settings.WalkWidth);
+        Assert.InRange(visitor.MaxHeld, 32, 5 * facts.Settings.WalkWidth);
         Assert.Equal(0, left);
     }
 
@@ -288,7 +288,7 @@ public class TreeWalkTests
     private sealed class Counting : ITreeVisitor
     {
         public int Entered { get; private set; }
-        public int MostHeld { get; set; }
+        public int MaxHeld { get; set; }
         public Action Look { get; set; } = () => { };
 
         public TreeStep Plan(TreeNode directory) => TreeStep.Descend;

@@ -190,7 +190,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void An_update_leaves_a_replica_behind_that_is_down_which_is_deleted_and_made_anew()
+    public void An_update_leaves_a_replica_behind_that_is_down_which_is_deleted_and_made_again()
     {
         PutReplicas(3, filesystems: 3);
         StopThird();

@@ -186,8 +186,8 @@ public sealed class UplinkTests
     [Fact]
     public void A_gateway_that_has_just_started_calls_no_linked_node_away()
     {
-        var card = NodeCard.Parse($"{new NodeCard(Node, "disks", "", Levels.OfThisBuild) { HasUplink = true }}")!;
-        var roster = new RosterState(1, [card], []);
+        var info = NodeInfo.Parse($"{new NodeInfo(Node, "disks", "", Levels.OfThisBuild) { HasUplink = true }}")!;
+        var roster = new RosterState(1, [info], []);
         var linked = new LinkedNodes();
         Assert.Empty(linked.AddTo(roster).Away);
 

@@ -183,10 +183,10 @@ public class VersionOperationTests
     private IEnumerable<ulong> Sizes() =>
         Assert.IsType<Listing>(_eos.Do(h => new List(h, "/eos/dev/d/.sys.v#.f", "", true))).Entries.Select(e => e.Size);
 
-    private void Run(params string[] words) => Assert.IsType<Report>(_eos.Do(h => Verb(h, words)));
+    private void Run(params string[] args) => Assert.IsType<Report>(_eos.Do(h => Verb(h, args)));
 
-    private static Administer Verb(Head head, params string[] words) =>
-        new(head, "file", words[0], [.. words[1..]], NoOptions, 0);
+    private static Administer Verb(Head head, params string[] args) =>
+        new(head, "file", args[0], [.. args[1..]], NoOptions, 0);
 
     /// <summary>The same request of another program.</summary>
     private static T By<T>(T request, string app)

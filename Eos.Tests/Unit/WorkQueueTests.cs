@@ -13,7 +13,7 @@ public class WorkQueueTests
     {
         var queue = new WorkQueue(threads);
         var done = 0;
-        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(HopAsync))).WaitAsync(Eventually.Patience);
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(HopAsync))).WaitAsync(Eventually.Timeout);
         Assert.Equal(8 * 5000, done);
 
         async Task HopAsync()
@@ -35,7 +35,7 @@ public class WorkQueueTests
         var queue = new WorkQueue(mostThreads: 2);
         var context = new OneThreadContext(queue);
         var requests = Enumerable.Range(0, 8).Select(_ => Task.Run(() => context.RunAsync(AskAsync, 2000)));
-        await Task.WhenAll(requests).WaitAsync(Eventually.Patience);
+        await Task.WhenAll(requests).WaitAsync(Eventually.Timeout);
 
         async Task AskAsync(int questions)
         {
@@ -61,7 +61,7 @@ public class WorkQueueTests
             if (depth == 0)
                 return true;
             var successor = BlockAsync(depth - 1);
-            return ((IAsyncResult)successor).AsyncWaitHandle.WaitOne(Eventually.Patience) && await successor;
+            return ((IAsyncResult)successor).AsyncWaitHandle.WaitOne(Eventually.Timeout) && await successor;
         }
     }
 
@@ -76,9 +76,9 @@ public class WorkQueueTests
             queue.Add(before);
             using (WorkQueue.StepAside())
             {
-                Assert.True(((IAsyncResult)before.Task).AsyncWaitHandle.WaitOne(Eventually.Patience));
+                Assert.True(((IAsyncResult)before.Task).AsyncWaitHandle.WaitOne(Eventually.Timeout));
                 queue.Add(meanwhile);
-                Assert.True(((IAsyncResult)meanwhile.Task).AsyncWaitHandle.WaitOne(Eventually.Patience));
+                Assert.True(((IAsyncResult)meanwhile.Task).AsyncWaitHandle.WaitOne(Eventually.Timeout));
             }
             await Task.Yield();
         }
@@ -94,7 +94,7 @@ public class WorkQueueTests
             var last = 0;
             var next = await Task.Run(() => new[] { WaitAsync() });
             answer.SetResult();
-            var thread = await next[0].WaitAsync(Eventually.Patience);
+            var thread = await next[0].WaitAsync(Eventually.Timeout);
             Assert.Equal(last, thread);
 
             async Task<int> WaitAsync()
@@ -123,7 +123,7 @@ public class WorkQueueTests
         isInTurn.Value = false;
 
         Assert.Null(SynchronizationContext.Current);
-        Assert.Equal("later", await result.WaitAsync(Eventually.Patience));
+        Assert.Equal("later", await result.WaitAsync(Eventually.Timeout));
         await Assert.ThrowsAsync<IOException>(() => context.RunLaterAsync<int>(() => throw new IOException()));
     }
 
@@ -136,14 +136,14 @@ public class WorkQueueTests
             var (answer, disk) = (new TaskCompletionSource(), new TaskCompletionSource());
             var hanging = new OneThreadContext(queue).Begin(HangAsync, answer.Task);
             await Task.Run(() => new OneThreadContext(queue).RunAsync(AnswerAsync, answer))
-                .WaitAsync(Eventually.Patience);
+                .WaitAsync(Eventually.Timeout);
             disk.SetResult();
             await hanging;
 
             async Task HangAsync(Task question)
             {
                 await question;
-                ((IAsyncResult)disk.Task).AsyncWaitHandle.WaitOne(2 * Eventually.Patience);
+                ((IAsyncResult)disk.Task).AsyncWaitHandle.WaitOne(2 * Eventually.Timeout);
             }
         }
 

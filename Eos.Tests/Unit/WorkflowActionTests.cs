@@ -43,7 +43,7 @@ public sealed class WorkflowActionTests : IDisposable
         var random = new Random(1);
         var verdicts = Enumerable
             .Range(0, 20_000)
-            .Select(_ => WorkflowNames.Against(Key, string.Concat(random.GetItems(pieces, random.Next(8))))?.Why)
+            .Select(_ => WorkflowNames.Validate(Key, string.Concat(random.GetItems(pieces, random.Next(8))))?.Why)
             .Distinct();
         Assert.Equal([null, Errno.Invalid], verdicts.Order());
     }
@@ -63,9 +63,9 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("bash:x", 1, 0, "2", "f")]
     [InlineData("proto", 1, 24, "", "e")]
     [InlineData("proto", 1, 25, "", "f")]
-    public void Retries_are_as_the_directory_allows(string action, int code, uint retries, string most, string queue)
+    public void Retries_are_as_the_directory_allows(string action, int code, uint retries, string max, string queue)
     {
-        var attributes = GatewayProtocol.NoOptions.SetItem($"{Key}.retry.max", most);
+        var attributes = GatewayProtocol.NoOptions.SetItem($"{Key}.retry.max", max);
         Assert.Equal(queue, RetryRules.After(new WorkflowOutcome(code, ""), action, retries, Key, attributes).Queue);
     }
 
@@ -124,7 +124,7 @@ public sealed class WorkflowActionTests : IDisposable
         var (heard, buffer) = ("", new byte[4096]);
         while (
             !heard.Contains(until)
-            && await peer.GetStream().ReadAsync(buffer).AsTask().WaitAsync(Eventually.Patience) is var read and > 0
+            && await peer.GetStream().ReadAsync(buffer).AsTask().WaitAsync(Eventually.Timeout) is var read and > 0
         )
             heard += Encoding.UTF8.GetString(buffer, 0, read);
         return heard;
@@ -148,7 +148,7 @@ public sealed class WorkflowActionTests : IDisposable
 
     private async Task<WorkflowOutcome> RunAsync(string action)
     {
-        var settings = new WorkflowSettings("", "", Eventually.Patience, 1, $"127.0.0.1:{Port}", "eos@example.org");
+        var settings = new WorkflowSettings("", "", Eventually.Timeout, 1, $"127.0.0.1:{Port}", "eos@example.org");
         using var runner = new WorkflowRunner(settings, "here");
         return await runner.RunAsync(Job(action), default);
     }

@@ -77,7 +77,7 @@ internal static class DiskVerbs
             if (asked.Has("m"))
                 return Labelled(now, known);
             var free = Enumerable
-                .Range(1, (int)FsVerbs.MostFilesystems)
+                .Range(1, (int)FsVerbs.MaxFilesystems)
                 .Select(number => (FsId?)new FsId((uint)number))
                 .FirstOrDefault(id => !configured.ContainsKey(id!.Value) && !taken.Contains(id.Value));
             return (known ?? free) is { } number

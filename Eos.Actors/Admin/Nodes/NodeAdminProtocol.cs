@@ -23,11 +23,11 @@ internal static class NodeAdminProtocol
                 {
                     w.Text(1, m.Noun);
                     w.Text(2, m.Verb);
-                    w.Parts(3, GatewayWire.LineShape, m.Words);
+                    w.Parts(3, GatewayWire.LineCodec, m.Words);
                     w.Map(4, m.Options);
                     w.Flag(5, m.IsFirst);
                 },
-                r => new Order(r.Text(1), r.Text(2), r.Parts(3, GatewayWire.LineShape), r.Map(4), r.Flag(5))
+                r => new Order(r.Text(1), r.Text(2), r.Parts(3, GatewayWire.LineCodec), r.Map(4), r.Flag(5))
             ),
             Manifest.Create<NotMine>("node.not-mine", (m, w) => w.Text(1, m.Node), r => new NotMine(r.Text(1))),
             Manifest.Create<Answer>(
@@ -36,9 +36,9 @@ internal static class NodeAdminProtocol
                 {
                     w.Text(1, m.Node);
                     w.Parts(2, AdminWire.Record, m.Records);
-                    w.Parts(3, GatewayWire.LineShape, m.Lines);
+                    w.Parts(3, GatewayWire.LineCodec, m.Lines);
                 },
-                r => new Answer(r.Text(1), r.Parts(2, AdminWire.Record), r.Parts(3, GatewayWire.LineShape))
+                r => new Answer(r.Text(1), r.Parts(2, AdminWire.Record), r.Parts(3, GatewayWire.LineCodec))
             ),
             Manifest.Create<Failed>(
                 "node.failed",
@@ -62,7 +62,7 @@ internal static class NodeAdminProtocol
     )
     {
         /// <summary>The n-th word, or nothing.</summary>
-        public string Word(int index) => index < Words.Length ? Words[index] : "";
+        public string Argument(int index) => index < Words.Length ? Words[index] : "";
 
         public string Option(string name) => Options.GetValueOrDefault(name, "");
     }

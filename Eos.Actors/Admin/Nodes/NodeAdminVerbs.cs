@@ -37,7 +37,7 @@ internal static class NodeAdminVerbs
         : Operation(asked.Request.Head, asked.Who, facts)
     {
         /// <summary>Twice this is less than the usual deadline of a request.</summary>
-        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(9);
+        private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(9);
 
         protected override async Task<IFinal> RunAsync() =>
             (await AskAsync(isFirst: true) ?? await AskAsync(isFirst: false)) switch
@@ -51,7 +51,7 @@ internal static class NodeAdminVerbs
         {
             var request = asked.Request;
             var order = new Order(request.Noun, request.Verb, request.Arguments, request.Options, isFirst);
-            var replies = await Context.AskNodesAsync(Name, order, Patience, reply => reply is not NotMine, isFirst);
+            var replies = await Context.AskNodesAsync(Name, order, Timeout, reply => reply is not NotMine, isFirst);
             return replies.FirstOrDefault(reply => reply is not NotMine);
         }
     }

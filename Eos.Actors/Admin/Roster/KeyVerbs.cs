@@ -36,7 +36,7 @@ internal static class KeyVerbs
     private static AdminVerdict Offer(RosterState roster, CapabilityKeys signing)
     {
         var key = new ClusterKey(ClusterKey.NewSecret());
-        var old = roster.Running.Select(card => card.ClusterKeys.Fingerprints.Last()).Distinct();
+        var old = roster.Running.Select(info => info.ClusterKeys.Fingerprints.Last()).Distinct();
         var rotation = new KeyRotation(RotationStep.Offered, [.. old], key.Fingerprint, key.Secret);
         var both = signing with { Previous = CapabilityKeyText.Next(signing).Current };
         return Begin(
@@ -52,7 +52,7 @@ internal static class KeyVerbs
         var rows = RosterState.Write(rotation with { Step = RotationStep.InUse }, new(next, signing.Current));
         return WaitForNodes(
             roster,
-            card => rotation.IsIn(card.ClusterKeys) && card.AlsoAccepts == next.Id,
+            info => rotation.IsIn(info.ClusterKeys) && info.AlsoAccepts == next.Id,
             "store the new keys"
         ) ?? Begin(RevisionOf(rows, "use the new keys"), "waiting for the nodes to sign with the new key");
     }
@@ -60,7 +60,7 @@ internal static class KeyVerbs
     private static AdminVerdict Rotated(RosterState roster) =>
         Say([
             "success: the new keys are in use, and the old ones still count",
-            .. roster.Away.Select(card => $"{card.Name} is away, and gets the new keys when it starts"),
+            .. roster.Away.Select(info => $"{info.Name} is away, and gets the new keys when it starts"),
             "Give administrators a new copy of a node's keytab, issue tokens again, then run 'eos key retire'.",
         ]);
 
@@ -77,7 +77,7 @@ internal static class KeyVerbs
         }
 
         var rotation = roster.Rotation;
-        var lacking = roster.Cards.Where(card => !rotation.IsIn(card.ClusterKeys)).ToList();
+        var lacking = roster.NodeInfos.Where(info => !rotation.IsIn(info.ClusterKeys)).ToList();
         if (lacking.Except(roster.Running).ToList() is { Count: > 0 } away)
             return RefuseFor(away, "a node that is away lacks the new key, and could not come back");
         if (lacking.Count > 0)
@@ -93,13 +93,13 @@ internal static class KeyVerbs
     }
 
     private static AdminVerdict? WaitForSigners(RosterState roster) =>
-        WaitForNodes(roster, card => card.Signs == roster.SigningKeys!.Current.Id, "sign with the new key");
+        WaitForNodes(roster, info => info.Signs == roster.SigningKeys!.Current.Id, "sign with the new key");
 
     private static AdminVerdict? WaitForRetirement(RosterState roster) =>
-        WaitForNodes(roster, card => !HasBothKeys(roster, card) && card.AlsoAccepts == 0, "drop the old keys");
+        WaitForNodes(roster, info => !HasBothKeys(roster, info) && info.AlsoAccepts == 0, "drop the old keys");
 
-    private static bool HasBothKeys(RosterState roster, NodeCard card) =>
-        roster.Rotation?.IsIn(card.ClusterKeys) == true && card.ClusterKeys.Fingerprints.Count() > 1;
+    private static bool HasBothKeys(RosterState roster, NodeInfo info) =>
+        roster.Rotation?.IsIn(info.ClusterKeys) == true && info.ClusterKeys.Fingerprints.Count() > 1;
 
     private static AdminVerdict Status(RosterState roster)
     {
@@ -112,18 +112,18 @@ internal static class KeyVerbs
         return Rows(
             [
                 AdminRecord.Empty.Add("type", "summary").Add("state", state),
-                .. roster.Cards.Select(card =>
-                    RecordOf(roster, card).Add("keys", KeysOf(card)).Add("signs", (ulong)card.Signs)
+                .. roster.NodeInfos.Select(info =>
+                    RecordOf(roster, info).Add("keys", KeysOf(info)).Add("signs", (ulong)info.Signs)
                 ),
             ],
             [
                 text,
-                .. roster.Cards.Select(card =>
-                    LineOf(roster, card, $"cluster key {KeysOf(card)}, signing key {card.Signs}")
+                .. roster.NodeInfos.Select(info =>
+                    LineOf(roster, info, $"cluster key {KeysOf(info)}, signing key {info.Signs}")
                 ),
             ]
         );
 
-        static string KeysOf(NodeCard card) => string.Join('+', card.ClusterKeys.Fingerprints.Select(key => key[..8]));
+        static string KeysOf(NodeInfo info) => string.Join('+', info.ClusterKeys.Fingerprints.Select(key => key[..8]));
     }
 }

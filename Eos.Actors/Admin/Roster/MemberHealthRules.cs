@@ -7,7 +7,7 @@ internal static class MemberHealthRules
 {
     public static IEnumerable<HealthProblem> Problems(RosterState roster)
     {
-        if (roster.Away.Select(card => UniqueName(roster, card)).ToList() is [var first, ..] away)
+        if (roster.Away.Select(info => UniqueName(roster, info)).ToList() is [var first, ..] away)
             yield return Warning(
                 $"{HealthRules.Named("node", away)} away",
                 $"Start it. If it is gone for good, run 'eos node replace {first}' or 'eos node forget {first}'."
@@ -18,13 +18,13 @@ internal static class MemberHealthRules
                 "See 'eos qdb ls'. Start the node, or replace it. If it runs, see 'One node has lost its metadata' "
                     + "in the runbook."
             );
-        foreach (var card in roster.Running.Where(card => card.MemberTrouble.Length > 0))
+        foreach (var info in roster.Running.Where(info => info.MemberTrouble.Length > 0))
             yield return Warning(
-                $"the metadata member on {card.Name} is not well: {card.MemberTrouble}",
+                $"the metadata member on {info.Name} is not well: {info.MemberTrouble}",
                 "See 'eos qdb ls' and the node's log."
             );
-        foreach (var card in roster.Running.Where(card => card.Problem.Length > 0))
-            yield return Warning($"{card.Name} can't write to its data folder: {card.Problem}", "Check its disk.");
+        foreach (var info in roster.Running.Where(info => info.Problem.Length > 0))
+            yield return Warning($"{info.Name} can't write to its data folder: {info.Problem}", "Check its disk.");
     }
 
     /// <summary>How many more nodes may fail while the voters keep a majority, and a gateway runs.</summary>
@@ -38,29 +38,29 @@ internal static class MemberHealthRules
     /// <summary>The addresses of the voters that are offline, or whose disks or data are in trouble.</summary>
     public static IEnumerable<string> UnreliableVoters(RosterState roster)
     {
-        var troubled = roster.Running.Where(card => card.MemberTrouble.Length > 0).Select(card => card.Place);
+        var troubled = roster.Running.Where(info => info.MemberTrouble.Length > 0).Select(info => info.Place);
         return OfflineVoters(roster).Union(Voters(roster).Intersect(troubled));
     }
 
     public static string NameOf(RosterState roster, string place) =>
-        roster.Cards.FirstOrDefault(card => card.Place == place)?.Name ?? place;
+        roster.NodeInfos.FirstOrDefault(info => info.Place == place)?.Name ?? place;
 
     /// <summary>A node that has got another address is known twice under its name.</summary>
-    private static string UniqueName(RosterState roster, NodeCard card) =>
-        roster.Cards.Count(other => other.Name == card.Name) > 1 ? card.Place : card.Name;
+    private static string UniqueName(RosterState roster, NodeInfo info) =>
+        roster.NodeInfos.Count(other => other.Name == info.Name) > 1 ? info.Place : info.Name;
 
     /// <summary>A leader of an earlier release does not name them; then all members count as voters.</summary>
     private static List<string> Voters(RosterState roster)
     {
-        var named = roster.Members.Intersect(roster.Running.SelectMany(card => Split(card.Voters))).ToList();
+        var named = roster.Members.Intersect(roster.Running.SelectMany(info => Split(info.Voters))).ToList();
         return named.Count > 0 ? named : [.. roster.Members];
     }
 
     private static IEnumerable<string> OfflineVoters(RosterState roster)
     {
         var reached = roster
-            .Running.Select(card => card.Place)
-            .Except(roster.Running.SelectMany(card => Split(card.UnreachedVoters)));
+            .Running.Select(info => info.Place)
+            .Except(roster.Running.SelectMany(info => Split(info.UnreachedVoters)));
         return Voters(roster).Except(reached);
     }
 

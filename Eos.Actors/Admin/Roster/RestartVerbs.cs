@@ -22,65 +22,65 @@ internal static class RestartVerbs
         new("node", "forget", AdminRight.Root, f => ForNode(f, Forget)),
     ];
 
-    private static Consult ForNode(AdminFacts f, Func<AdminFacts, RosterState, NodeCard, AdminVerdict> decide) =>
+    private static Consult ForNode(AdminFacts f, Func<AdminFacts, RosterState, NodeInfo, AdminVerdict> decide) =>
         new(roster =>
         {
-            var word = f.Word(0);
-            return roster.Cards.Where(card => card.IsMeantBy(word)).ToList() switch
+            var arg = f.Word(0);
+            return roster.NodeInfos.Where(info => info.IsMeantBy(arg)).ToList() switch
             {
-                [var card] => decide(f, roster, card),
-                [] => Refuse(Errno.NoEntry, $"there is no node '{word}'; the nodes are {NamesOf(roster.Cards)}"),
+                [var info] => decide(f, roster, info),
+                [] => Refuse(Errno.NoEntry, $"there is no node '{arg}'; the nodes are {NamesOf(roster.NodeInfos)}"),
                 var several => Refuse(
                     Errno.Invalid,
-                    $"'{word}' names several nodes: {string.Join(", ", several.Select(card => card.Place))}"
+                    $"'{arg}' names several nodes: {string.Join(", ", several.Select(info => info.Place))}"
                 ),
             };
         });
 
-    private static AdminVerdict Drain(AdminFacts f, RosterState roster, NodeCard card)
+    private static AdminVerdict Drain(AdminFacts f, RosterState roster, NodeInfo info)
     {
-        if (roster.Drains.TryGetValue(card.Place, out var drain))
-            return WaitForClients(f.View, roster, card, drain) ?? Say($"success: {card.Name} is drained, and may stop");
+        if (roster.Drains.TryGetValue(info.Place, out var drain))
+            return WaitForClients(f.View, roster, info, drain) ?? Say($"success: {info.Name} is drained, and may stop");
         if (f.Has(Continued))
-            return Refuse(Errno.Interrupted, $"{card.Name} was resumed meanwhile");
+            return Refuse(Errno.Interrupted, $"{info.Name} was resumed meanwhile");
 
-        var missing = roster.Cards.Where(other => other != card && StateOf(roster, other) != "up").ToList();
+        var missing = roster.NodeInfos.Where(other => other != info && StateOf(roster, other) != "up").ToList();
         if (missing is [var first, ..] && !f.Has("force"))
             return Refuse(
                 Errno.Busy,
-                $"{first.Name} is {StateOf(roster, first)}: without {card.Name} too, files or the majority may be "
+                $"{first.Name} is {StateOf(roster, first)}: without {info.Name} too, files or the majority may be "
                     + "missing. Bring it back first, or use --force"
             );
 
-        var voter = MemberHealthRules.UnreliableVoters(roster).FirstOrDefault(place => place != card.Place);
-        if (voter is not null && roster.Members.Contains(card.Place) && !f.Has("force"))
+        var voter = MemberHealthRules.UnreliableVoters(roster).FirstOrDefault(place => place != info.Place);
+        if (voter is not null && roster.Members.Contains(info.Place) && !f.Has("force"))
             return Refuse(
                 Errno.Busy,
-                $"the metadata member on {MemberHealthRules.NameOf(roster, voter)} is not well: without {card.Name} "
+                $"the metadata member on {MemberHealthRules.NameOf(roster, voter)} is not well: without {info.Name} "
                     + "too, the majority may be missing. See 'eos health', or use --force"
             );
 
-        var begun = Revision.Set(NodeDrain.Section, card.Place, $"{new NodeDrain(f.Now, card.DataPlace)}");
-        if (roster.Master == card.Place && SuccessorOf(roster, card) is { } successor)
+        var begun = Revision.Set(NodeDrain.Section, info.Place, $"{new NodeDrain(f.Now, info.DataPlace)}");
+        if (roster.Master == info.Place && SuccessorOf(roster, info) is { } successor)
             begun = begun with { Rows = MasterBook.Want(successor) };
-        return Begin(begun, $"waiting for the clients of {card.Name}") with
+        return Begin(begun, $"waiting for the clients of {info.Name}") with
         {
-            Check = f.Has("force") ? null : facts => new StopCheckOperation(card, f.Request.Head, facts),
+            Check = f.Has("force") ? null : facts => new StopCheckOperation(info, f.Request.Head, facts),
         };
     }
 
-    private static string? SuccessorOf(RosterState roster, NodeCard card) =>
-        roster.Gateways.FirstOrDefault(place => place != card.Place && !roster.Drains.ContainsKey(place));
+    private static string? SuccessorOf(RosterState roster, NodeInfo info) =>
+        roster.Gateways.FirstOrDefault(place => place != info.Place && !roster.Drains.ContainsKey(place));
 
     /// <summary>Transfers that begin later have no other place, and never end on a busy instance.</summary>
-    private static AdminVerdict? WaitForClients(ViewState view, RosterState roster, NodeCard card, NodeDrain drain)
+    private static AdminVerdict? WaitForClients(ViewState view, RosterState roster, NodeInfo info, NodeDrain drain)
     {
-        if (!roster.IsRunning(card))
+        if (!roster.IsRunning(info))
             return null;
         var known = drain.Since + Spreading;
         var busy = view
             .Filesystems.Values.Where(fs =>
-                fs.Report.Identity.Node == card.DataPlace && fs.At is not null && !fs.IsLost
+                fs.Report.Identity.Node == info.DataPlace && fs.At is not null && !fs.IsLost
             )
             .Select(fs => fs.Report)
             .Where(report => report.At < known || report.Load.OldestTransfer < known)
@@ -88,35 +88,35 @@ internal static class RestartVerbs
             .ToList();
         return busy.Count == 0
             ? null
-            : Wait($"waiting for transfers of {card.Name} to end, on filesystem {string.Join(", ", busy)}");
+            : Wait($"waiting for transfers of {info.Name} to end, on filesystem {string.Join(", ", busy)}");
     }
 
-    private static AdminVerdict Resume(AdminFacts f, RosterState roster, NodeCard card)
+    private static AdminVerdict Resume(AdminFacts f, RosterState roster, NodeInfo info)
     {
-        var hasStarted = roster.IsRunning(card) && !IsBooting(f.View, card);
+        var hasStarted = roster.IsRunning(info) && !IsBooting(f.View, info);
         if (!hasStarted && !f.Has("force"))
-            return Wait($"waiting for {card.Name} to start");
+            return Wait($"waiting for {info.Name} to start");
 
-        var resumed = Say($"success: {card.Name} is not drained");
-        return roster.Drains.ContainsKey(card.Place)
-            ? new Amend(Revision.Remove(NodeDrain.Section, card.Place), resumed)
+        var resumed = Say($"success: {info.Name} is not drained");
+        return roster.Drains.ContainsKey(info.Place)
+            ? new Amend(Revision.Remove(NodeDrain.Section, info.Place), resumed)
             : resumed;
     }
 
     /// <summary>No filesystem of the node has reported since its start. A disk that has failed does report.</summary>
-    private static bool IsBooting(ViewState view, NodeCard card) =>
-        card.DataPlace.Length > 0
-        && view.Reported.Values.Where(fs => fs.Report.Identity.Node == card.DataPlace).ToList() is { Count: > 0 } own
+    private static bool IsBooting(ViewState view, NodeInfo info) =>
+        info.DataPlace.Length > 0
+        && view.Reported.Values.Where(fs => fs.Report.Identity.Node == info.DataPlace).ToList() is { Count: > 0 } own
         && own.TrueForAll(fs => fs.IsLost || fs.Report.Health.Boot == FstProtocol.BootStatus.Booting);
 
-    private static AdminVerdict Forget(AdminFacts f, RosterState roster, NodeCard card)
+    private static AdminVerdict Forget(AdminFacts f, RosterState roster, NodeInfo info)
     {
-        if (roster.IsRunning(card))
-            return Refuse(Errno.Busy, $"{card.Name} runs: stop it first");
-        var forgotten = RevisionOf(RosterState.Forget(card), $"forget node {card.Name} ({card.Place})");
+        if (roster.IsRunning(info))
+            return Refuse(Errno.Busy, $"{info.Name} runs: stop it first");
+        var forgotten = RevisionOf(RosterState.Forget(info), $"forget node {info.Name} ({info.Place})");
         return new Amend(
-            forgotten.And(NodeDrain.Section, card.Place, null),
-            Say($"success: no command waits for {card.Name} any more")
+            forgotten.And(NodeDrain.Section, info.Place, null),
+            Say($"success: no command waits for {info.Name} any more")
         );
     }
 }

@@ -31,46 +31,46 @@ internal static class RosterAnswers
 
     /// <summary>Waits for the nodes that have not done something yet. Null: all running nodes have.</summary>
     /// <param name="what">Completes "waiting for node2 to …".</param>
-    public static AdminVerdict? WaitForNodes(RosterState roster, Func<NodeCard, bool> hasDone, string what)
+    public static AdminVerdict? WaitForNodes(RosterState roster, Func<NodeInfo, bool> hasDone, string what)
     {
-        var late = roster.Running.Where(card => !hasDone(card)).ToList();
-        if (late.Find(card => card.Problem.Length > 0) is { } stuck)
+        var late = roster.Running.Where(info => !hasDone(info)).ToList();
+        if (late.Find(info => info.Problem.Length > 0) is { } stuck)
             return AdminVerdict.Refuse(
                 Errno.InputOutput,
                 $"{stuck.Name} can't {what}: {stuck.Problem}. Mend that, and run the command again"
             );
-        List<string> awaited = [.. late.Select(card => card.Name), .. roster.Starting];
+        List<string> awaited = [.. late.Select(info => info.Name), .. roster.Starting];
         return awaited.Count == 0 ? null : Wait($"waiting for {string.Join(", ", awaited)} to {what}");
     }
 
     /// <summary>EBUSY for nodes that are away, and would be shut out.</summary>
-    public static AdminVerdict RefuseFor(IEnumerable<NodeCard> away, string why) =>
+    public static AdminVerdict RefuseFor(IEnumerable<NodeInfo> away, string why) =>
         AdminVerdict.Refuse(
             Errno.Busy,
             $"{why}: {NamesOf(away)}. Start it, or if it is gone for good, run 'eos node forget NODE'"
         );
 
-    public static string NamesOf(IEnumerable<NodeCard> cards) => string.Join(", ", cards.Select(card => card.Name));
+    public static string NamesOf(IEnumerable<NodeInfo> infos) => string.Join(", ", infos.Select(info => info.Name));
 
-    public static string StateOf(RosterState roster, NodeCard card)
+    public static string StateOf(RosterState roster, NodeInfo info)
     {
-        if (!roster.IsRunning(card))
+        if (!roster.IsRunning(info))
             return "away";
-        return roster.Drains.ContainsKey(card.Place) ? "drained" : "up";
+        return roster.Drains.ContainsKey(info.Place) ? "drained" : "up";
     }
 
     /// <summary>A line for people about one node, in columns with those about the others.</summary>
-    public static string LineOf(RosterState roster, NodeCard card, string text)
+    public static string LineOf(RosterState roster, NodeInfo info, string text)
     {
-        var name = card.Name.PadRight(roster.Cards.Max(other => other.Name.Length));
-        var place = card.Place.PadRight(roster.Cards.Max(other => other.Place.Length));
-        return $"{name}  {place}  {StateOf(roster, card), -7}  {text}";
+        var name = info.Name.PadRight(roster.NodeInfos.Max(other => other.Name.Length));
+        var place = info.Place.PadRight(roster.NodeInfos.Max(other => other.Place.Length));
+        return $"{name}  {place}  {StateOf(roster, info), -7}  {text}";
     }
 
-    public static AdminRecord RecordOf(RosterState roster, NodeCard card) =>
+    public static AdminRecord RecordOf(RosterState roster, NodeInfo info) =>
         AdminRecord
             .Empty.Add("type", "node")
-            .Add("name", card.Name)
-            .Add("node", card.Place)
-            .Add("state", StateOf(roster, card));
+            .Add("name", info.Name)
+            .Add("node", info.Place)
+            .Add("state", StateOf(roster, info));
 }

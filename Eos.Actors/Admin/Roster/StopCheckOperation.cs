@@ -9,7 +9,7 @@ namespace Eos.Admin;
 /// Refuses with EBUSY if a file with a redundant layout would be unreadable while a node is stopped. It checks all
 /// files that are known not to be healthy, and then the node's other files as long as its time lasts.
 /// </summary>
-internal sealed class StopCheckOperation(NodeCard node, Head head, OperationFacts facts)
+internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFacts facts)
     : Operation(head, RecycleBin.Keeper, facts)
 {
     private readonly Head _head = head;

@@ -26,23 +26,23 @@ internal static class UpgradeVerbs
         return Rows(
             [
                 summary,
-                .. roster.Cards.Select(card =>
-                    RecordOf(roster, card)
-                        .Add("version", card.Version)
-                        .Add("messages", $"{card.Levels.Messages}")
-                        .Add("formats", $"{card.Levels.Formats}")
+                .. roster.NodeInfos.Select(info =>
+                    RecordOf(roster, info)
+                        .Add("version", info.Version)
+                        .Add("messages", $"{info.Levels.Messages}")
+                        .Add("formats", $"{info.Levels.Formats}")
                 ),
             ],
             [
                 $"format {roster.Format}, messages of level {roster.MessageLevel}: {advice}",
-                .. roster.Cards.Select(card => LineOf(roster, card, $"version {card.Version}, {card.Levels}")),
+                .. roster.NodeInfos.Select(info => LineOf(roster, info, $"version {info.Version}, {info.Levels}")),
             ]
         );
     }
 
     private static (string State, string Advice) ProgressOf(RosterState roster)
     {
-        if (roster.Cards.DistinctBy(card => (card.Version, card.Levels)).Count() > 1)
+        if (roster.NodeInfos.DistinctBy(info => (info.Version, info.Levels)).Count() > 1)
             return ("mixed", "the nodes have different versions, and each can go back");
         return NewestFormat(roster) > roster.Format
             ? ("ready", $"'eos upgrade finish' begins format {NewestFormat(roster)}; until then each node can go back")
@@ -53,13 +53,13 @@ internal static class UpgradeVerbs
     {
         var format = NewestFormat(roster);
         if (format <= roster.Format)
-            return WaitForNodes(roster, card => card.Format >= roster.Format, "mark its data folder")
+            return WaitForNodes(roster, info => info.Format >= roster.Format, "mark its data folder")
                 ?? Say($"success: the instance has format {roster.Format}");
 
         // A node that is away may come back with the earlier version, whatever its card says.
         if (roster.Away.Any())
             return RefuseFor(roster.Away, "all nodes must run, and one is away");
-        if (roster.Cards.Where(card => !card.Levels.Formats.Has(format)).ToList() is { Count: > 0 } earlier)
+        if (roster.NodeInfos.Where(info => !info.Levels.Formats.Has(format)).ToList() is { Count: > 0 } earlier)
             return Refuse(Errno.Busy, $"format {format} is not known to {NamesOf(earlier)}: upgrade all nodes first");
         return WaitForNodes(roster, _ => true, "start")
             ?? Begin(
@@ -69,5 +69,5 @@ internal static class UpgradeVerbs
     }
 
     private static int NewestFormat(RosterState roster) =>
-        roster.Cards.Select(card => card.Levels.Formats.Highest).DefaultIfEmpty().Max();
+        roster.NodeInfos.Select(info => info.Levels.Formats.Highest).DefaultIfEmpty().Max();
 }

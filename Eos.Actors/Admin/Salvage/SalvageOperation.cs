@@ -47,7 +47,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
                     Limit = limit,
                 }),
             ],
-            Patience
+            Timeout
         );
         if (lists.FirstOrDefault(list => !list.IsDone) is { } silent)
             return Refuse(Errno.TryAgain, $"filesystem {silent.Fs} does not list its files: {silent.Text}");
@@ -90,7 +90,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
     {
         var replies = await AskAllAsync(
             from directory in files.Where(named.ContainsKey).GroupBy(file => named[file].Directory)
-            from some in directory.Chunk(LookupFiles.Most)
+            from some in directory.Chunk(LookupFiles.Max)
             select new LookupFiles(directory.Key, Facts.NewOp(), [.. some])
         );
         var entries = replies.OfType<FilesFound>().SelectMany(reply => reply.Files).ToLookup(entry => entry.File.Id);
@@ -174,7 +174,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         var text = Capability(await PathOfAsync(directory, entry), directory, file, places);
         var looks = await Context.OrderAsync(
             [.. places.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.Look, file.Id, text))],
-            Patience
+            Timeout
         );
         return looks.Count(look => !look.IsDone || look.Fault != CopyFault.Missing) >= file.Content.Layout.Needed;
     }

@@ -52,7 +52,7 @@ internal static class GeoschedVerbs
             return Refuse(Errno.Invalid, "geosched disabled takes: show, or add|rm GEOTAG plct GROUP");
         if (optype is not ("plct" or "*"))
             return Refuse(Errno.NotSupported, $"'{optype}' can't be disabled: only plct, the placement of new copies");
-        if (new[] { geotag, group }.FirstOrDefault(word => word != "*" && !ConfiguredThings.IsName(word)) is { } bad)
+        if (new[] { geotag, group }.FirstOrDefault(arg => arg != "*" && !ConfiguredThings.IsName(arg)) is { } bad)
             return Refuse(Errno.Invalid, $"'{bad}' is no geotag or group");
 
         var key = ConfiguredThings.Key(f, ViewConfiguration.Space, LayoutPolicy.DefaultSpace, DisabledBranch.Key);

@@ -19,7 +19,7 @@ internal static class HealthCounts
         DegradedFiles.Judge(source, item, places) is { } health
             ?
             [
-                DegradedFiles.WordOf(health.State),
+                DegradedFiles.StateName(health.State),
                 FaultTolerance.Of(health.Layout, health.Good.Select(copy => copy.Node)).Key,
             ]
             : [];

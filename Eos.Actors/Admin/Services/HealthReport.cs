@@ -76,34 +76,34 @@ internal sealed record HealthReport(
 
     public IEnumerable<string> Lines =>
         [
-            $"health: {WordOf(Level)}",
-            .. Problems.Select(problem => $"{WordOf(problem.Level)}: {problem.Text}. {problem.Advice}"),
+            $"health: {NameOf(Level)}",
+            .. Problems.Select(problem => $"{NameOf(problem.Level)}: {problem.Text}. {problem.Advice}"),
         ];
 
     public IEnumerable<AdminRecord> Records =>
         [
             Enum.GetValues<FileState>()
                 .Where(state => state != FileState.Healthy)
-                .Aggregate(AdminRecord.Empty.Add("type", "summary").Add("status", WordOf(Level)), (record, state) =>
-                    record.Add($"files.{DegradedFiles.WordOf(state)}", (ulong)FilesThatAre(state))
+                .Aggregate(AdminRecord.Empty.Add("type", "summary").Add("status", NameOf(Level)), (record, state) =>
+                    record.Add($"files.{DegradedFiles.StateName(state)}", (ulong)FilesThatAre(state))
                 )
                 .Add("tolerance.nodes", (ulong)Tolerance.Nodes)
                 .Add("tolerance.disks", (ulong)Tolerance.Disks),
             .. Problems.Select(problem =>
                 AdminRecord
                     .Empty.Add("type", problem.Section)
-                    .Add("status", WordOf(problem.Level))
+                    .Add("status", NameOf(problem.Level))
                     .Add("text", problem.Text)
                     .Add("advice", problem.Advice)
                     .Add("transient", problem.IsTransient ? 1ul : 0ul)
             ),
         ];
 
-    public long FilesThatAre(FileState state) => Counts.GetValueOrDefault(DegradedFiles.WordOf(state));
+    public long FilesThatAre(FileState state) => Counts.GetValueOrDefault(DegradedFiles.StateName(state));
 
     public ServiceStatus? Find(string service) => Services.FirstOrDefault(status => status.Name == service);
 
     private static string More(int count, string thing) => $"{count} more {thing}{(count == 1 ? "" : "s")}";
 
-    private static string WordOf(HealthLevel level) => level.ToString().ToUpperInvariant();
+    private static string NameOf(HealthLevel level) => level.ToString().ToUpperInvariant();
 }

@@ -10,7 +10,7 @@ namespace Eos.Admin;
 /// <summary>What `eos health` says. Each kind of problem takes one line, however many things have it. Pure.</summary>
 internal static class HealthRules
 {
-    private const int MostNamed = 5;
+    private const int MaxNamed = 5;
 
     /// <summary>Of a group's capacity.</summary>
     private const double NearlyFull = 0.95;
@@ -182,7 +182,7 @@ internal static class HealthRules
     public static string Named<T>(string kind, IEnumerable<T> things)
     {
         var all = things.ToList();
-        var more = all.Count > MostNamed ? $" and {all.Count - MostNamed} more" : "";
-        return all.Count == 1 ? $"{kind} {all[0]} is" : $"{kind}s {string.Join(", ", all.Take(MostNamed))}{more} are";
+        var more = all.Count > MaxNamed ? $" and {all.Count - MaxNamed} more" : "";
+        return all.Count == 1 ? $"{kind} {all[0]} is" : $"{kind}s {string.Join(", ", all.Take(MaxNamed))}{more} are";
     }
 }

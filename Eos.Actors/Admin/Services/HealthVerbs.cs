@@ -105,7 +105,7 @@ internal static class HealthVerbs
                 .Bad.Select(place => new Finding(place.Fs, place.Fault))
                 .Concat(health.Away.Concat(health.Dead).Select(place => new Finding(place.Fs, CopyFault.Offline)));
             return AdminRecord
-                .Empty.Add("state", DegradedFiles.WordOf(health.State))
+                .Empty.Add("state", DegradedFiles.StateName(health.State))
                 .Add("fxid", item.File.ToString())
                 .Add("good", (ulong)health.Good.Length)
                 .Add("nrep", (ulong)health.All.Count())

@@ -32,7 +32,7 @@ internal sealed class SubmitOperation(
             is not { } there
         )
             return Refuse(Errno.NotSupported, "this instance has no indexes, so no service goes through its files");
-        if (there.Rows is [var row] && StoredJob.Shape.Decode(row.Value).By != Op)
+        if (there.Rows is [var row] && StoredJob.Codec.Decode(row.Value).By != Op)
             return Refuse(Errno.Busy, $"{real}: already scheduled file");
 
         var job = new StoredJob(file.Id, "", text, file.Open, Op) { IsSmall = StoredJob.IsOfSmall(file) };
@@ -70,7 +70,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
             from == 0 ? null : ServiceRows.Key(service, new FileId(from), "~"),
             PageSize
         );
-        var jobs = page?.Rows.Select(row => StoredJob.Shape.Decode(row.Value)).ToList() ?? [];
+        var jobs = page?.Rows.Select(row => StoredJob.Codec.Decode(row.Value)).ToList() ?? [];
         var hasMore = page?.More == true;
         if (hasMore && jobs[0].File != jobs[^1].File && jobs[^1].File is var cut)
             jobs.RemoveAll(job => job.File == cut);

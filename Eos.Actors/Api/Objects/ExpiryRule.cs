@@ -11,8 +11,8 @@ internal sealed record ExpiryRule(string Id, string Prefix)
 {
     public const string Root = "LifecycleConfiguration";
 
-    private const int MostNodes = 8192,
-        MostDays = 36_500;
+    private const int MaxNodes = 8192,
+        MaxDays = 36_500;
 
     public ImmutableArray<(string Key, string Value)> Tags { get; init; } = [];
 
@@ -55,7 +55,7 @@ internal sealed record ExpiryRule(string Id, string Prefix)
     {
         var rules = ImmutableArray.CreateBuilder<ExpiryRule>();
         Refusal? error = null;
-        foreach (var rule in LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MostNodes, Root).Elements("Rule"))
+        foreach (var rule in LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MaxNodes, Root).Elements("Rule"))
         {
             try
             {
@@ -114,25 +114,25 @@ internal sealed record ExpiryRule(string Id, string Prefix)
             ],
             LargerThan = Number(filter, "ObjectSizeGreaterThan", 0, long.MaxValue),
             SmallerThan = Number(filter, "ObjectSizeLessThan", 0, long.MaxValue),
-            Days = Number(current, "Days", 1, MostDays),
+            Days = Number(current, "Days", 1, MaxDays),
             Date = current?.Element("Date") is { } date ? Midnight(date.Value) : null,
             RemovesLoneMarkers = (string?)current?.Element("ExpiredObjectDeleteMarker") == "true",
-            NoncurrentDays = Number(others, "NoncurrentDays", 1, MostDays),
+            NoncurrentDays = Number(others, "NoncurrentDays", 1, MaxDays),
             NewerVersions = Number(others, "NewerNoncurrentVersions", 1, 100) ?? 0,
-            UploadDays = Number(uploads, "DaysAfterInitiation", 1, MostDays),
+            UploadDays = Number(uploads, "DaysAfterInitiation", 1, MaxDays),
         };
     }
 
-    private static long? Number(XElement? parent, string name, long least, long most)
+    private static long? Number(XElement? parent, string name, long least, long max)
     {
         if (parent?.Element(name) is not { } element)
             return null;
         return
             long.TryParse(element.Value, CultureInfo.InvariantCulture, out var number)
             && number >= least
-            && number <= most
+            && number <= max
             ? number
-            : throw new EosException(Errno.Invalid, $"{name} is a number from {least} to {most}");
+            : throw new EosException(Errno.Invalid, $"{name} is a number from {least} to {max}");
     }
 
     private static DateTimeOffset Midnight(string text) =>

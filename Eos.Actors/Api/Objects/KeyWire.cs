@@ -115,13 +115,13 @@ internal static class KeyWire
                     w.Text(2, m.Path);
                     w.Part(3, RecordShapes.File, m.File);
                     w.Part(4, RecordShapes.Directory, m.Bucket);
-                    w.Part(5, RedirectShape, m.Opened);
+                    w.Part(5, RedirectCodec, m.Opened);
                 },
                 r =>
                     new(OpOf(r), r.Text(2), r.OptionalPart(3, RecordShapes.File))
                     {
                         Bucket = r.OptionalPart(4, RecordShapes.Directory),
-                        Opened = r.OptionalPart(5, RedirectShape),
+                        Opened = r.OptionalPart(5, RedirectCodec),
                     }
             ),
             Reply<KeyListing>(

@@ -23,7 +23,7 @@ public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, Immuta
 
     private const int CrcBytes = sizeof(uint);
 
-    internal static readonly Shape<BlockTable> Shape = new(
+    internal static readonly Shape<BlockTable> Codec = new(
         "block-table",
         (v, w) =>
         {

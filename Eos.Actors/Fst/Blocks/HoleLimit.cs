@@ -5,7 +5,7 @@ namespace Eos.Fst;
 /// <summary>How far a file may grow by zeros that nobody sends, where a server has to sum or send them.</summary>
 internal static class HoleLimit
 {
-    public const long Most = 4L << 30;
+    public const long Max = 4L << 30;
 
     /// <summary>Whether a checksum of this type needs every zero.</summary>
     public static bool Applies(ChecksumType type) => type != ChecksumType.None && !ChecksumJoiner.Joins(type);
@@ -13,11 +13,11 @@ internal static class HoleLimit
     /// <summary>EFBIG if the holes are beyond the limit.</summary>
     public static void Check(long holes)
     {
-        if (holes > Most)
+        if (holes > Max)
             throw new DiskFault(
                 Errno.FileTooLarge,
                 $"the file would have {holes} bytes of holes; with its checksum, and before its first sync, the limit "
-                    + $"is {Most >> 30} GiB"
+                    + $"is {Max >> 30} GiB"
             );
     }
 }

@@ -7,7 +7,7 @@ namespace Eos.Fst;
 internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> end)
 {
     /// <summary>More than is asked for is reserved: as much again, up to this.</summary>
-    private const long MostAhead = 4 << 20;
+    private const long MaxAhead = 4 << 20;
 
     /// <summary>Where the reserved space ends.</summary>
     private long _reserved;
@@ -27,7 +27,7 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
         var room = (long)Math.Min(shelf.Room, long.MaxValue);
         if (room < missing)
             return false;
-        var wanted = missing + Math.Min(Math.Min(from + missing, MostAhead), (room - missing) / 4);
+        var wanted = missing + Math.Min(Math.Min(from + missing, MaxAhead), (room - missing) / 4);
         try
         {
             if (file.Reserve(from, wanted))

@@ -6,7 +6,7 @@ namespace Eos.Fst;
 /// <summary>Kept items that lie near each other in one pack, so that one read has them all.</summary>
 internal sealed class ItemRun
 {
-    private const int MostBytes = 1 << 20;
+    private const int MaxBytes = 1 << 20;
 
     /// <summary>To read over so many bytes takes less time than a seek.</summary>
     private const int LongestGap = 128 << 10;
@@ -71,7 +71,7 @@ internal sealed class ItemRun
     private bool Reaches(ItemPlace next) =>
         next.Pack == First.Pack
         && next.Offset - End <= LongestGap
-        && next.Offset + next.Length - First.Offset <= MostBytes;
+        && next.Offset + next.Length - First.Offset <= MaxBytes;
 
     private int Fill(byte[] buffer)
     {

@@ -11,8 +11,8 @@ internal sealed class PackFiles(FolderDisk disk)
 
     public const int Page = 4096;
 
-    private const int MostOpen = 8;
-    private const int MostBadPages = 16;
+    private const int MaxOpen = 8;
+    private const int MaxBadPages = 16;
     private const int Tries = 8;
     private const int Window = 1 << 20;
 
@@ -170,7 +170,7 @@ internal sealed class PackFiles(FolderDisk disk)
         var tag = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(tag, pack.Tag);
         var length = file.Length;
-        var window = new byte[Math.Clamp(length - offset, 0, Window + PackFrame.MostLength)];
+        var window = new byte[Math.Clamp(length - offset, 0, Window + PackFrame.MaxLength)];
         while (offset < length)
         {
             var bytes = window.AsMemory(0, FillAround(file, window, offset));
@@ -224,7 +224,7 @@ internal sealed class PackFiles(FolderDisk disk)
             if (TryFill(file, page, offset + at, Tries) is null)
             {
                 page.Clear();
-                if (++bad > MostBadPages)
+                if (++bad > MaxBadPages)
                     return Fill(file, into, offset);
             }
             at += page.Length;
@@ -256,7 +256,7 @@ internal sealed class PackFiles(FolderDisk disk)
                 return file;
             if (Find(number) is not { } pack || !Volume.Exists(PathOf(pack)))
                 return null;
-            if (_open.Count == MostOpen)
+            if (_open.Count == MaxOpen)
             {
                 _open.GetAt(0).Value.Dispose();
                 _open.RemoveAt(0);

@@ -32,9 +32,9 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
     public const int LeadBytes = 28;
 
     /// <summary>An item is one block.</summary>
-    public const int MostBytes = BlockTable.UsualBlockSize;
+    public const int MaxBytes = BlockTable.UsualBlockSize;
 
-    public const int MostLength = LeadBytes + ushort.MaxValue + MostBytes;
+    public const int MaxLength = LeadBytes + ushort.MaxValue + MaxBytes;
 
     private const byte Version = 1;
     private const byte CarriedBit = 0x80;

@@ -207,7 +207,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         {
             null => null,
             { Length: ItemPlace.Bytes }
-                when ItemPlace.Read(row) is { Offset: >= 0, Size: >= 0 } place && place.Size <= PackFrame.MostBytes =>
+                when ItemPlace.Read(row) is { Offset: >= 0, Size: >= 0 } place && place.Size <= PackFrame.MaxBytes =>
                 place,
             _ => throw IRowFile.Damage("a row of the index of packs is damaged"),
         };

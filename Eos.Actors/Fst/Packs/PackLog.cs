@@ -74,7 +74,7 @@ internal sealed class PackLog
             Uses++;
             try
             {
-                return use(_index ?? Load(isAnew: false));
+                return use(_index ?? Load(fromScratch: false));
             }
             catch (DiskFault fault) when (fault.IsDamage || (_index is not null && fault.Why == Errno.NoEntry))
             {
@@ -108,7 +108,7 @@ internal sealed class PackLog
                 catch (DiskFault) when (_indexDamage is not null && !_isOver)
                 {
                     _writer.End(); // a pack that was put back may get a higher number than its own
-                    Load(isAnew: true);
+                    Load(fromScratch: true);
                     _indexDamage = null;
                 }
             }
@@ -261,9 +261,9 @@ internal sealed class PackLog
     }
 
     /// <summary>Marks that wait outlast an index that is made anew.</summary>
-    private PackIndex Load(bool isAnew)
+    private PackIndex Load(bool fromScratch)
     {
-        var index = _recovery.Load(isAnew, _marks);
+        var index = _recovery.Load(fromScratch, _marks);
         DeadBytes = index.DeadBytes;
         return _index = index;
     }

@@ -10,18 +10,18 @@ namespace Eos.Fst;
 internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> allowsChecksums)
 {
     /// <summary>Bounds the memory of reading a whole disk.</summary>
-    private const int MostChanges = 100_000;
+    private const int MaxChanges = 100_000;
 
     private string IndexPath => Path.Combine(files.Folder, "index");
 
     /// <summary>A <see cref="DiskFault.IsDamage"/> says that the index must be made anew.</summary>
-    /// <param name="isAnew">Its file is known to be of no use.</param>
+    /// <param name="fromScratch">Its file is known to be of no use.</param>
     /// <param name="waiting">Marks that count, and are not written yet.</param>
-    public PackIndex Load(bool isAnew, IEnumerable<PackFrame> waiting)
+    public PackIndex Load(bool fromScratch, IEnumerable<PackFrame> waiting)
     {
         disk.CheckLabel(Errno.TryAgain);
         files.Load();
-        if (isAnew)
+        if (fromScratch)
         {
             disk.Volume.RemoveRows(IndexPath);
             files.RenumberDuplicates();
@@ -80,7 +80,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
             Apply(index, frame, place);
         }
         index.Advance(pack, files.LengthOf(pack), frames);
-        if (index.Changes < MostChanges)
+        if (index.Changes < MaxChanges)
             return;
         try
         {

@@ -183,7 +183,7 @@ internal readonly record struct PackPosition(uint Pack, long Offset);
 /// <param name="PackBytes">A pack takes no batch beyond this length.</param>
 internal sealed record PackLimits(long PackBytes)
 {
-    public static PackLimits Usual { get; } = new(64 << 20);
+    public static PackLimits Default { get; } = new(64 << 20);
 
     /// <summary>The most bytes that are reserved ahead.</summary>
     public long Step => PackBytes / 64;

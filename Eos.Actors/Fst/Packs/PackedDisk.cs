@@ -254,13 +254,13 @@ internal sealed class PackedDisk : IDisk, IDisposable
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
             if (_uploading.ContainsKey((file, open)))
                 throw IsBeingWritten(open);
-            var most = _itemBytes();
-            if (most == 0 || reserve > (ulong)most || _folder.Knows(file, open))
+            var max = _itemBytes();
+            if (max == 0 || reserve > (ulong)max || _folder.Knows(file, open))
                 return beginFile();
             if (!_log.HasRoom)
                 _folder.Free.Reserve(() => reserve, () => { });
             return _uploading.TryAdd((file, open), true)
-                ? new PackedUpload(_log, most, sum, beginFile, () => _uploading.TryRemove((file, open), out _))
+                ? new PackedUpload(_log, max, sum, beginFile, () => _uploading.TryRemove((file, open), out _))
                 : throw IsBeingWritten(open);
         });
 

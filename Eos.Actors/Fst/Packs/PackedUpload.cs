@@ -7,12 +7,12 @@ namespace Eos.Fst;
 /// An upload that stays in memory until it is complete, and then becomes an item. If it outgrows an item, or its bytes
 /// must be on the disk earlier, it goes on as an ordinary file.
 /// </summary>
-/// <param name="most">Bytes of an item.</param>
+/// <param name="max">Bytes of an item.</param>
 /// <param name="beginFile">Begins the ordinary file.</param>
 /// <param name="ended">Is called when it is disposed.</param>
 internal sealed class PackedUpload(
     PackLog log,
-    int most,
+    int max,
     ChecksumType sum,
     Func<IResumableUpload> beginFile,
     Action ended
@@ -29,7 +29,7 @@ internal sealed class PackedUpload(
 
     public void Write(ReadOnlySpan<byte> bytes, long offset)
     {
-        if (_file is not null || _failure is not null || offset + bytes.Length > most)
+        if (_file is not null || _failure is not null || offset + bytes.Length > max)
         {
             AsFile().Write(bytes, offset);
             return;

@@ -68,10 +68,10 @@ internal static partial class Posix
         bool IsReadOnly
     ) StatFilesystem(string path)
     {
-        var words = stackalloc ulong[32]; // struct statvfs: eleven words and a little more on 64-bit Linux
-        if (statvfs(path, words) != 0)
+        var args = stackalloc ulong[32]; // struct statvfs: eleven words and a little more on 64-bit Linux
+        if (statvfs(path, args) != 0)
             throw Fault(path);
-        return (words[1], words[2], words[4], words[5], words[6], words[8], (words[9] & 1) != 0);
+        return (args[1], args[2], args[4], args[5], args[6], args[8], (args[9] & 1) != 0);
     }
 
     /// <summary>Unlike <see cref="File.Exists"/>, it does not take a failure of the disk for a no.</summary>

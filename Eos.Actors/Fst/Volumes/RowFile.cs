@@ -11,7 +11,7 @@ internal interface IRowFile : IDisposable
     byte[]? Find(long key);
 
     /// <summary>The first rows between two keys, in order.</summary>
-    List<(long Key, byte[] Value)> Read(long after, long before, int most);
+    List<(long Key, byte[] Value)> Read(long after, long before, int max);
 
     /// <summary>The rows before and after a key that has none.</summary>
     List<(long Key, byte[] Value)> ReadNeighbours(long key);
@@ -32,12 +32,12 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
         ReadOnly = 8;
 
     /// <summary>For the filesystem that had the disk before to close it.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>ENOENT if it is not there, unless it is created.</summary>
     public static SqliteRowFile Open(string path, bool creates) => Guarded(path, () =>
         {
-            var file = SqliteFile.Open(path, creates, Patience);
+            var file = SqliteFile.Open(path, creates, Timeout);
             try
             {
                 file.Run("PRAGMA locking_mode = EXCLUSIVE");
@@ -59,10 +59,10 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
             return rows.Next() ? rows.Blob(0) : null;
         });
 
-    public List<(long Key, byte[] Value)> Read(long after, long before, int most) => Guarded(file.Path, () =>
+    public List<(long Key, byte[] Value)> Read(long after, long before, int max) => Guarded(file.Path, () =>
         {
             var query = file.Query("SELECT key, value FROM rows WHERE key > ?1 AND key < ?2 ORDER BY key LIMIT ?3");
-            using var rows = query.Bind(1, after).Bind(2, before).Bind(3, most).Rows();
+            using var rows = query.Bind(1, after).Bind(2, before).Bind(3, max).Rows();
             var found = new List<(long, byte[])>();
             while (rows.Next())
                 found.Add((rows.Long(0), rows.Blob(1)));

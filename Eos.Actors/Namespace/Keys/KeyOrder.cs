@@ -10,21 +10,21 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class KeyOrder
 {
-    public const int MostRows = 1001;
+    public const int MaxRows = 1001;
 
     /// <summary>About the bytes of the rows of one answer.</summary>
-    public const int MostWeight = EntryPages.MaxAnswer;
+    public const int MaxWeight = EntryPages.MaxAnswer;
 
     private const int Step = 64;
 
     public static KeyPage ReadPage(DirectoryState s, ReadKeys q)
     {
         var rows = ImmutableArray.CreateBuilder<KeyRow>();
-        var limit = Math.Clamp(q.Range.Limit, 1, MostRows);
+        var limit = Math.Clamp(q.Range.Limit, 1, MaxRows);
         var weight = 0;
         foreach (var row in Rows(s, q.Range))
         {
-            if (rows.Count == limit || weight > MostWeight)
+            if (rows.Count == limit || weight > MaxWeight)
                 return new KeyPage(q.Directory, q.Op, s.Self!, rows.ToImmutable(), More: true);
             rows.Add(row);
             weight += WeightOf(row);

@@ -12,7 +12,7 @@ namespace Eos.Namespace;
 internal static class KeyRules
 {
     /// <summary>Unfinished uploads in parts of one bucket.</summary>
-    public const int MostUploads = 10_000;
+    public const int MaxUploads = 10_000;
 
     private static readonly string[] OfOwner =
     [
@@ -26,7 +26,7 @@ internal static class KeyRules
         var change = c.Change;
         if (change.Action == KeyAction.Discard)
             return FindUpload(s, c) is { } upload ? Without(Done(c), upload, c, facts) : Done(c);
-        if (AgainstAttributes(change.Attributes) is { } bad)
+        if (ValidateAttributes(change.Attributes) is { } bad)
             return c.Refuse(bad);
 
         var key = new StoredKey(s, c.Name);
@@ -47,14 +47,14 @@ internal static class KeyRules
     public static Decision MakeFolder(DirectoryState s, MakeFolder c, Facts facts)
     {
         var isOfParts = c.Name.StartsWith(ObjectNames.Parts, StringComparison.Ordinal);
-        if (isOfParts && KeyOrder.Scan(s, ObjectNames.Parts, "").Skip(MostUploads - 1).Any())
-            return c.Refuse(Errno.TooBig, $"the bucket has {MostUploads} unfinished uploads");
+        if (isOfParts && KeyOrder.Scan(s, ObjectNames.Parts, "").Skip(MaxUploads - 1).Any())
+            return c.Refuse(Errno.TooBig, $"the bucket has {MaxUploads} unfinished uploads");
 
         var steps = ImmutableArray<IEvent>.Empty;
         if (StoredKey.PlainFile(s, c.Name) is { } file)
         {
             var aside = ObjectNames.EscapedFile + c.Name;
-            if ((AgainstName(s, aside) ?? AgainstMoving(s, c.Call.Caller, Intent.RenameOut, file)) is { } refusal)
+            if ((ValidateName(s, aside) ?? ValidateMoving(s, c.Call.Caller, Intent.RenameOut, file)) is { } refusal)
                 return c.Refuse(refusal);
             steps = [new EntryRenamed(c.StampAt(facts), c.Name, aside)];
             s = s.WithoutEntry(c.Name);
@@ -68,14 +68,14 @@ internal static class KeyRules
     }
 
     /// <summary>What is against an upload that takes its key without being published, if it is such a one.</summary>
-    public static Refusal? AgainstNew(DirectoryState s, string name, OpenPlan plan)
+    public static Refusal? ValidateNew(DirectoryState s, string name, OpenPlan plan)
     {
         if (plan.OfNewKey is not { } attributes)
             return null;
         var key = new StoredKey(s, name);
         return key.Current is not null || key.Place != name || key.Earlier.Any()
             ? new Refusal(Errno.Exists, $"the key '{name}' exists")
-            : AgainstAttributes(attributes);
+            : ValidateAttributes(attributes);
     }
 
     private static Decision Publish(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
@@ -87,13 +87,13 @@ internal static class KeyRules
         if (c.Change.Versioning == BucketVersioning.Off && hasVersions)
             c = c with { Change = c.Change with { Versioning = BucketVersioning.Suspended } };
         var (decision, refusal) = MakeRoom(s, c, key, Intent.Update, facts);
-        if ((refusal ?? (key.Current is null ? AgainstName(s, key.Place) : null)) is { } no)
+        if ((refusal ?? (key.Current is null ? ValidateName(s, key.Place) : null)) is { } no)
             return c.Refuse(no);
 
         var stamp = c.StampAt(facts);
         var replaced = c.Change.Versioning == BucketVersioning.Off ? key.Current : null;
-        if (replaced is not null && HandoverRules.AgainstDisplacing(s, replaced, c.Displaces) is { } against)
-            return c.Refuse(against);
+        if (replaced is not null && HandoverRules.AgainstDisplacing(s, replaced, c.Displaces) is { } error)
+            return c.Refuse(error);
         var (leaves, effects) = HandoverRules.Displaced(s, replaced, c.Displaces, c.Call.Op, upload, facts);
         decision = decision
             .And(new AttributesChanged(stamp, upload.Name, NewAttributes(c.Change), []))
@@ -129,16 +129,16 @@ internal static class KeyRules
     {
         var (caller, steps) = (c.Call.Caller, Done(c));
         var refusal = key.Current is { } current
-            ? AgainstMoving(s, caller, intent, current)
+            ? ValidateMoving(s, caller, intent, current)
                 ?? LockRules.Against(current.File, caller.Uid, caller.App, facts.Now)
             : AccessRules.Check(caller, s.Self!, Intent.Create);
         if (c.Change.Versioning == BucketVersioning.Off)
-            return (steps, refusal ?? RetentionRules.Against(caller, intent, key.Current?.File));
+            return (steps, refusal ?? RetentionRules.Validate(caller, intent, key.Current?.File));
 
         var (first, second) = key.NextVersions();
         refusal ??= c.Name.Contains(ObjectNames.BeforeRank)
             ? new Refusal(Errno.Invalid, "a key with U+0001 can't have versions")
-            : AgainstName(s, first) ?? AgainstName(s, second);
+            : ValidateName(s, first) ?? ValidateName(s, second);
         var goes = c.Change.Versioning == BucketVersioning.Suspended ? key.Find(ObjectAttributes.NullVersion) : null;
         if (goes is not null)
         {
@@ -161,7 +161,7 @@ internal static class KeyRules
         var steps = Without(Done(c), version, c, facts);
         var wasLatest = key.Find("")?.Name == version.Name;
         var before = key.Earlier.FirstOrDefault(other => other.Name != version.Name);
-        var isFree = key.Current is not null || AgainstName(s, key.Place) is null;
+        var isFree = key.Current is not null || ValidateName(s, key.Place) is null;
         return wasLatest && isFree && before is not null && !before.File.IsDeleteMarker()
             ? steps.And(new EntryRenamed(c.StampAt(facts), before.Name, key.Place))
             : steps;
@@ -172,14 +172,14 @@ internal static class KeyRules
         var (caller, wanted) = (c.Call.Caller, c.Change.Attributes);
         if (wanted.Keys.FirstOrDefault(key => key != ObjectAttributes.Tags && !OfOwner.Contains(key)) is { } other)
             return c.Refuse(Errno.Invalid, $"'{other}' is set with the bytes only");
-        if (AgainstMoving(s, caller, Intent.Update, version) is { } denied)
+        if (ValidateMoving(s, caller, Intent.Update, version) is { } denied)
             return c.Refuse(denied);
         if (wanted.Keys.Any(OfOwner.Contains) && !Owns(caller, s.Self!.Owner) && !Owns(caller, version.File.Owner))
             return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory shares or locks it");
         var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (
             wanted.ContainsKey(ObjectAttributes.Retention)
-            && RetentionRules.AgainstChange(file, Retention.Of(wanted)) is { } kept
+            && RetentionRules.ValidateChange(file, Retention.Of(wanted)) is { } kept
         )
             return c.Refuse(kept);
 
@@ -200,7 +200,7 @@ internal static class KeyRules
         && s.Entries.Find(c.Change.Source) is FileEntry { File.IsLink: false } upload
         && upload.File.Owner.Uid == OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!).Uid
         && AccessRules.May(c.Call.Caller, s.Self!, Intent.Create)
-        && RetentionRules.Against(c.Call.Caller, Intent.Delete, upload.File) is null
+        && RetentionRules.Validate(c.Call.Caller, Intent.Delete, upload.File) is null
             ? upload
             : null;
 
@@ -209,10 +209,10 @@ internal static class KeyRules
             ? change.Attributes.SetItem(ObjectAttributes.Versioned, "1")
             : change.Attributes;
 
-    private static Refusal? AgainstMoving(DirectoryState s, Caller caller, Intent intent, FileEntry entry) =>
+    private static Refusal? ValidateMoving(DirectoryState s, Caller caller, Intent intent, FileEntry entry) =>
         AccessRules.Check(caller, s.Self!, intent, RetentionRules.Unlocked(entry.File));
 
-    private static Refusal? AgainstName(DirectoryState s, string name) =>
+    private static Refusal? ValidateName(DirectoryState s, string name) =>
         EosPath.CheckName(name)
         ?? (
             s.Entries.Find(name) is null && !s.Prepared.ContainsKey(name)
@@ -220,7 +220,7 @@ internal static class KeyRules
                 : new Refusal(Errno.Exists, $"'{name}' is in the way")
         );
 
-    private static Refusal? AgainstAttributes(ImmutableSortedDictionary<string, string> attributes)
+    private static Refusal? ValidateAttributes(ImmutableSortedDictionary<string, string> attributes)
     {
         if (
             attributes.Keys.FirstOrDefault(key => !ObjectAttributes.IsKey(key) || !AttributeRules.IsKey(key)) is { } bad

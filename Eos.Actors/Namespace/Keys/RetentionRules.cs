@@ -13,13 +13,13 @@ internal static class RetentionRules
     /// <summary>Whether the text of a refusal is that of a lock.</summary>
     public static bool IsLocked(string refusal) => refusal.Contains(Locked, StringComparison.Ordinal);
 
-    public static Refusal? Against(Caller caller, Intent intent, FileRecord? file) =>
+    public static Refusal? Validate(Caller caller, Intent intent, FileRecord? file) =>
         caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read
             ? null
             : At(caller.IsExpiryPaused ? 0 : caller.AsksAt, file);
 
     /// <summary>The lock may have come after the open.</summary>
-    public static Refusal? AgainstCommit(FileRecord? file, Instant now) => At(now.Seconds, file);
+    public static Refusal? ValidateCommit(FileRecord? file, Instant now) => At(now.Seconds, file);
 
     /// <summary>For the rights to steps that keep the bytes.</summary>
     public static FileRecord Unlocked(FileRecord file) =>
@@ -40,7 +40,7 @@ internal static class RetentionRules
 
     /// <summary>A retention can only be extended.</summary>
     /// <param name="wanted">Null: it is removed.</param>
-    public static Refusal? AgainstChange(FileRecord file, Retention? wanted) =>
+    public static Refusal? ValidateChange(FileRecord file, Retention? wanted) =>
         Retention.Of(file.Attributes) is { } kept
         && (wanted is null || wanted.Until < kept.Until || wanted.IsCompliance != kept.IsCompliance)
             ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained in mode {kept.Mode} until {kept.End:u}")

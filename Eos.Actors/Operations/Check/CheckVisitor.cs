@@ -10,7 +10,7 @@ namespace Eos.Operations;
 public sealed class CheckVisitor : ITreeVisitor
 {
     /// <summary>Comparisons that are under way, and questions of theirs.</summary>
-    private const int MostOpen = 256;
+    private const int MaxOpen = 256;
 
     private readonly IOperationContext _context;
     private readonly TreeReport _report;
@@ -87,7 +87,7 @@ public sealed class CheckVisitor : ITreeVisitor
     /// <summary>A part says where a later run goes on, so all before that place is compared first.</summary>
     public async Task PauseAsync()
     {
-        await CompareAsync(MostOpen);
+        await CompareAsync(MaxOpen);
         if (!_report.IsDue && Rows is not { IsFull: true })
             return;
 
@@ -103,7 +103,7 @@ public sealed class CheckVisitor : ITreeVisitor
             _uncompared.Keys.ToList().ForEach(CompareChildren);
         while (
             _checks.TryPeek(out var check)
-            && (check.IsCompleted || _checks.Count > mostOpen || _context.OpenQuestions > MostOpen)
+            && (check.IsCompleted || _checks.Count > mostOpen || _context.OpenQuestions > MaxOpen)
         )
             await _checks.Dequeue();
         await _findings.ReportAsync();

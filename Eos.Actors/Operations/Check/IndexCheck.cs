@@ -27,14 +27,14 @@ internal sealed class IndexCheck(
     ];
 
     private const int PageSize = 1000;
-    private const int MostWaiting = 20_000;
+    private const int MaxWaiting = 20_000;
 
     private readonly Dictionary<string, RowSums> _walked = Indexes.ToDictionary(index => index, _ => new RowSums());
     private readonly List<(Row Row, NamespaceIndex.Spot Entry)> _waiting = [];
     private readonly List<DirectoryId> _living = [];
     private readonly ParentCheck _parents = new(context, findings, facts);
 
-    public bool IsFull => _waiting.Count + _living.Count >= MostWaiting;
+    public bool IsFull => _waiting.Count + _living.Count >= MaxWaiting;
 
     /// <summary>A directory that was met by its number, and must have a name.</summary>
     public void AddLiving(DirectoryId directory) => _living.Add(directory);
@@ -183,7 +183,7 @@ internal sealed class IndexCheck(
     private async Task<List<Row>> FindLoneAsync(List<Row> rows)
     {
         var questions = rows.GroupBy(row => NamespaceIndex.DirectoryOf(row.Value))
-            .SelectMany(ofDirectory => ofDirectory.Chunk(ofDirectory.First().IsOfFile ? LookupFiles.Most : 1));
+            .SelectMany(ofDirectory => ofDirectory.Chunk(ofDirectory.First().IsOfFile ? LookupFiles.Max : 1));
         var lone = new List<Row>();
         foreach (var some in questions.Chunk(facts.Settings.WalkWidth))
         {

@@ -30,7 +30,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             return null;
         var client = new TransferClient(who.Name, who.Host, who.Protocol, who.App)
         {
-            Workflow = workflow is null or WorkflowNames.None ? WorkflowNames.Usual : workflow,
+            Workflow = workflow is null or WorkflowNames.None ? WorkflowNames.Default : workflow,
         };
         return new WorkflowEvents(head, new WorkflowCaller(who.Uid, who.Gid, client), facts, context);
     }

@@ -38,5 +38,5 @@ internal static class DegradedFiles
     }
 
     /// <summary>As `eos health` and the counts of its service say it.</summary>
-    public static string WordOf(FileState state) => state.ToString().ToLowerInvariant();
+    public static string StateName(FileState state) => state.ToString().ToLowerInvariant();
 }

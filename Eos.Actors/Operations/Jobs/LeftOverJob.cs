@@ -10,7 +10,7 @@ namespace Eos.Operations;
 internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart start) : LruJob(start)
 {
     /// <summary>No upload has more, with those that were sent twice.</summary>
-    private const int MostParts = 20_000;
+    private const int MaxParts = 20_000;
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -50,7 +50,7 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
             );
             if (await Context.AskDirectoryAsync(peek) is not DirectoryProtocol.Page page)
                 break;
-            if (parts.Count > MostParts || !page.Entries.All(entry => IsOldPart(entry, folder)))
+            if (parts.Count > MaxParts || !page.Entries.All(entry => IsOldPart(entry, folder)))
                 return null;
 
             parts.AddRange(page.Entries.OfType<FileEntry>());

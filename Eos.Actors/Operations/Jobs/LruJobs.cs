@@ -170,7 +170,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     /// </summary>
     private sealed class OldestFiles(string instance) : ITreeVisitor
     {
-        private const int MostKept = 10_000;
+        private const int MaxKept = 10_000;
 
         private readonly PriorityQueue<(string Path, DirectoryId Directory, FileRecord File), long> _youngestFirst =
             new();
@@ -200,7 +200,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
                 (directory.PathOf(file.Name), directory.Id, file.File),
                 -file.File.Times.Changed.Nanoseconds
             );
-            if (_youngestFirst.Count > MostKept)
+            if (_youngestFirst.Count > MaxKept)
                 _youngestFirst.Dequeue();
         }
 

@@ -16,10 +16,10 @@ namespace Eos.Operations;
 internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(item, start)
 {
     /// <summary>Far more than a file of the widest layout needs: it keeps changing.</summary>
-    private const int MostSteps = 100;
+    private const int MaxSteps = 100;
 
     /// <summary>Filesystems that may fail to store a copy before the job gives up.</summary>
-    private const int MostFailedTargets = 3;
+    private const int MaxFailedTargets = 3;
 
     private readonly Dictionary<FsId, (OrderResult Found, OrderKind By)> _verdicts = [];
     private readonly List<FsId> _failedTargets = [];
@@ -45,7 +45,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     protected override async Task<IFinal> RunAsync()
     {
         _examination = Examines;
-        for (var steps = 0; steps < MostSteps; steps++)
+        for (var steps = 0; steps < MaxSteps; steps++)
         {
             if (await FindAsync() is not { } found)
                 return Ended() with { Findings = [] };
@@ -180,7 +180,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         JobResult? end = null;
         if (failure is null)
             _verdicts.Remove(target);
-        else if (JobResult.MayPass(failure.Why) || _failedTargets.Count == MostFailedTargets)
+        else if (JobResult.MayPass(failure.Why) || _failedTargets.Count == MaxFailedTargets)
             end = Ended(failure);
         else if (failure.Why == Errno.InputOutput && _examination != OrderKind.Verify)
             _examination = OrderKind.Verify;

@@ -27,21 +27,21 @@ internal static class RunnerProtocol
     public sealed record JobsChanged(string Node) : INodeReply;
 
     /// <summary>False: no master has answered in time. Sending it again is harmless.</summary>
-    public static async Task<bool> SendAsync(IOperationContext context, ChangeJobs change, TimeSpan patience) =>
-        !(await context.AskNodesAsync($"{MasterProtocol.Name}/*/{Name}", change, patience, _ => true)).IsEmpty;
+    public static async Task<bool> SendAsync(IOperationContext context, ChangeJobs change, TimeSpan timeout) =>
+        !(await context.AskNodesAsync($"{MasterProtocol.Name}/*/{Name}", change, timeout, _ => true)).IsEmpty;
 
     /// <summary>Queues a job unless its slot has one. False: no master has answered, or there are no queues.</summary>
     public static async Task<bool> QueueAsync(
         IOperationContext context,
         string service,
         StoredJob job,
-        TimeSpan patience
+        TimeSpan timeout
     ) =>
         await context.ReadRowsAsync(ServiceRows.Jobs, ServiceRows.Key(service, job.File, job.Slot), default, 1)
             is { } there
         && (
-            there.Rows.Any(row => StoredJob.Shape.Decode(row.Value).Slot == job.Slot)
-            || await SendAsync(context, new ChangeJobs(service, [job], []), patience)
+            there.Rows.Any(row => StoredJob.Codec.Decode(row.Value).Slot == job.Slot)
+            || await SendAsync(context, new ChangeJobs(service, [job], []), timeout)
         );
 }
 
@@ -55,11 +55,11 @@ internal static class RunnerWire
                 (m, w) =>
                 {
                     w.Text(1, m.Service);
-                    w.Parts(2, StoredJob.Shape, m.Added);
-                    w.Parts(3, StoredJob.Shape, m.Removed);
+                    w.Parts(2, StoredJob.Codec, m.Added);
+                    w.Parts(3, StoredJob.Codec, m.Removed);
                     w.Flag(4, m.Releases);
                 },
-                r => new RunnerProtocol.ChangeJobs(r.Text(1), r.Parts(2, StoredJob.Shape), r.Parts(3, StoredJob.Shape))
+                r => new RunnerProtocol.ChangeJobs(r.Text(1), r.Parts(2, StoredJob.Codec), r.Parts(3, StoredJob.Codec))
                 {
                     Releases = r.Flag(4),
                 }

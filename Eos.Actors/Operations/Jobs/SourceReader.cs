@@ -58,7 +58,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             .ToList();
         var replies = await AskAllAsync(
             from directory in rows.GroupBy(row => row.Directory, row => row.File)
-            from files in directory.Chunk(LookupFiles.Most)
+            from files in directory.Chunk(LookupFiles.Max)
             select new LookupFiles(directory.Key, Facts.NewOp(), [.. files])
         );
         var entries = replies.OfType<FilesFound>().SelectMany(found => found.Files).ToLookup(entry => entry.File.Id);
@@ -128,7 +128,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     private async Task<SourcePage> ReadQueueAsync(string service)
     {
         var page = await ScanAsync(ServiceRows.Jobs, ServiceRows.Key(service), after);
-        var jobs = page.Rows.Select(row => StoredJob.Shape.Decode(row.Value)).ToList();
+        var jobs = page.Rows.Select(row => StoredJob.Codec.Decode(row.Value)).ToList();
         var findings = await ServiceRows.ReadFindingsAsync(Context, jobs.Select(job => job.File));
         return PageOf(
             jobs.Select(job => new SourceItem(job.File, default, null)

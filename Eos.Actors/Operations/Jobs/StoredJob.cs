@@ -12,7 +12,7 @@ namespace Eos.Operations;
 /// <param name="By">The request, so that its repetition is told from another one.</param>
 internal sealed record StoredJob(FileId File, string Slot, string Text, OpenId Open, OpId By)
 {
-    public static readonly Shape<StoredJob> Shape = new(
+    public static readonly Shape<StoredJob> Codec = new(
         "stored-job",
         (v, w) =>
         {

@@ -44,7 +44,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
     /// <returns>Why it could not go on; null: it is through.</returns>
     private async Task<IFinal?> RemoveKeysAsync(ExpiryPlan plan)
     {
-        for (KeyRange? range = new("", "", KeyOrder.MostRows, WithVersions: true); range is not null; )
+        for (KeyRange? range = new("", "", KeyOrder.MaxRows, WithVersions: true); range is not null; )
         {
             var answer = await new ListKeysOperation(new ListKeys(start.Head, _top, "", range), Who, Facts).RunAsync(
                 Context
@@ -58,7 +58,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
                     Who,
                     Facts
                 ));
-            range = page.Next is { } next ? next with { Limit = KeyOrder.MostRows } : null;
+            range = page.Next is { } next ? next with { Limit = KeyOrder.MaxRows } : null;
         }
 
         return null;

@@ -11,7 +11,7 @@ namespace Eos.Operations;
 internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
-    private const int MostTries = 8;
+    private const int MaxTries = 8;
 
     private KeyChange Change { get; set; } = request.Change;
 
@@ -57,7 +57,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     {
         var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
         var answer = await AlterAsync(marker, null);
-        for (var left = MostTries; answer is null; left--)
+        for (var left = MaxTries; answer is null; left--)
         {
             if ((left == 0 ? Refuse(Errno.TryAgain, $"{Folder}: is gone") : await MakeFoldersAsync()) is { } end)
                 return end;

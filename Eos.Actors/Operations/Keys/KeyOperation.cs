@@ -13,7 +13,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     : Operation(request.Head, who, facts)
 {
     /// <summary>How often directories are made again that others remove as empty meanwhile.</summary>
-    private const int MostTries = 16;
+    private const int MaxTries = 16;
 
     /// <summary>The last part of the key.</summary>
     protected string Name { get; } = request.At.Key[(request.At.Key.LastIndexOf('/') + 1)..];
@@ -87,12 +87,12 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     /// <returns>Null: it is there.</returns>
     protected async Task<IFinal?> MakeFoldersAsync()
     {
-        var (depth, most) = (Folder.Names.Length, MostTries * Folder.Names.Length);
+        var (depth, max) = (Folder.Names.Length, MaxTries * Folder.Names.Length);
         for (var steps = 0; depth <= Folder.Names.Length; steps++)
         {
             if (depth == Bucket.Names.Length)
                 return steps == 0 ? null : Refuse(Errno.NoEntry, $"{Bucket}: no such directory");
-            if (steps == most)
+            if (steps == max)
                 return Refuse(Errno.TryAgain, $"{Folder}: is removed again and again");
             var (hasParent, end) = await MakeFolderAsync(Folder.Above(depth));
             if (end is not null)

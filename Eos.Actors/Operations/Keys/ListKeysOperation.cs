@@ -17,7 +17,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     : KeyOperation(request, who, facts)
 {
     /// <summary>Questions for one answer, which empty directories could make many.</summary>
-    private const int MostQuestions = 2000;
+    private const int MaxQueries = 2000;
 
     /// <summary>Rows that are asked for where few may be needed.</summary>
     private const int FewRows = 16;
@@ -25,7 +25,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private const int FoldersAtOnce = 16;
 
     private readonly ImmutableArray<KeyRow>.Builder _rows = ImmutableArray.CreateBuilder<KeyRow>();
-    private readonly int _limit = Math.Clamp(request.Range.Limit, 1, KeyOrder.MostRows);
+    private readonly int _limit = Math.Clamp(request.Range.Limit, 1, KeyOrder.MaxRows);
     private string _from = request.Range.From;
     private string _afterVersion = request.Range.AfterVersion;
     private int _weight;
@@ -35,7 +35,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private string Prefix => request.At.Key;
 
     private bool IsFull =>
-        _rows.Count >= _limit || _weight > KeyOrder.MostWeight || (_questions > MostQuestions && HasMoved);
+        _rows.Count >= _limit || _weight > KeyOrder.MaxWeight || (_questions > MaxQueries && HasMoved);
 
     /// <summary>The way down to the least key may take more questions than an answer has.</summary>
     private bool HasMoved => (_from, _afterVersion) != (request.Range.From, request.Range.AfterVersion);
@@ -49,7 +49,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             return end;
         if (reply is not KeyPage page)
             return new KeyListing(Op, [], null);
-        if (await AgainstReadingAsync(Folder, page) is { } denied)
+        if (await ValidateReadingAsync(Folder, page) is { } denied)
             return Refuse(denied, Folder);
 
         await ListAsync(Folder, top, page);
@@ -84,7 +84,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         return new ReadKeys(directory, Facts.NewOp(), range);
     }
 
-    private async Task<Refusal?> AgainstReadingAsync(EosPath path, KeyPage page)
+    private async Task<Refusal?> ValidateReadingAsync(EosPath path, KeyPage page)
     {
         await LearnLinkAsync(page.Self);
         return Limits.Open(path) ?? AccessRules.Check(Caller, page.Self, Intent.Read);
@@ -134,7 +134,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private async Task DescendAsync(EosPath path, string folder, DirectoryProtocol.IReply? reply)
     {
         Reach(folder);
-        if (reply is KeyPage page && await AgainstReadingAsync(path, page) is null)
+        if (reply is KeyPage page && await ValidateReadingAsync(path, page) is null)
             await ListAsync(path, folder, page);
         if (!IsFull)
             Reach(folder[..^1] + (char)('/' + 1));

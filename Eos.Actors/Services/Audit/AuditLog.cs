@@ -14,7 +14,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
     public const string Name = "audit";
 
     /// <summary>Records that wait while the files can't be written. Further ones are counted and lost.</summary>
-    private const int MostWaiting = 1_000_000;
+    private const int MaxWaiting = 1_000_000;
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(6);
 
@@ -59,7 +59,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
     {
         if (!_settings.Records(record, mode))
             return;
-        if (_waiting.Count < MostWaiting)
+        if (_waiting.Count < MaxWaiting)
             _waiting.Add(record);
         else
             _lost++;

@@ -11,7 +11,7 @@ namespace Eos.Services;
 internal sealed class InspectorService : IService
 {
     /// <summary>Sums that fit into one row of the group. Further owners are counted together.</summary>
-    private const int MostSums = 12_000;
+    private const int MaxSums = 12_000;
 
     private const long Day = 86_400;
 
@@ -91,7 +91,7 @@ internal sealed class InspectorService : IService
         foreach (var (kind, id) in new[] { ($"user:{medium}", file.Owner.Uid), ($"group:{medium}", file.Owner.Gid) })
         {
             var owner =
-                tally.Counts.Count < MostSums || tally.Counts.ContainsKey($"{kind}/{id}/bytes") ? $"{id}" : "others";
+                tally.Counts.Count < MaxSums || tally.Counts.ContainsKey($"{kind}/{id}/bytes") ? $"{id}" : "others";
             tally.Add($"{kind}/{owner}/bytes", bytes);
             tally.Add($"{kind}/{owner}/{InspectorVerbs.KilobyteDays}", kilobyteDays);
         }

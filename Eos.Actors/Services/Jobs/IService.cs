@@ -76,7 +76,7 @@ internal sealed record Source(
 internal sealed record Job(string Text, Func<JobStart, Operation> Start)
 {
     /// <summary>Limits that it shares with other jobs of its service, such as those of one node.</summary>
-    public ImmutableArray<(string Name, int Most)> Lanes { get; init; } = [];
+    public ImmutableArray<(string Name, int Max)> Lanes { get; init; } = [];
 
     /// <summary>Is told the answer of the operation, once; `Unknown` if it never starts.</summary>
     public Action<IFinal>? Ended { get; init; }

@@ -11,10 +11,10 @@ namespace Eos.Services;
 internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> lanes)
 {
     /// <summary>So many small files take the room of a large one at a filesystem too.</summary>
-    public const int MostJobs = 16;
+    public const int MaxJobs = 16;
 
     /// <summary>No batch begins beside so many jobs, unless the service is wider: the master runs them all.</summary>
-    public const int MostOfService = 256;
+    public const int MaxPerService = 256;
 
     public ImmutableArray<(string Name, int Most)> Lanes => lanes;
 
@@ -24,5 +24,5 @@ internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> lanes)
     public static bool IsSmall(SourceItem item) =>
         item.Entry is { } entry ? StoredJob.IsOfSmall(entry.File) : item.Job is { IsSmall: true };
 
-    public bool Takes(Job job) => Running < MostJobs && job.Lanes.SequenceEqual(lanes);
+    public bool Takes(Job job) => Running < MaxJobs && job.Lanes.SequenceEqual(lanes);
 }

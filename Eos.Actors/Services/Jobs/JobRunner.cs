@@ -36,7 +36,7 @@ internal sealed record RunnerParts(
 internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 {
     /// <summary>Damage that filesystems report again and again is stored once.</summary>
-    private const int MostReported = 100_000;
+    private const int MaxReported = 100_000;
 
     private readonly RunnerParts _parts;
     private readonly ulong _token;
@@ -260,7 +260,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
             var damage = heard
                 .Report.Missing.Select(file => (file, CopyFault.Missing))
                 .Concat(heard.Report.Broken.Select(file => (file, CopyFault.DiskChecksum)));
-            foreach (var (file, fault) in damage.TakeWhile(_ => reported.Count < MostReported))
+            foreach (var (file, fault) in damage.TakeWhile(_ => reported.Count < MaxReported))
             {
                 if (reported.Add((file, fs)) && !_reported.Contains((file, fs)))
                     Record(new SourceItem(file, default, null), [new Finding(fs, fault)]);
@@ -297,7 +297,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         foreach (var job in change.Removed)
             Store(ServiceRows.Jobs, ServiceRows.Key(run.Name, job.File, job.Slot), null);
         foreach (var job in change.Added)
-            Store(ServiceRows.Jobs, ServiceRows.Key(run.Name, job.File, job.Slot), StoredJob.Shape.Encode(job));
+            Store(ServiceRows.Jobs, ServiceRows.Key(run.Name, job.File, job.Slot), StoredJob.Codec.Encode(job));
 
         var asker = Sender;
         _store.WhenStored(() =>

@@ -8,11 +8,11 @@ namespace Eos.Services;
 /// <param name="stored">As the last master has left them.</param>
 internal sealed class ServiceLedger(ServiceStatus stored)
 {
-    private const int MostFailures = 20;
+    private const int MaxFailures = 20;
     private const int LongestReason = 400;
 
     /// <summary>Files that are left alone. Others are simply tried at each pass.</summary>
-    private const int MostResting = 100_000;
+    private const int MaxResting = 100_000;
 
     private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestRest = TimeSpan.FromHours(1);
@@ -45,7 +45,7 @@ internal sealed class ServiceLedger(ServiceStatus stored)
         _status = _status with
         {
             Failed = _status.Failed + (isFinal ? 1u : 0),
-            Failures = [.. Without(file).TakeLast(MostFailures - 1), note],
+            Failures = [.. Without(file).TakeLast(MaxFailures - 1), note],
         };
     }
 
@@ -53,7 +53,7 @@ internal sealed class ServiceLedger(ServiceStatus stored)
     public void Rest(FileId file, TimeSpan first, Instant now)
     {
         var isKnown = _resting.TryGetValue(file, out var last);
-        if (!isKnown && _resting.Count >= MostResting)
+        if (!isKnown && _resting.Count >= MaxResting)
             return;
 
         var rest = isKnown ? TimeSpan.FromTicks(Math.Min(last.Pause.Ticks * 2, LongestRest.Ticks)) : first;

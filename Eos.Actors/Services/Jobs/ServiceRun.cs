@@ -19,12 +19,12 @@ internal sealed class ServiceRun(
 )
 {
     /// <summary>Each pass that is under way holds a page in memory.</summary>
-    private const int MostPasses = 64;
+    private const int MaxPasses = 64;
 
-    private const int MostShown = 20;
+    private const int MaxShown = 20;
 
     /// <summary>A queued job that fails for a reason that may pass is given up after so many tries.</summary>
-    private const int MostTries = 100;
+    private const int MaxTries = 100;
 
     private readonly ServiceLedger _ledger = new(stored);
     private readonly Dictionary<OpId, RunningJob> _running = [];
@@ -54,7 +54,7 @@ internal sealed class ServiceRun(
                     ? _underWay.DistinctBy(pass => pass.Source.Files).Aggregate(0ul, (sum, pass) => sum + pass.Queued)
                     : 0,
                 Running = (ulong)_running.Count,
-                Jobs = [.. _running.Values.Take(MostShown).Select(job => job.Note)],
+                Jobs = [.. _running.Values.Take(MaxShown).Select(job => job.Note)],
                 Counts = counts
                     .AggregateBy(count => count.Key, 0L, (sum, count) => sum + count.Value)
                     .ToImmutableSortedDictionary(),
@@ -162,7 +162,7 @@ internal sealed class ServiceRun(
 
     private void BeginPasses()
     {
-        var room = MostPasses - _passes.Values.Count(pass => pass.IsUnderWay);
+        var room = MaxPasses - _passes.Values.Count(pass => pass.IsUnderWay);
         foreach (var pass in _passes.Values.Where(pass => pass.IsDue(host.Now)).Take(room))
             pass.Begin(host.Now);
         _underWay = [.. _passes.Values.Where(pass => pass.IsUnderWay)];
@@ -260,16 +260,16 @@ internal sealed class ServiceRun(
                     ofSmall.Add(batch);
             }
             Start(pass, item, job, batch);
-            ofSmall.RemoveAll(begun => begun.Running == JobBatch.MostJobs);
+            ofSmall.RemoveAll(begun => begun.Running == JobBatch.MaxJobs);
         }
     }
 
     private bool HasRoom(Pass pass) =>
         _batches < _width
-        && _running.Count < Math.Max(_width, JobBatch.MostOfService)
+        && _running.Count < Math.Max(_width, JobBatch.MaxPerService)
         && pass.Running < pass.Source.Width;
 
-    private bool HasLanesFor(Job job) => job.Lanes.All(lane => _lanes.GetValueOrDefault(lane.Name) < lane.Most);
+    private bool HasLanesFor(Job job) => job.Lanes.All(lane => _lanes.GetValueOrDefault(lane.Name) < lane.Max);
 
     /// <summary>A batch begins or ends.</summary>
     private void Count(Pass pass, JobBatch batch, int change)
@@ -340,8 +340,7 @@ internal sealed class ServiceRun(
             host.Store(ServiceRows.Strays, stray.Key, stray.Value);
 
         var failures = _ledger.Failures;
-        var mayPass =
-            result.Failure is { } why && JobResult.MayPass(why.Why) && item.Job is not { Tries: >= MostTries };
+        var mayPass = result.Failure is { } why && JobResult.MayPass(why.Why) && item.Job is not { Tries: >= MaxTries };
         Count(pass, item, result, mayPass);
         if (item.Job is not { } queued)
             return;
@@ -349,7 +348,7 @@ internal sealed class ServiceRun(
         // who waits for the job finds its failure as soon as its row is gone
         if (failures != _ledger.Failures)
             host.StoreStatus(Status);
-        var again = mayPass ? StoredJob.Shape.Encode(queued with { Tries = queued.Tries + 1 }) : null;
+        var again = mayPass ? StoredJob.Codec.Encode(queued with { Tries = queued.Tries + 1 }) : null;
         host.Store(ServiceRows.Jobs, ServiceRows.Key(Name, queued.File, queued.Slot), again);
     }
 

@@ -18,7 +18,7 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
     /// <summary>The journal has no events. It owns the rows.</summary>
     private const string Journal = "services";
 
-    private const int MostAtOnce = 1000;
+    private const int MaxConcurrent = 1000;
 
     private readonly Fence _fence = new(MasterProtocol.LeaseName, token);
     private readonly Queue<(IndexOp? Change, Action? Stored)> _waiting = new();
@@ -44,7 +44,7 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
             for (ReadOnlyMemory<byte>? after = ReadOnlyMemory<byte>.Empty; after is { } from; )
             {
                 var page =
-                    await client!.LookAsync(new ScanIndex(index, default, from, MostAtOnce)).ConfigureAwait(false)
+                    await client!.LookAsync(new ScanIndex(index, default, from, MaxConcurrent)).ConfigureAwait(false)
                         as IndexRows
                     ?? throw new EosException(Errno.TryAgain, "the rows of services can't be read");
                 rows.AddRange(page.Rows.Select(row => (index, row)));
@@ -75,7 +75,7 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
     private void WriteNext()
     {
         var batch = new List<(IndexOp? Change, Action? Stored)>();
-        while (batch.Count < MostAtOnce && _waiting.TryDequeue(out var next))
+        while (batch.Count < MaxConcurrent && _waiting.TryDequeue(out var next))
             batch.Add(next);
 
         ImmutableArray<IndexOp> changes = [.. batch.Select(one => one.Change).OfType<IndexOp>()];

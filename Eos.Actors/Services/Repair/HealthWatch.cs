@@ -76,7 +76,7 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
         from report in new[] { _last.Report }.OfType<HealthReport>()
         from state in Enum.GetValues<FileState>()
         where state != FileState.Healthy
-        select new Measurement<long>(report.FilesThatAre(state), Tag("state", DegradedFiles.WordOf(state)));
+        select new Measurement<long>(report.FilesThatAre(state), Tag("state", DegradedFiles.StateName(state)));
 
     private void Gauge(string name, string description, Func<ServiceStatus, ulong> read) =>
         _meter.CreateObservableGauge(name, () => ByService(read), description: description);

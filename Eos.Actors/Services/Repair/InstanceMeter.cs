@@ -33,7 +33,7 @@ internal static class InstanceMeter
         Gauge("eos_space_used_bytes", "Bytes in use on the disks of a space", OfSpaces(sums => sums.Used));
         Gauge("eos_space_writable_bytes", "Free bytes on disks that take files", OfSpaces(sums => sums.FreeRw));
         Gauge("eos_node_up", "1: the node is in the cluster", report =>
-            report.Roster?.Cards.Select(card => Of(report.Roster.IsRunning(card) ? 1 : 0, "node", card.Name)) ?? []
+            report.Roster?.NodeInfos.Select(info => Of(report.Roster.IsRunning(info) ? 1 : 0, "node", info.Name)) ?? []
         );
         Gauge("eos_service_on", "0: the service is switched off", report =>
             report.Services.Select(status => Of(status.State == "off" ? 0 : 1, "service", status.Name))

@@ -15,7 +15,7 @@ namespace Eos.Services;
 internal sealed class ScanActor : ReceiveActor, IWithTimers
 {
     /// <summary>With so many findings that the master has not looked at, no further ones are made.</summary>
-    private const int MostReported = 10_000;
+    private const int MaxReported = 10_000;
 
     /// <summary>A node that starts has other things to do.</summary>
     private static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(1);
@@ -85,7 +85,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         var progress = _isStartChecked ? _scanner.Progress : _scanner.Progress with { IsComparing = true };
         if (progress != terms.Known)
             Context.Parent.Tell(progress);
-        if (_instance is null || !terms.Serves || terms.Reported >= MostReported)
+        if (_instance is null || !terms.Serves || terms.Reported >= MaxReported)
         {
             var isBooting = !_isStartChecked && _parts.Clock.Now - _started < StartDelay;
             Timers.StartSingleTimer(nameof(Pause), new AskScanTerms(), isBooting ? BootPollInterval : _parts.Tick);

@@ -12,23 +12,23 @@ namespace Eos.Services;
 internal interface IScanNames
 {
     /// <summary>The next files that the index has on the filesystem, in order; none: there are no more.</summary>
-    Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int most);
+    Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int max);
 
-    /// <summary>Those of at most <see cref="LookupFiles.Most"/> files that the directory has.</summary>
+    /// <summary>Those of at most <see cref="LookupFiles.Max"/> files that the directory has.</summary>
     Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files);
 }
 
 internal sealed class ScanNames(KvClient rows, IActorRef directories, FsId fs) : IScanNames
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private readonly OpSource _ops = OpSource.Fresh();
 
-    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int most)
+    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int max)
     {
         var from = NamespaceIndex.Key(fs, after);
-        var scan = new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), from, most);
-        return await rows.LookAsync(scan, Patience) is IndexRows page
+        var scan = new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), from, max);
+        return await rows.LookAsync(scan, Timeout) is IndexRows page
             ? [.. page.Rows.Select(r => (NamespaceIndex.FileOf(r.Key.Span), NamespaceIndex.DirectoryOf(r.Value.Span)))]
             : throw new EosException(Errno.TryAgain, "the group does not answer");
     }
@@ -37,7 +37,7 @@ internal sealed class ScanNames(KvClient rows, IActorRef directories, FsId fs) :
     {
         try
         {
-            return await directories.Ask(new LookupFiles(directory, _ops.Next(), files), Patience) switch
+            return await directories.Ask(new LookupFiles(directory, _ops.Next(), files), Timeout) switch
             {
                 FilesFound found => [.. found.Files.Select(entry => entry.File)],
                 DirectoryProtocol.Unknown => throw Silent(),

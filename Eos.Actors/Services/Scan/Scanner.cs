@@ -27,13 +27,13 @@ internal sealed class Scanner(
     private const ulong PageBytes = 1 << 30;
 
     /// <summary>A page has so many ordinary files at most.</summary>
-    private const int PageFiles = LookupFiles.Most;
+    private const int PageFiles = LookupFiles.Max;
 
     /// <summary>With items, a page of a pass that reads bytes has so many.</summary>
     private const int PageItems = 2048;
 
     /// <summary>A short read counts as this part of a second's bytes: it takes a seek.</summary>
-    private const ulong MostReadsASecond = 1000;
+    private const ulong MaxReadsPerSecond = 1000;
 
     /// <summary>The check at a start looks for so many files, without pauses.</summary>
     private const int MaxFilesAtStart = 4096;
@@ -119,8 +119,8 @@ internal sealed class Scanner(
     private async Task<FileId?> ScanPageAsync(ScanKind kind, FileId after, ulong rate, CancellationToken cancel)
     {
         // a disk of ordinary files would leave most rows of a long page
-        var most = Math.Clamp(2 * _lastPages.GetValueOrDefault(kind, PageItems), PageFiles, PageItems);
-        var page = await names.ListAsync(after, kind >= ScanKind.Replicas ? most : PageFiles);
+        var max = Math.Clamp(2 * _lastPages.GetValueOrDefault(kind, PageItems), PageFiles, PageItems);
+        var page = await names.ListAsync(after, kind >= ScanKind.Replicas ? max : PageFiles);
         if (page.IsEmpty)
             return null;
 
@@ -225,7 +225,7 @@ internal sealed class Scanner(
     {
         var files = new Dictionary<FileId, FileRecord>();
         foreach (var ofDirectory in rows.GroupBy(row => row.Directory, row => row.File))
-        foreach (var some in ofDirectory.Chunk(LookupFiles.Most))
+        foreach (var some in ofDirectory.Chunk(LookupFiles.Max))
         foreach (var file in await names.LookUpAsync(ofDirectory.Key, [.. some]))
             files[file.Id] = file;
         return files;
@@ -236,7 +236,7 @@ internal sealed class Scanner(
     {
         await gate.Meter.Throttle.YieldAsync(began, cancel);
         if (kind >= ScanKind.Replicas)
-            await PacerOf(kind, rate).WentAsync((long)Math.Max(bytes, rate / MostReadsASecond), cancel);
+            await PacerOf(kind, rate).WentAsync((long)Math.Max(bytes, rate / MaxReadsPerSecond), cancel);
     }
 
     /// <param name="record">Null: the file has none here.</param>

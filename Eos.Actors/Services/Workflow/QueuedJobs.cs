@@ -51,12 +51,12 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         var action = own.GetValueOrDefault(WorkflowNames.Action, "");
         var key = WorkflowNames.KeyOf(entry.Event, entry.Workflow);
         var what = await FindAsync(entry, own, cancel);
-        var against =
+        var error =
             what.Record is null && !OfMissing.Contains(entry.Event)
                 ? new Refusal(Errno.NoEntry, "the file is gone")
-                : WorkflowNames.Against(key, action);
+                : WorkflowNames.Validate(key, action);
         var outcome =
-            against is not null ? WorkflowOutcome.Failed(against.Why, against.Text)
+            error is not null ? WorkflowOutcome.Failed(error.Why, error.Text)
             : own.GetValueOrDefault(WorkflowNames.Code) == "0" ? WorkflowOutcome.Done // only the rename was left
             : await run(await JobOfAsync(path, action, what, cancel));
         outcome = await SetOnFileAsync(what, outcome, cancel);
@@ -68,7 +68,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         )
             ? n
             : 0;
-        var (next, delay) = against is null
+        var (next, delay) = error is null
             ? RetryRules.After(outcome, action, retries, key, what.Attributes)
             : (WorkflowNames.Gone, default);
         var isRetried = next == WorkflowNames.Retried;

@@ -16,7 +16,7 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
     private const int LeastTries = 3;
 
     /// <summary>Other writers, and replicas that are being made, are waited for so many times longer.</summary>
-    private const int TurnPatience = 30;
+    private const int TurnTimeout = 30;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
@@ -73,7 +73,7 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
             {
                 var hasMet = failure.Why is Errno.Busy or Errno.Stale;
                 turn = hasMet ? clock.Now - tried : TimeSpan.Zero;
-                if (tries >= LeastTries && clock.Now - began > (hasMet ? TurnPatience : 1) * parts.Patience)
+                if (tries >= LeastTries && clock.Now - began > (hasMet ? TurnTimeout : 1) * parts.Timeout)
                     throw new EosException(Errno.TryAgain, failure.Message);
             }
             await parts.Pause(PauseAfter(tries, turn));
@@ -149,8 +149,8 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
     /// <summary>Writers that have met wait for different times, long enough for one of them to finish.</summary>
     private TimeSpan PauseAfter(int tries, TimeSpan took)
     {
-        var most = TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(tries, 10), LongestPause.Ticks)) + took;
-        return most * (0.5 + ((uint)HashCode.Combine(opened.Open, tries) % 100 / 100.0));
+        var max = TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(tries, 10), LongestPause.Ticks)) + took;
+        return max * (0.5 + ((uint)HashCode.Combine(opened.Open, tries) % 100 / 100.0));
     }
 
     private async Task SendChangesAsync(Stream to, byte[] buffer, CancellationToken cancel)

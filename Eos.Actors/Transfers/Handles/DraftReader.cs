@@ -62,8 +62,8 @@ internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft
     private async Task<int> ReadNewestAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
         _stored ??= await OpenAsync(cancel);
-        var most = (int)Math.Clamp(_stored.Length - at, 0, into.Length);
-        return most == 0 ? 0 : await _stored.ReadAsync(into[..most], at, cancel);
+        var max = (int)Math.Clamp(_stored.Length - at, 0, into.Length);
+        return max == 0 ? 0 : await _stored.ReadAsync(into[..max], at, cancel);
     }
 
     private async Task<IFileBytes> OpenAsync(CancellationToken cancel)

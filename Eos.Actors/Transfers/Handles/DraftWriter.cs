@@ -12,7 +12,7 @@ internal sealed class DraftWriter
 {
     /// <summary>More ranges than these are committed without being asked: they take memory.</summary>
     private const int ManyExtents = 1 << 16;
-    private const int MostExtents = 1 << 20;
+    private const int MaxExtents = 1 << 20;
 
     /// <summary>The same for bytes, which take room on the disk once more.</summary>
     private const long ManyBytes = 1L << 30;
@@ -219,8 +219,8 @@ internal sealed class DraftWriter
         var zeros = (long)Math.Min(end, long.MaxValue) - _draft.Basis.Length - _draft.Bytes - bytes;
         if (!_draft.Basis.IsStored || HoleLimit.Applies(_capability.Content.Layout.Checksum))
             HoleLimit.Check(zeros);
-        if (_draft.Extents.Count >= MostExtents)
-            throw new EosException(Errno.OutOfMemory, $"{MostExtents} ranges were written without a sync");
+        if (_draft.Extents.Count >= MaxExtents)
+            throw new EosException(Errno.OutOfMemory, $"{MaxExtents} ranges were written without a sync");
 
         if (TryReserve(at, bytes))
             return;

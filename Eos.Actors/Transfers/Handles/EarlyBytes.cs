@@ -10,7 +10,7 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class EarlyBytes(IDraftShelf shelf, OpenId open) : IDisposable
 {
-    private const int MostRanges = 1 << 16;
+    private const int MaxRanges = 1 << 16;
 
     private Draft? _draft;
 
@@ -23,8 +23,8 @@ internal sealed class EarlyBytes(IDraftShelf shelf, OpenId open) : IDisposable
             .Run(() =>
             {
                 _draft ??= Draft.CreateScratch(shelf, open);
-                if (_draft.Extents.Count >= MostRanges)
-                    throw new EosException(Errno.OutOfMemory, $"{MostRanges} pieces have come before their turn");
+                if (_draft.Extents.Count >= MaxRanges)
+                    throw new EosException(Errno.OutOfMemory, $"{MaxRanges} pieces have come before their turn");
                 if (shelf.Room < (ulong)bytes.Length)
                     throw new EosException(Errno.NoSpace, "no room for bytes that have come before their turn");
                 _draft.Write(bytes, at, Instant.Epoch);

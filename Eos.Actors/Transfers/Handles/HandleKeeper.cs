@@ -11,10 +11,10 @@ namespace Eos.Transfers;
 internal sealed class HandleKeeper : IAsyncDisposable
 {
     private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>What is not committed by then when the node stops is committed when it starts.</summary>
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<Task, bool> _leaving = new();
     private readonly CancellationTokenSource _end = new();
@@ -38,7 +38,7 @@ internal sealed class HandleKeeper : IAsyncDisposable
 
     /// <summary>Returns when what the last run has left is committed, or that takes too long.</summary>
     public async Task WaitForRecoveryAsync(CancellationToken cancel) =>
-        await _swept.Task.WaitAsync(StartPatience, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _swept.Task.WaitAsync(StartTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>The client is gone. Nobody waits for the commit of a draft.</summary>
     public Task LeaveAsync(FileHandle handle)
@@ -54,9 +54,7 @@ internal sealed class HandleKeeper : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
-        await Task.WhenAll(_leaving.Keys)
-            .WaitAsync(StopPatience)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_leaving.Keys).WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task SweepAsync(Func<IEnumerable<IFilesystemGate>> filesystems)

@@ -30,7 +30,7 @@ internal sealed class HandleLease(HandleParts parts, Func<(Capability Capability
         Volatile.Write(ref _asked, parts.Server.Clock.Now.Nanoseconds);
         try
         {
-            using var limit = new CancellationTokenSource(parts.Patience);
+            using var limit = new CancellationTokenSource(parts.Timeout);
             await parts.Renew(SignedCapability.Sign(capability, parts.Server.Keys().Current), file, limit.Token);
         }
         catch (EosException refusal) when (refusal.Why is Errno.NotPermitted)

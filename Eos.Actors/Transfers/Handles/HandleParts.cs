@@ -5,13 +5,13 @@ namespace Eos.Transfers;
 
 /// <summary>What open files need of their node.</summary>
 /// <param name="Pause">Waits so long.</param>
-/// <param name="Patience">How long a commit is tried again after failures that may pass.</param>
+/// <param name="Timeout">How long a commit is tried again after failures that may pass.</param>
 internal sealed record HandleParts(
     DataServerParts Server,
     TransferSettings Settings,
     ReopenFile Reopen,
     Func<TimeSpan, Task> Pause,
-    TimeSpan Patience
+    TimeSpan Timeout
 )
 {
     public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;

@@ -8,7 +8,7 @@ namespace Eos.Transfers;
 /// The descriptors and the memory that the open files of one node may take, at all its ports. A user gets three
 /// quarters of each and a client half, so that others are served. Safe for concurrent use.
 /// </summary>
-internal sealed class OpenFileBudget(long mostDescriptors, long mostBytes)
+internal sealed class OpenFileBudget(long maxDescriptors, long maxBytes)
 {
     /// <summary>What is kept of any open file.</summary>
     private const long LeastBytes = 32 << 10;
@@ -51,10 +51,10 @@ internal sealed class OpenFileBudget(long mostDescriptors, long mostBytes)
             foreach (var (key, part, who, why) in shares)
             {
                 var taken = _taken.GetValueOrDefault(key);
-                if (taken.Descriptors + descriptors > mostDescriptors * part)
-                    throw TooMany(why, $"{who} may have {(long)(mostDescriptors * part)}");
-                if (taken.Bytes + bytes > mostBytes * part)
-                    throw TooMany(why, $"those of {who} may take {(long)(mostBytes * part) >> 20} MiB of memory");
+                if (taken.Descriptors + descriptors > maxDescriptors * part)
+                    throw TooMany(why, $"{who} may have {(long)(maxDescriptors * part)}");
+                if (taken.Bytes + bytes > maxBytes * part)
+                    throw TooMany(why, $"those of {who} may take {(long)(maxBytes * part) >> 20} MiB of memory");
             }
             Add([client, uid, this], descriptors, bytes);
         }

@@ -18,7 +18,7 @@ internal sealed record ConsoleCall(
     HttpContext Http,
     ConsoleRoute Route,
     IReadOnlyDictionary<string, string> Values,
-    CallerProof Shown,
+    CallerCredentials Shown,
     EosClient Client,
     ConsoleParts Parts
 )
@@ -38,16 +38,16 @@ internal sealed record ConsoleCall(
     /// <summary>Runs the route's command. A GET is answered with its records, an action with its text.</summary>
     public async Task RunAsync()
     {
-        var words = Route.WordsFor(Values).All;
+        var args = Route.ArgumentsFor(Values).All;
         if (Route.Method != ConsoleRoutes.Get)
         {
-            await TellAsync(await RunAsync(words, Cancel));
+            await TellAsync(await RunAsync(args, Cancel));
             return;
         }
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         deadline.CancelAfter(Parts.Settings.GatewayTimeout);
-        var printed = await RunAsync(["--json", .. words], deadline.Token);
+        var printed = await RunAsync(["--json", .. args], deadline.Token);
         using var json = JsonDocument.Parse(printed.Length > 0 ? printed : """{"result":[]}""");
         JsonElement[] records = json.RootElement.TryGetProperty("result", out var all)
             ? [.. all.EnumerateArray()]
@@ -58,12 +58,12 @@ internal sealed record ConsoleCall(
 
     /// <summary>What the command prints.</summary>
     /// <exception cref="EosException">It has failed.</exception>
-    public async Task<string> RunAsync(IReadOnlyList<string> words, CancellationToken cancel)
+    public async Task<string> RunAsync(IReadOnlyList<string> args, CancellationToken cancel)
     {
         using var output = new AnswerText(Parts.Budget);
         using var errors = new AnswerText(Parts.Budget);
         var place = $"{Http.Request.Host.Host}:{Http.Connection.LocalPort}";
-        var code = await Parts.Commands(Client, words, place, output, errors, cancel);
+        var code = await Parts.Commands(Client, args, place, output, errors, cancel);
         Cancel.ThrowIfCancellationRequested();
         if (code == 0)
             return Encoding.UTF8.GetString(output.Bytes.Span).TrimEnd('\n');

@@ -26,8 +26,8 @@ internal static class ConsoleFiles
     public static async Task ShareAsync(ConsoleCall call)
     {
         const string host = "console";
-        var words = call.Route.WordsFor(call.Values).Option("--http", host).All;
-        var printed = await call.RunAsync(words, call.Cancel);
+        var args = call.Route.ArgumentsFor(call.Values).Option("--http", host).All;
+        var printed = await call.RunAsync(args, call.Cancel);
         var request = call.Http.Request;
         var origin = request.Headers.Origin.FirstOrDefault($"{request.Scheme}://{request.Host}");
         await call.TellAsync(origin + printed.Split($"http://{host}", 2)[^1]);

@@ -10,7 +10,7 @@ internal static class ConsoleLists
     private const int PageSize = 200;
 
     /// <summary>A page of the index may hold only files that have healed meanwhile.</summary>
-    private const int MostPagesAtRisk = 20;
+    private const int MaxPagesAtRisk = 20;
 
     public static async Task DisksAsync(ConsoleCall call) =>
         await call.ListAsync((await call.Client.FilesystemsAsync(call.Cancel)).Rows.Select(RecordOf));
@@ -44,7 +44,7 @@ internal static class ConsoleLists
     {
         var records = new List<AdminRecord>();
         string? after = "";
-        for (var pages = 0; after is not null && pages < MostPagesAtRisk && records.Count < PageSize; pages++)
+        for (var pages = 0; after is not null && pages < MaxPagesAtRisk && records.Count < PageSize; pages++)
         {
             var page = await call.Client.AdministerAsync("health", "files", [], [new("after", after)], call.Cancel);
             records.AddRange(page.Records);

@@ -19,17 +19,17 @@ internal static class ConsoleLogins
 
     /// <summary>The cookie counts before a certificate, and after what a request says in its headers.</summary>
     /// <exception cref="EosException">EACCES.</exception>
-    public static CallerProof WithCookie(CallerProof proof, HttpContext http, bool needsTls)
+    public static CallerCredentials WithCookie(CallerCredentials credentials, HttpContext http, bool needsTls)
     {
         if (
             http.Request.Cookies[Cookie] is not { Length: > 0 } cookie
-            || proof is not { Token: "", Login: "", Key: "" }
+            || credentials is not { Token: "", Login: "", Key: "" }
         )
-            return proof;
+            return credentials;
         if (!ConsoleSession.IsOne(cookie))
-            return proof with { Token = cookie };
+            return credentials with { Token = cookie };
         RequireTls(http, needsTls);
-        return proof with { Login = cookie };
+        return credentials with { Login = cookie };
     }
 
     public static async Task DescribeAsync(ConsoleCall call)
@@ -88,7 +88,7 @@ internal static class ConsoleLogins
     /// <summary>Browsers send a ticket of Kerberos only when asked, so it is exchanged for a session.</summary>
     private static async Task<string> AskForCodeAsync(ConsoleCall call)
     {
-        if (call.Shown is { Identity.Proof: Proof.None, Key: "" })
+        if (call.Shown is { Identity.Credentials: Proof.None, Key: "" })
         {
             call.Http.Response.Headers.WWWAuthenticate = call.Parts.Logins.KerberosChallenge;
             throw new HttpRefusal(
@@ -117,7 +117,7 @@ internal static class ConsoleLogins
     private static CookieOptions OptionsOf(HttpContext http) =>
         new()
         {
-            Path = ConsoleDoor.Api,
+            Path = ConsoleEndpoint.Api,
             HttpOnly = true,
             SameSite = SameSiteMode.Strict,
             Secure = http.Request.IsHttps,

@@ -45,7 +45,7 @@ internal static class ConsoleOpenApi
         {
             ["openapi"] = "3.0.3",
             ["info"] = new JsonObject { ["title"] = "Eos console", ["version"] = NodeVersion.Server },
-            ["servers"] = new JsonArray(new JsonObject { ["url"] = ConsoleDoor.Api.TrimEnd('/') }),
+            ["servers"] = new JsonArray(new JsonObject { ["url"] = ConsoleEndpoint.Api.TrimEnd('/') }),
             ["security"] = JsonNode.Parse("""[{"session":[]},{"token":[]},{"password":[]},{"kerberos":[]},{}]"""),
             ["paths"] = paths,
             ["components"] = JsonNode.Parse(Components),

@@ -28,7 +28,7 @@ internal static class ConsolePages
             throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, "pages can only be read");
         if (path.Length == 0)
         {
-            response.Redirect($"{ConsoleDoor.Path}/");
+            response.Redirect($"{ConsoleEndpoint.Path}/");
             return;
         }
 

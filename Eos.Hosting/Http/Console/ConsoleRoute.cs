@@ -13,7 +13,13 @@ internal sealed record RouteParameter(string Name, bool IsOptional);
 /// value of a parameter; a word with an empty `{name?}` is left out.
 /// </summary>
 /// <param name="Verb">The command with its sub-commands. Empty: no command does the same.</param>
-internal sealed partial record ConsoleRoute(string Method, string Name, string Summary, string Verb, string Words = "")
+internal sealed partial record ConsoleRoute(
+    string Method,
+    string Name,
+    string Summary,
+    string Verb,
+    string Arguments = ""
+)
 {
     /// <summary>With blanks between, each as `--flag` or `--option={name}`.</summary>
     public string Options { get; init; } = "";
@@ -38,11 +44,11 @@ internal sealed partial record ConsoleRoute(string Method, string Name, string S
 
     public IEnumerable<RouteParameter> Parameters =>
         Placeholder()
-            .Matches($"{Options} {Words} {More}")
+            .Matches($"{Options} {Arguments} {More}")
             .Select(found => new RouteParameter(found.Groups["name"].Value, found.Groups["optional"].Success));
 
     /// <summary>The command as it is typed, with its placeholders.</summary>
-    public string Command => string.Join(' ', [$"eos {Verb}", .. Split(Options), .. Split(Words)]);
+    public string Command => string.Join(' ', [$"eos {Verb}", .. Split(Options), .. Split(Arguments)]);
 
     /// <exception cref="EosException">EINVAL: a value is missing, or is not one of the route.</exception>
     public void Check(IReadOnlyDictionary<string, string> values)
@@ -59,18 +65,18 @@ internal sealed partial record ConsoleRoute(string Method, string Name, string S
     }
 
     /// <summary>No value can be taken for an option.</summary>
-    public CommandWords WordsFor(IReadOnlyDictionary<string, string> values)
+    public CommandArguments ArgumentsFor(IReadOnlyDictionary<string, string> values)
     {
-        var words = new CommandWords(Split(Verb));
+        var args = new CommandArguments(Split(Verb));
         foreach (var option in Split(Options).Select(Fill))
-            words.Flag(option, isSet: option.Length > 0);
-        foreach (var word in Split(Words).Select(Fill))
-            words.OptionalText(word);
-        return words;
+            args.Flag(option, isSet: option.Length > 0);
+        foreach (var arg in Split(Arguments).Select(Fill))
+            args.OptionalText(arg);
+        return args;
 
-        string Fill(string word) =>
-            Placeholder().Matches(word).All(found => ValueOf(found).Length > 0)
-                ? Placeholder().Replace(word, ValueOf)
+        string Fill(string arg) =>
+            Placeholder().Matches(arg).All(found => ValueOf(found).Length > 0)
+                ? Placeholder().Replace(arg, ValueOf)
                 : "";
 
         string ValueOf(Match found) => values.GetValueOrDefault(found.Groups["name"].Value, "");

@@ -20,7 +20,7 @@ internal sealed record CopyRequest(
 )
 {
     private const string Prefix = "TransferHeader";
-    private const int MostDelegated = 32;
+    private const int MaxDelegated = 32;
 
     /// <summary>They would change what a request is, or whom it is for.</summary>
     private static readonly FrozenSet<string> NotDelegated = FrozenSet.Create(
@@ -94,8 +94,8 @@ internal sealed record CopyRequest(
             from value in header.Value
             select (Name: header.Key[Prefix.Length..], Value: value ?? "")
         ).ToList();
-        if (all.Count > MostDelegated)
-            throw Invalid($"more than {MostDelegated} headers begin with {Prefix}");
+        if (all.Count > MaxDelegated)
+            throw Invalid($"more than {MaxDelegated} headers begin with {Prefix}");
         foreach (var (name, value) in all)
         {
             if (NotDelegated.Contains(name) || value.Any(sign => sign is < ' ' or > '~'))

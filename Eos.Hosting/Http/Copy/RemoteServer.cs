@@ -9,22 +9,22 @@ namespace Eos.Host.Http;
 /// <summary>The other end of one third-party copy, and the servers that it redirects to.</summary>
 internal sealed class RemoteServer : IDisposable
 {
-    private const int MostRedirects = 16;
+    private const int MaxRedirects = 16;
 
     /// <summary>Some servers never answer `Expect: 100-continue`. Others need time to say where the bytes go.</summary>
-    private static readonly TimeSpan ContinuePatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ContinueTimeout = TimeSpan.FromSeconds(10);
 
     private readonly CopyRequest _order;
     private readonly CopySources _addresses;
     private readonly HttpClient _http;
 
-    public RemoteServer(CopyRequest order, CopySources addresses, SourceAuthorities authorities, TimeSpan patience)
+    public RemoteServer(CopyRequest order, CopySources addresses, SourceAuthorities authorities, TimeSpan timeout)
     {
         _order = order;
         _addresses = addresses;
-        var handler = DirectHttp.Handler(patience);
+        var handler = DirectHttp.Handler(timeout);
         handler.UseCookies = false;
-        handler.Expect100ContinueTimeout = patience / 2 < ContinuePatience ? patience / 2 : ContinuePatience;
+        handler.Expect100ContinueTimeout = timeout / 2 < ContinueTimeout ? timeout / 2 : ContinueTimeout;
         handler.ConnectCallback = (to, cancel) => ConnectAsync(to.DnsEndPoint, cancel);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             authorities.Trust(certificate, chain, errors);
@@ -51,7 +51,7 @@ internal sealed class RemoteServer : IDisposable
     )
     {
         var url = _order.Remote;
-        for (var redirects = 0; redirects <= MostRedirects; redirects++)
+        for (var redirects = 0; redirects <= MaxRedirects; redirects++)
         {
             var answer = await SendOnceAsync(new HttpRequestMessage(method, url), prepare, cancel);
             if ((int)answer.StatusCode is not (301 or 302 or 303 or 307 or 308))

@@ -39,11 +39,11 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
     }
 
     /// <summary>One user gets half of the node's copies.</summary>
-    private void Admit(uint uid, int most)
+    private void Admit(uint uid, int max)
     {
         lock (_running)
         {
-            if (_running.Count >= most || 2 * _running.Count(one => one == uid) >= most)
+            if (_running.Count >= max || 2 * _running.Count(one => one == uid) >= max)
                 throw new EosException(Errno.TryAgain, "too many copies run at this node (eos.grid.copy.max-running)");
             _running.Add(uid);
         }

@@ -16,7 +16,7 @@ namespace Eos.Host.Http;
 internal static partial class ChunkedUploads
 {
     public const string Header = "OC-Chunked";
-    public const int MostParts = 10_000;
+    public const int MaxParts = 10_000;
 
     /// <param name="query">EOS's keys for the whole file.</param>
     public static async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
@@ -75,11 +75,11 @@ internal static partial class ChunkedUploads
     private static (string Path, string Id, int Count, int Index) Parse(string path)
     {
         var match = PartName().Match(path);
-        return match.Success && Number(3) is <= MostParts and var count && Number(4) < count
+        return match.Success && Number(3) is <= MaxParts and var count && Number(4) < count
             ? (match.Groups[1].Value, match.Groups[2].Value, count, Number(4))
             : throw new EosException(
                 Errno.Invalid,
-                $"with {Header}, a name is NAME-chunking-ID-COUNT-INDEX, of {MostParts} parts at most"
+                $"with {Header}, a name is NAME-chunking-ID-COUNT-INDEX, of {MaxParts} parts at most"
             );
 
         int Number(int group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);

@@ -53,8 +53,8 @@ internal static class DavHeaders
         return
             first.StartsWith(unit, StringComparison.OrdinalIgnoreCase)
             && int.TryParse(first.AsSpan(unit.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            ? Math.Clamp(seconds, 1, WriteLock.MostSeconds)
-            : WriteLock.MostSeconds;
+            ? Math.Clamp(seconds, 1, WriteLock.MaxSeconds)
+            : WriteLock.MaxSeconds;
     }
 
     public static string TokenOf(WriteLock held) => TokenScheme + held.Id;

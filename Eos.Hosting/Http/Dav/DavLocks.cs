@@ -13,9 +13,9 @@ namespace Eos.Host.Http;
 internal static class DavLocks
 {
     /// <summary>A deep lock is put on each directory of its tree.</summary>
-    public const int MostDirectories = 1000;
+    public const int MaxDirectories = 1000;
 
-    private const int MostOwnerLength = 2048;
+    private const int MaxOwnerLength = 2048;
 
     private static long Now => SystemClock.Instance.Now.Seconds;
 
@@ -142,10 +142,10 @@ internal static class DavLocks
         var depth = DavHeaders.Depth(call.Request);
         if (scope != Dav + "shared" && scope != Dav + "exclusive")
             throw new EosException(Errno.Invalid, "a lock is exclusive or shared");
-        if (depth == 1 || owner.Length > MostOwnerLength)
+        if (depth == 1 || owner.Length > MaxOwnerLength)
             throw new EosException(
                 Errno.Invalid,
-                $"a lock has depth 0 or infinity, and an owner of {MostOwnerLength} characters at most"
+                $"a lock has depth 0 or infinity, and an owner of {MaxOwnerLength} characters at most"
             );
         return new WriteLock($"{Guid.NewGuid()}", expires, scope == Dav + "shared", depth != 0, call.Name, owner);
     }
@@ -226,8 +226,8 @@ internal static class DavLocks
                     directories.Add(path);
                 else if (fresh is not null && entry is { Kind: EntryKind.File, Attributes.Extended: true })
                     await RequireNoConflictAsync(call, path, fresh);
-                if (fresh is not null && directories.Count > MostDirectories)
-                    throw new EosException(Errno.NoSpace, $"a lock covers {MostDirectories} directories at most");
+                if (fresh is not null && directories.Count > MaxDirectories)
+                    throw new EosException(Errno.NoSpace, $"a lock covers {MaxDirectories} directories at most");
             }
         }
 

@@ -9,12 +9,12 @@ namespace Eos.Host.Http;
 /// <param name="IsAtHttpPorts">The other ports for names do so too.</param>
 internal sealed record DavSettings(int Port, int TlsPort, bool IsAtHttpPorts)
 {
-    private static readonly Lazy<DavSettings> Usual = new(() => From(new Settings(Settings.Reference, "eos.dav")));
+    private static readonly Lazy<DavSettings> Default = new(() => From(new Settings(Settings.Reference, "eos.dav")));
 
-    public UsualEndPoint Place(IPAddress address) => new(address, Port, "eos.dav.port", Usual.Value.Port);
+    public DefaultEndPoint Place(IPAddress address) => new(address, Port, "eos.dav.port", Default.Value.Port);
 
-    public UsualEndPoint SecurePlace(IPAddress address) =>
-        new(address, TlsPort, "eos.dav.ssl-port", Usual.Value.TlsPort);
+    public DefaultEndPoint SecurePlace(IPAddress address) =>
+        new(address, TlsPort, "eos.dav.ssl-port", Default.Value.TlsPort);
 
     public static DavSettings From(Settings s)
     {

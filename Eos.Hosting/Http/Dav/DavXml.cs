@@ -10,10 +10,10 @@ namespace Eos.Host.Http;
 /// <summary>Reads and writes the bodies of WebDAV.</summary>
 internal static class DavXml
 {
-    public const int MostBytes = 256 << 10;
+    public const int MaxBytes = 256 << 10;
 
     /// <summary>Elements and attributes. With the length of their names, they bound the text of a body.</summary>
-    public const int MostNodes = 4096;
+    public const int MaxNodes = 4096;
 
     private static readonly XmlWriterSettings Writing = new()
     {
@@ -29,7 +29,7 @@ internal static class DavXml
     /// <exception cref="EosException">EINVAL, EFBIG, EAGAIN.</exception>
     public static async Task<XElement?> ReadAsync(NamespaceCall call, string root)
     {
-        var bytes = await BufferedBody.ReadAsync(call.Http, call.Client, MostBytes);
+        var bytes = await BufferedBody.ReadAsync(call.Http, call.Client, MaxBytes);
         if (bytes.Length == 0)
             return null;
 
@@ -38,7 +38,7 @@ internal static class DavXml
     }
 
     /// <exception cref="EosException">EINVAL.</exception>
-    public static XElement Parse(byte[] bytes) => LimitedXml.Parse(bytes, MostNodes, Errno.Invalid);
+    public static XElement Parse(byte[] bytes) => LimitedXml.Parse(bytes, MaxNodes, Errno.Invalid);
 
     /// <summary>An element from an attribute, which users can set to anything. Null: it is none.</summary>
     public static XElement? ParseStored(string text)
@@ -96,7 +96,7 @@ internal static class DavXml
         {
             next.Current.SetAttributeValue(XNamespace.Xmlns + "D", Dav.NamespaceName); // Windows needs a prefix
             text.Append(TextOf(next.Current)).Append('\n');
-            if (text.Length < MostBytes)
+            if (text.Length < MaxBytes)
                 continue;
             await call.Response.WriteAsync(text.ToString(), call.Cancel);
             text.Clear();

@@ -10,7 +10,7 @@ namespace Eos.Host.Http;
 internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
 {
     /// <summary>Each list may cost requests to the gateway.</summary>
-    public const int MostLists = 64;
+    public const int MaxLists = 64;
 
     /// <summary>With blanks between.</summary>
     public string LockIds =>
@@ -34,7 +34,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
             if (rest[0] == '<')
                 resource = RequestPath.Of(Take(ref rest, '>')) ?? throw Malformed();
             rest = rest.TrimStart();
-            if (!rest.StartsWith('(') || lists.Count == MostLists)
+            if (!rest.StartsWith('(') || lists.Count == MaxLists)
                 throw Malformed();
             rest = rest[1..].TrimStart();
             lists.Add(new List(resource, ReadConditions(ref rest)));
@@ -72,7 +72,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
     }
 
     private static EosException Malformed() =>
-        new(Errno.Invalid, $"the If header is malformed, or has more than {MostLists} lists");
+        new(Errno.Invalid, $"the If header is malformed, or has more than {MaxLists} lists");
 
     /// <param name="Path">What the conditions are about; null: the path of the request.</param>
     internal sealed record List(string? Path, ImmutableArray<Condition> Conditions)

@@ -15,7 +15,7 @@ namespace Eos.Host.Http;
 internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? named, bool onlyNames)
 {
     /// <summary>Each is answered for each entry.</summary>
-    public const int MostNamed = 256;
+    public const int MaxNamed = 256;
 
     private ulong? _free;
     private IReadOnlyList<WriteLock> _deepLocks = [];
@@ -38,8 +38,8 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         var onlyNames = question?.Element(Dav + "propname") is not null;
         if (question is not null && named is null && !onlyNames && question.Element(Dav + "allprop") is null)
             throw new EosException(Errno.Invalid, "propfind needs prop, propname or allprop");
-        if (named?.Count > MostNamed)
-            throw new EosException(Errno.Invalid, $"more than {MostNamed} properties are asked for");
+        if (named?.Count > MaxNamed)
+            throw new EosException(Errno.Invalid, $"more than {MaxNamed} properties are asked for");
 
         var depth = DavHeaders.Depth(call.Request) ?? DavHeaders.Infinity;
         var lists = depth > 0 && entry.Kind == EntryKind.Directory;

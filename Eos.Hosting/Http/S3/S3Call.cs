@@ -30,9 +30,9 @@ internal sealed record S3Parts(
     public EosClient ClientFor(HttpContext http, Owner? user) =>
         Callers.ClientFor(
             Node(),
-            new CallerProof(
+            new CallerCredentials(
                 http.Request.Scheme,
-                CallerProof.HostOf(http.Connection.RemoteIpAddress!),
+                CallerCredentials.HostOf(http.Connection.RemoteIpAddress!),
                 user is { } ids
                     ? new ClientIdentity(Proof.AccessKey, "") { User = (ids.Uid, ids.Gid) }
                     : ClientIdentity.Nobody

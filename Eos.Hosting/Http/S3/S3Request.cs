@@ -79,7 +79,7 @@ internal sealed class S3Request
     public bool Has(string name) => _query.ContainsKey(name);
 
     /// <summary>A number of the query, lowered to the limit, which is also what none means.</summary>
-    public int Limit(string name, int most) => (int)Math.Min(Number(Query(name), name) ?? most, most);
+    public int Limit(string name, int max) => (int)Math.Min(Number(Query(name), name) ?? max, max);
 
     /// <summary>Null: there is no text.</summary>
     public static long? Number(string? text, string name)

@@ -11,17 +11,17 @@ namespace Eos.Host.Http;
 /// <param name="Domains">Names of this server before which a client may put that of a bucket.</param>
 internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> Domains)
 {
-    private static readonly Lazy<S3Settings> Usual = new(() => From(new Settings(Settings.Reference, "eos.s3")));
+    private static readonly Lazy<S3Settings> Default = new(() => From(new Settings(Settings.Reference, "eos.s3")));
 
     public string Instance { get; init; } = "";
 
     /// <summary>The directory that has the buckets.</summary>
     public string Buckets => ObjectNames.BucketsOf(Instance);
 
-    public UsualEndPoint Place(IPAddress address) => new(address, Port, "eos.s3.port", Usual.Value.Port);
+    public DefaultEndPoint Place(IPAddress address) => new(address, Port, "eos.s3.port", Default.Value.Port);
 
-    public UsualEndPoint SecurePlace(IPAddress address) =>
-        new(address, TlsPort, "eos.s3.ssl-port", Usual.Value.TlsPort);
+    public DefaultEndPoint SecurePlace(IPAddress address) =>
+        new(address, TlsPort, "eos.s3.ssl-port", Default.Value.TlsPort);
 
     public static S3Settings From(Settings s)
     {

@@ -12,12 +12,12 @@ namespace Eos.Host.Http;
 internal static class S3Xml
 {
     /// <summary>Of a setting, which is stored as an attribute.</summary>
-    public const int MostSettingBytes = 64 << 10;
+    public const int MaxSettingBytes = 64 << 10;
 
     /// <summary>Of a list of keys or parts.</summary>
-    public const int MostListBytes = 4 << 20;
+    public const int MaxListBytes = 4 << 20;
 
-    private const int MostNodes = 100_000;
+    private const int MaxNodes = 100_000;
     private const string Namespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(5);
@@ -31,21 +31,21 @@ internal static class S3Xml
         Encoding = new UTF8Encoding(false),
     };
 
-    public static async Task<XElement> ReadAsync(S3Call call, string root, int mostBytes = MostSettingBytes) =>
-        await ReadOptionalAsync(call, root, mostBytes) ?? throw S3Error.Malformed($"the body is no {root}");
+    public static async Task<XElement> ReadAsync(S3Call call, string root, int maxBytes = MaxSettingBytes) =>
+        await ReadOptionalAsync(call, root, maxBytes) ?? throw S3Error.Malformed($"the body is no {root}");
 
     /// <summary>Null: there is no body.</summary>
-    public static async Task<XElement?> ReadOptionalAsync(S3Call call, string root, int mostBytes = MostSettingBytes)
+    public static async Task<XElement?> ReadOptionalAsync(S3Call call, string root, int maxBytes = MaxSettingBytes)
     {
         // a checksum in the header of a completion is that of the object
         var terms = PayloadTerms.Of(call.Request.Headers, hasOwnChecksum: !call.Request.Has("uploadId"));
-        await using var body = call.OpenBody(terms with { MostBytes = mostBytes });
-        var bytes = await BufferedBody.ReadAsync(call.Http, body, mostBytes, () => Task.FromResult(call.UidOrNobody));
-        return bytes.Length == 0 ? null : S3Schema.Check(LimitedXml.ParseBare(bytes, MostNodes, root));
+        await using var body = call.OpenBody(terms with { MaxBytes = maxBytes });
+        var bytes = await BufferedBody.ReadAsync(call.Http, body, maxBytes, () => Task.FromResult(call.UidOrNobody));
+        return bytes.Length == 0 ? null : S3Schema.Check(LimitedXml.ParseBare(bytes, MaxNodes, root));
     }
 
     public static XElement Parse(string text, string root) =>
-        LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MostNodes, root);
+        LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MaxNodes, root);
 
     public static string? Text(this XElement? parent, string name) => (string?)parent?.Element(name);
 

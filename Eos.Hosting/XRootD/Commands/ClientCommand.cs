@@ -27,7 +27,7 @@ internal sealed class ClientCommand
 
     /// <summary>The command for the command line of Eos, behind what goes before every command.</summary>
     /// <exception cref="EosException">EINVAL: something is missing. ENOTSUP: no server does it.</exception>
-    public IReadOnlyList<string> Words()
+    public IReadOnlyList<string> Arguments()
     {
         var command = _message is null ? KeyedCommands.Parse(_keys) : MessageCommands.Parse(_message);
         var comment = _message is null ? _keys.Text("mgm.comment") : _message.Text(MessageCommands.Comment);

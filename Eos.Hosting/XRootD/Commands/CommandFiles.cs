@@ -12,12 +12,12 @@ namespace Eos.Host.XRootD.Commands;
 /// </summary>
 internal sealed class CommandFiles(CommandRunner run)
 {
-    private const int Most = 16;
-    private const long MostBytes = 64 << 20;
+    private const int Max = 16;
+    private const long MaxBytes = 64 << 20;
 
     /// <summary>By handle.</summary>
     private readonly ConcurrentDictionary<uint, byte[]> _answers = new();
-    private readonly ByteBudget _budget = new(MostBytes);
+    private readonly ByteBudget _budget = new(MaxBytes);
     private int _count;
     private int _lastHandle = -1;
 
@@ -34,10 +34,10 @@ internal sealed class CommandFiles(CommandRunner run)
         CancellationToken cancel
     )
     {
-        if (Interlocked.Increment(ref _count) > Most)
+        if (Interlocked.Increment(ref _count) > Max)
         {
             Interlocked.Decrement(ref _count);
-            throw new RootException(RootError.NoMemory, $"a client may have {Most} commands at once");
+            throw new RootException(RootError.NoMemory, $"a client may have {Max} commands at once");
         }
         try
         {
@@ -71,7 +71,7 @@ internal sealed class CommandFiles(CommandRunner run)
             var command = new ClientCommand(query);
             form = command.Form;
             output.IsSealed = form is { IsSealed: true, Format: AnswerFormat.Text or AnswerFormat.Http };
-            code = await run(caller, command.Words(), endpoint, output, errors, cancel);
+            code = await run(caller, command.Arguments(), endpoint, output, errors, cancel);
         }
         catch (EosException refusal) when (refusal is not RoutedException)
         {

@@ -7,10 +7,10 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>A message of protobuf by the numbers of its fields; what is absent is empty or false.</summary>
 internal sealed class Fields(FieldReader reader)
 {
-    private static readonly Shape<Fields> Shape = new("fields", (_, _) => { }, r => new Fields(r.Copy()));
+    private static readonly Shape<Fields> Codec = new("fields", (_, _) => { }, r => new Fields(r.Copy()));
 
     /// <exception cref="EosException">EINVAL</exception>
-    public static Fields Parse(ReadOnlyMemory<byte> message) => Checked(() => Shape.Decode(message));
+    public static Fields Parse(ReadOnlyMemory<byte> message) => Checked(() => Codec.Decode(message));
 
     /// <exception cref="EosException">EINVAL: it is not UTF-8.</exception>
     public string Text(int field) => Request.TextOf(reader.Bytes(field).Span);
@@ -34,9 +34,9 @@ internal sealed class Fields(FieldReader reader)
         BitConverter.UInt32BitsToSingle((uint)reader.Bits(field)).ToString(CultureInfo.InvariantCulture);
 
     /// <summary>A message within this one; null: it is absent.</summary>
-    public Fields? Part(int field) => Checked(() => reader.OptionalPart(field, Shape));
+    public Fields? Part(int field) => Checked(() => reader.OptionalPart(field, Codec));
 
-    public IEnumerable<Fields> Parts(int field) => Checked(() => reader.Parts(field, Shape));
+    public IEnumerable<Fields> Parts(int field) => Checked(() => reader.Parts(field, Codec));
 
     private static T Checked<T>(Func<T> read)
     {

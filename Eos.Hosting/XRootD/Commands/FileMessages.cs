@@ -5,7 +5,7 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`file …`</summary>
 internal static class FileMessages
 {
-    public static CommandWords Parse(Fields request)
+    public static CommandArguments Parse(Fields request)
     {
         var file = FileOf(request.Part(1));
         return ParseOne(
@@ -37,9 +37,9 @@ internal static class FileMessages
             (23, Touch)
         );
 
-        CommandWords Of(string verb) => new CommandWords("file", verb).Path(file);
+        CommandArguments Of(string verb) => new CommandArguments("file", verb).Path(file);
 
-        CommandWords Verify(Fields verify) =>
+        CommandArguments Verify(Fields verify) =>
             WithFlags(
                     Of("verify"),
                     verify,
@@ -52,9 +52,9 @@ internal static class FileMessages
                 .Option("-rate", verify.Number(6))
                 .OptionalText(verify.Number(1));
 
-        CommandWords Information(Fields info) =>
+        CommandArguments Information(Fields info) =>
             WithFlags(
-                new CommandWords("file", "info").Path(file.Length > 0 ? file : FileOf(info.Part(1))),
+                new CommandArguments("file", "info").Path(file.Length > 0 ? file : FileOf(info.Part(1))),
                 info,
                 (2, "--path"),
                 (3, "--fid"),
@@ -66,9 +66,9 @@ internal static class FileMessages
                 (9, "-m")
             );
 
-        CommandWords Touch(Fields touch) =>
+        CommandArguments Touch(Fields touch) =>
             KeyedFileCommands.Touch(
-                WithFlags(new CommandWords("file", "touch"), touch, (2, "-n"), (3, "-0")),
+                WithFlags(new CommandArguments("file", "touch"), touch, (2, "-n"), (3, "-0")),
                 file,
                 touch.Text(6),
                 touch.Text(7),

@@ -6,7 +6,7 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`fs …`</summary>
 internal static class FilesystemMessages
 {
-    public static CommandWords Parse(Fields fs) =>
+    public static CommandArguments Parse(Fields fs) =>
         ParseOne(
             "fs",
             fs,
@@ -18,7 +18,7 @@ internal static class FilesystemMessages
             (3, two => Two("clone", two)),
             (4, two => Two("compare", two)),
             (5, config =>
-                new CommandWords("fs", "config")
+                new CommandArguments("fs", "config")
                     .Text(config.Number(3), "the filesystem")
                     .Text($"{config.Text(1)}={config.Text(2)}", "")
             ),
@@ -26,14 +26,14 @@ internal static class FilesystemMessages
             (7, drop => One("dropfiles", drop).Flag("-f", drop.Flag(2))),
             (8, DumpFiles),
             (9, move =>
-                new CommandWords("fs", "mv")
+                new CommandArguments("fs", "mv")
                     .Flag("--force", move.Flag(3))
                     .Text(move.Text(1), "the filesystem")
                     .Text(move.Text(2), "the target")
             ),
             (10, List),
             (11, remove =>
-                new CommandWords("fs", "rm").Text(FirstOf(remove.Number(1), remove.Text(2)), "the filesystem")
+                new CommandArguments("fs", "rm").Text(FirstOf(remove.Number(1), remove.Text(2)), "the filesystem")
             ),
             (12, status =>
                 WithFlags(new("fs", "status"), status, (3, "-l"), (4, "-r"))
@@ -42,8 +42,8 @@ internal static class FilesystemMessages
             (13, DropGhosts)
         );
 
-    private static CommandWords Add(Fields add) =>
-        new CommandWords("fs", "add")
+    private static CommandArguments Add(Fields add) =>
+        new CommandArguments("fs", "add")
             .Option("-m", add.Flag(1) ? add.Number(2) : "")
             .Text(add.Text(4), "the uuid")
             .Text(FirstOf(add.Text(6), add.Text(5)), "the node")
@@ -51,37 +51,37 @@ internal static class FilesystemMessages
             .OptionalText(add.Text(8))
             .OptionalText(add.Text(9));
 
-    private static CommandWords DumpFiles(Fields dump)
+    private static CommandArguments DumpFiles(Fields dump)
     {
         const int monitoring = 1;
         return WithFlags(One("dumpmd", dump, field: 1), dump, (3, "--fid"), (4, "--path"), (5, "--size"), (6, "--fxid"))
             .Flag("-m", dump.UInt(2) == monitoring);
     }
 
-    private static CommandWords List(Fields list)
+    private static CommandArguments List(Fields list)
     {
         var form = NameOf(list, 1, "", "-m", "-l", "-e", "--io", "--fsck", "-d", "-d", "-d");
-        return new CommandWords("fs", "ls")
+        return new CommandArguments("fs", "ls")
             .Flag(form, form.Length > 0)
             .Flag("-b", list.Flag(2))
             .OptionalText(list.Text(3));
     }
 
-    private static CommandWords DropGhosts(Fields drop)
+    private static CommandArguments DropGhosts(Fields drop)
     {
-        var words = One("dropghosts", drop);
+        var args = One("dropghosts", drop);
         foreach (var file in drop.Numbers(2))
-            words.Option(
+            args.Option(
                 "--fxid",
                 ulong.Parse(file, CultureInfo.InvariantCulture).ToString("x", CultureInfo.InvariantCulture)
             );
-        return words;
+        return args;
     }
 
-    private static CommandWords One(string verb, Fields command, int field = 1) =>
-        new CommandWords("fs", verb).Text(command.Number(field), "the filesystem");
+    private static CommandArguments One(string verb, Fields command, int field = 1) =>
+        new CommandArguments("fs", verb).Text(command.Number(field), "the filesystem");
 
-    private static CommandWords Two(string verb, Fields command) =>
+    private static CommandArguments Two(string verb, Fields command) =>
         One(verb, command).Text(command.Number(2), "the target");
 
     /// <summary>The first that is said; a filesystem may be named in several ways.</summary>

@@ -51,17 +51,17 @@ internal static class FindMessage
         (33, 34, "--layoutstripes"),
     ];
 
-    public static CommandWords Parse(Fields find)
+    public static CommandArguments Parse(Fields find)
     {
         const int diskUsage = 53;
         if (find.Flag(diskUsage))
-            return new CommandWords("du")
+            return new CommandArguments("du")
                 .Flag("-a", !find.Flag(2))
                 .Flag("--si", find.Flag(54))
                 .Flag("-h", find.Flag(55))
                 .Path(find.Text(43));
-        var words = WithTexts(
-            WithFlags(new CommandWords("find"), find, Flags),
+        var args = WithTexts(
+            WithFlags(new CommandArguments("find"), find, Flags),
             find,
             (42, "--purge"),
             (44, "--name"),
@@ -71,12 +71,11 @@ internal static class FindMessage
             (51, "--format")
         );
         foreach (var (flag, field, option) in Numbers)
-            words.Option(option, find.Flag(flag) ? $"{find.UInt(field)}" : "");
+            args.Option(option, find.Flag(flag) ? $"{find.UInt(field)}" : "");
         if (find.Text(45) is { Length: > 0 } attribute)
-            words.Option("-x", $"{attribute}={find.Text(46)}");
+            args.Option("-x", $"{attribute}={find.Text(46)}");
         var time = find.Flag(17) ? "--mtime-days" : "--ctime-days";
-        return words
-            .Option("--maxdepth", find.Number(35))
+        return args.Option("--maxdepth", find.Number(35))
             .Option(time, DaysSince(find.UInt(36), '-'))
             .Option(time, DaysSince(find.UInt(37), '+'))
             .Path(find.Text(43));

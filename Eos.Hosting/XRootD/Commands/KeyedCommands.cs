@@ -8,7 +8,7 @@ internal static class KeyedCommands
     private const string Option = "mgm.option";
 
     /// <exception cref="EosException">EINVAL: something is missing. ENOTSUP: there is no such command.</exception>
-    public static CommandWords Parse(CommandKeys keys) =>
+    public static CommandArguments Parse(CommandKeys keys) =>
         keys["mgm.cmd"] switch
         {
             "ls" => WithLetters(
@@ -18,9 +18,9 @@ internal static class KeyedCommands
                 )
                 .Path(keys.Path()),
             "mkdir" => WithLetters(new("mkdir"), keys[Option], "p").Path(keys.Path()),
-            "rmdir" => new CommandWords("rmdir").Path(keys.Path()),
+            "rmdir" => new CommandArguments("rmdir").Path(keys.Path()),
             // a client asks whether it can go there
-            "cd" => new CommandWords("ls").Flag("-d").Flag("-s").Path(keys.Path().TrimEnd('/') + "/"),
+            "cd" => new CommandArguments("ls").Flag("-d").Flag("-s").Path(keys.Path().TrimEnd('/') + "/"),
             "rm" => WithLetters(new("rm"), keys[Option], "r")
                 .Flag("--no-confirmation")
                 .Path(KeyedFileCommands.FileOf(keys)),
@@ -39,12 +39,12 @@ internal static class KeyedCommands
             "whoami" => WithLetters(new("whoami"), keys[Option], "m"),
             "version" => WithLetters(new("version"), keys[Option], "fm"),
             "motd" when keys["mgm.motd"].Length > 0 => throw ClientOnly.Refuse("motd"),
-            "motd" => new CommandWords("motd"),
+            "motd" => new CommandArguments("motd"),
             "map" => Map(keys),
-            "member" => new CommandWords("member")
+            "member" => new CommandArguments("member")
                 .Flag("--update", keys["mgm.egroupupdate"] == "true")
                 .Text(keys.Text("mgm.egroup"), "the group"),
-            "rtlog" => new CommandWords("rtlog")
+            "rtlog" => new CommandArguments("rtlog")
                 .Text(keys["mgm.rtlog.queue"], "the node")
                 .OptionalText(keys["mgm.rtlog.lines"])
                 .OptionalText(keys["mgm.rtlog.tag"])
@@ -58,76 +58,74 @@ internal static class KeyedCommands
         };
 
     /// <summary>Options of one letter, with or without dashes, in any order; others are ignored.</summary>
-    public static CommandWords WithLetters(CommandWords words, string sent, string known) =>
-        known.Aggregate(words, (all, letter) =>
-            all.Flag($"-{letter}", sent.Contains(letter, StringComparison.Ordinal))
-        );
+    public static CommandArguments WithLetters(CommandArguments args, string sent, string known) =>
+        known.Aggregate(args, (all, letter) => all.Flag($"-{letter}", sent.Contains(letter, StringComparison.Ordinal)));
 
-    private static CommandWords Attribute(CommandKeys keys)
+    private static CommandArguments Attribute(CommandKeys keys)
     {
         var verb = keys["mgm.subcmd"];
         var key = keys.Text("mgm.attr.key");
-        var words = new CommandWords("attr", verb);
+        var args = new CommandArguments("attr", verb);
         return verb switch
         {
-            "ls" => WithLetters(words, keys[Option], "r").Path(keys.Path()),
-            "set" => WithLetters(words, keys[Option], "rc")
+            "ls" => WithLetters(args, keys[Option], "r").Path(keys.Path()),
+            "set" => WithLetters(args, keys[Option], "rc")
                 .Text(key.Length > 0 ? $"{key}={keys.Text("mgm.attr.value")}" : "", "the key")
                 .Path(keys.Path()),
-            "get" => words.Text(key, "the key").Path(keys.Path()),
-            "rm" => WithLetters(words, keys[Option], "r").Text(key, "the key").Path(keys.Path()),
-            "fold" => words.Path(keys.Path()),
+            "get" => args.Text(key, "the key").Path(keys.Path()),
+            "rm" => WithLetters(args, keys[Option], "r").Text(key, "the key").Path(keys.Path()),
+            "fold" => args.Path(keys.Path()),
             _ => throw Unknown("attr", verb),
         };
     }
 
-    private static CommandWords FileInformation(CommandKeys keys)
+    private static CommandArguments FileInformation(CommandKeys keys)
     {
         var sent = keys["mgm.file.info.option"];
         return new[] { "--path", "--fid", "--fxid", "--size", "--checksum", "--fullpath", "--proxy" }
-            .Aggregate(new CommandWords("fileinfo"), (words, option) =>
-                words.Flag(option, sent.Contains(option[1..], StringComparison.Ordinal))
+            .Aggregate(new CommandArguments("fileinfo"), (args, option) =>
+                args.Flag(option, sent.Contains(option[1..], StringComparison.Ordinal))
             )
             .Flag("-m", sent.Contains("-m", StringComparison.Ordinal))
             .Path(keys.Path());
     }
 
-    private static CommandWords Map(CommandKeys keys)
+    private static CommandArguments Map(CommandKeys keys)
     {
         var verb = keys["mgm.subcmd"];
-        var words = new CommandWords("map", verb);
+        var args = new CommandArguments("map", verb);
         return verb switch
         {
-            "ls" => words,
-            "link" => words.Path(keys.Path("mgm.map.src")).Path(keys.Path("mgm.map.dest")),
-            "unlink" => words.Path(keys.Path("mgm.map.src")),
+            "ls" => args,
+            "link" => args.Path(keys.Path("mgm.map.src")).Path(keys.Path("mgm.map.dest")),
+            "unlink" => args.Path(keys.Path("mgm.map.src")),
             _ => throw Unknown("map", verb),
         };
     }
 
-    private static CommandWords Access(CommandKeys keys)
+    private static CommandArguments Access(CommandKeys keys)
     {
         var verb = keys["mgm.subcmd"];
-        var words = new CommandWords("access", verb);
+        var args = new CommandArguments("access", verb);
         switch (verb)
         {
             case "ls":
-                return WithLetters(words, keys["mgm.access.option"], "mn");
+                return WithLetters(args, keys["mgm.access.option"], "mn");
             case "ban" or "unban" or "allow" or "unallow":
                 var kind = new[] { "user", "group", "host", "domain" }.FirstOrDefault(
                     name => keys[$"mgm.access.{name}"].Length > 0,
                     ""
                 );
-                return words.Text(kind, "who").Text(keys.Text($"mgm.access.{kind}"), "who");
+                return args.Text(kind, "who").Text(keys.Text($"mgm.access.{kind}"), "who");
             case "set" or "rm":
-                return AccessRule(words, verb == "set", keys);
+                return AccessRule(args, verb == "set", keys);
             default:
                 throw Unknown("access", verb);
         }
     }
 
     /// <summary>A limit comes as a delay whose type says what is limited.</summary>
-    private static CommandWords AccessRule(CommandWords words, bool isSet, CommandKeys keys)
+    private static CommandArguments AccessRule(CommandArguments args, bool isSet, CommandKeys keys)
     {
         var type = keys.Text("mgm.access.type");
         var target = keys["mgm.access.redirect"];
@@ -135,15 +133,15 @@ internal static class KeyedCommands
         if (!isRedirect)
             target = keys["mgm.access.stall"];
         var isLimit = type.Contains(':', StringComparison.Ordinal);
-        words.Text(
+        args.Text(
             isLimit ? "limit"
                 : isRedirect ? "redirect"
                 : "stall",
             "the rule"
         );
         if (isSet)
-            words.Text(target, "the value");
-        return words.OptionalText(type);
+            args.Text(target, "the value");
+        return args.OptionalText(type);
     }
 
     /// <summary>EINVAL</summary>

@@ -6,55 +6,50 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`file …` as keys and values.</summary>
 internal static class KeyedFileCommands
 {
-    public static CommandWords Parse(CommandKeys keys)
+    public static CommandArguments Parse(CommandKeys keys)
     {
         var verb = keys["mgm.subcmd"];
-        var words = new CommandWords("file", verb);
+        var args = new CommandArguments("file", verb);
         switch (verb)
         {
             case "rename" or "rename_with_symlink":
-                return words.Path(FileOf(keys, "mgm.file.source")).Path(keys.Path("mgm.file.target"));
+                return args.Path(FileOf(keys, "mgm.file.source")).Path(keys.Path("mgm.file.target"));
             case "symlink":
-                return words
-                    .Flag("-f", IsSet("mgm.file.force"))
+                return args.Flag("-f", IsSet("mgm.file.force"))
                     .Path(keys.Path("mgm.file.source"))
                     .Text(keys.Path("mgm.file.target"), "the target");
             case "share":
-                return words.Path(keys.Path()).OptionalText(LifetimeUntil(keys["mgm.file.expires"]));
+                return args.Path(keys.Path()).OptionalText(LifetimeUntil(keys["mgm.file.expires"]));
             case "touch":
-                return Touch(words, keys);
+                return Touch(args, keys);
             case "drop":
-                return words
-                    .Flag("-f", IsSet("mgm.file.force"))
+                return args.Flag("-f", IsSet("mgm.file.force"))
                     .Path(FileOf(keys))
                     .Text(keys["mgm.file.fsid"], "the filesystem");
             case "move" or "replicate":
-                return words
-                    .Path(FileOf(keys))
+                return args.Path(FileOf(keys))
                     .Text(keys["mgm.file.sourcefsid"], "the source")
                     .Text(keys["mgm.file.targetfsid"], "the target");
             case "copy":
                 return KeyedCommands
-                    .WithLetters(words, keys["mgm.file.option"], "fsc")
+                    .WithLetters(args, keys["mgm.file.option"], "fsc")
                     .Path(FileOf(keys))
                     .Path(keys.Path("mgm.file.target"));
             case "purge" or "version":
-                return words.Path(keys.Path()).OptionalText(Count(keys["mgm.purge.version"]));
+                return args.Path(keys.Path()).OptionalText(Count(keys["mgm.purge.version"]));
             case "versions":
-                return words.Path(FileOf(keys)).OptionalText(Count(keys["mgm.grab.version"]));
+                return args.Path(FileOf(keys)).OptionalText(Count(keys["mgm.grab.version"]));
             case "adjustreplica":
-                return words.Option("--exclude-fs", keys["mgm.file.excludefs"]).Path(FileOf(keys));
+                return args.Option("--exclude-fs", keys["mgm.file.excludefs"]).Path(FileOf(keys));
             case "layout":
-                return words
-                    .Option("-stripes", keys["mgm.file.layout.stripes"])
+                return args.Option("-stripes", keys["mgm.file.layout.stripes"])
                     .Option("-checksum", keys["mgm.file.layout.checksum"])
                     .Option("-type", keys["mgm.file.layout.type"])
                     .Path(FileOf(keys));
             case "tag":
-                return words.Path(FileOf(keys)).Text(keys["mgm.file.tag.fsid"], "the filesystem");
+                return args.Path(FileOf(keys)).Text(keys["mgm.file.tag.fsid"], "the filesystem");
             case "verify":
-                return words
-                    .Flag("-checksum", IsSet("mgm.file.compute.checksum"))
+                return args.Flag("-checksum", IsSet("mgm.file.compute.checksum"))
                     .Flag("-commitchecksum", IsSet("mgm.file.commit.checksum"))
                     .Flag("-commitsize", IsSet("mgm.file.commit.size"))
                     .Flag("-commitfmd", IsSet("mgm.file.commit.fmd"))
@@ -70,8 +65,7 @@ internal static class KeyedFileCommands
             case "convert":
                 throw ClientOnly.Refuse("file convert");
             case "workflow":
-                return words
-                    .Path(FileOf(keys))
+                return args.Path(FileOf(keys))
                     .Text(keys["mgm.workflow"], "the workflow")
                     .Text(keys["mgm.event"], "the event");
             default:
@@ -95,10 +89,9 @@ internal static class KeyedFileCommands
     /// <summary>Clients send -1 where nothing was typed.</summary>
     public static string Count(string sent) => sent == "-1" ? "" : sent;
 
-    private static CommandWords Touch(CommandWords words, CommandKeys keys) =>
+    private static CommandArguments Touch(CommandArguments args, CommandKeys keys) =>
         Touch(
-            words
-                .Flag("-n", keys["mgm.file.touch.nolayout"].Length > 0)
+            args.Flag("-n", keys["mgm.file.touch.nolayout"].Length > 0)
                 .Flag("-0", keys["mgm.file.touch.truncate"].Length > 0),
             FileOf(keys),
             keys["mgm.file.touch.lockop"],
@@ -108,17 +101,23 @@ internal static class KeyedFileCommands
 
     /// <param name="order">`lock`, `unlock` or nothing.</param>
     /// <param name="anybody">For whom the lock does not count: `user` or `app`.</param>
-    public static CommandWords Touch(CommandWords words, string file, string order, string lifetime, string anybody)
+    public static CommandArguments Touch(
+        CommandArguments args,
+        string file,
+        string order,
+        string lifetime,
+        string anybody
+    )
     {
-        words.Flag("-l", order == "lock").Flag("-u", order == "unlock").Path(file);
+        args.Flag("-l", order == "lock").Flag("-u", order == "unlock").Path(file);
         if (order != "lock")
-            return words;
+            return args;
         var holder = anybody switch
         {
             "user" => "app",
             "app" => "user",
             _ => "",
         };
-        return words.OptionalText(lifetime).OptionalText(holder);
+        return args.OptionalText(lifetime).OptionalText(holder);
     }
 }

@@ -35,15 +35,14 @@ internal static class KeyedFindCommand
         ('x', "--xurl"),
     ];
 
-    public static CommandWords Parse(CommandKeys keys)
+    public static CommandArguments Parse(CommandKeys keys)
     {
         var sent = keys["mgm.option"];
-        var words = Flags.Aggregate(new CommandWords("find"), (all, flag) =>
+        var args = Flags.Aggregate(new CommandArguments("find"), (all, flag) =>
             all.Flag(flag.Option, sent.Contains(flag.Letter, StringComparison.Ordinal))
         );
         var time = sent.Contains('M', StringComparison.Ordinal) ? "--mtime-days" : "--ctime-days";
-        return words
-            .Option("--name", PatternOf(keys.Text("mgm.find.match")))
+        return args.Option("--name", PatternOf(keys.Text("mgm.find.match")))
             .Option("--maxdepth", keys["mgm.find.maxdepth"])
             .Option("--purge", keys["mgm.find.purge.versions"])
             .Option("-x", keys.Text("mgm.find.attribute"))

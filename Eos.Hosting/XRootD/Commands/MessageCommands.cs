@@ -12,7 +12,7 @@ internal static class MessageCommands
         Comment = 30;
 
     /// <summary>Each command is a field of the request.</summary>
-    private static readonly (int Field, Func<Fields, CommandWords> Parse)[] Table =
+    private static readonly (int Field, Func<Fields, CommandArguments> Parse)[] Table =
     [
         (2, UserMessages.Acl),
         (3, NamespaceMessages.Parse),
@@ -40,23 +40,23 @@ internal static class MessageCommands
     ];
 
     /// <exception cref="EosException">EINVAL: something is missing. ENOTSUP: there is no such command.</exception>
-    public static CommandWords Parse(Fields request)
+    public static CommandArguments Parse(Fields request)
     {
         foreach (var (field, parse) in Table)
             if (request.Part(field) is { } command)
             {
-                var words = parse(command);
-                return words.Verb == "config save" ? words.Option("--comment", request.Text(Comment)) : words;
+                var args = parse(command);
+                return args.Verb == "config save" ? args.Option("--comment", request.Text(Comment)) : args;
             }
         throw new EosException(Errno.NotSupported, "there is no such command");
     }
 
     /// <summary>The one sub-command that is there.</summary>
     /// <exception cref="EosException">ENOTSUP: there is none that is known.</exception>
-    public static CommandWords ParseOne(
+    public static CommandArguments ParseOne(
         string noun,
         Fields command,
-        params (int Field, Func<Fields, CommandWords> Parse)[] verbs
+        params (int Field, Func<Fields, CommandArguments> Parse)[] verbs
     )
     {
         foreach (var (field, parse) in verbs)
@@ -72,16 +72,16 @@ internal static class MessageCommands
             : throw new EosException(Errno.NotSupported, $"the command has no such value as {value}");
 
     /// <summary>Adds an option for each field that is set.</summary>
-    public static CommandWords WithFlags(
-        CommandWords words,
+    public static CommandArguments WithFlags(
+        CommandArguments args,
         Fields command,
         params (int Field, string Option)[] flags
-    ) => flags.Aggregate(words, (all, flag) => all.Flag(flag.Option, command.Flag(flag.Field)));
+    ) => flags.Aggregate(args, (all, flag) => all.Flag(flag.Option, command.Flag(flag.Field)));
 
     /// <summary>Adds an option with the text of each field that has one.</summary>
-    public static CommandWords WithTexts(
-        CommandWords words,
+    public static CommandArguments WithTexts(
+        CommandArguments args,
         Fields command,
         params (int Field, string Option)[] texts
-    ) => texts.Aggregate(words, (all, text) => all.Option(text.Option, command.Text(text.Field)));
+    ) => texts.Aggregate(args, (all, text) => all.Option(text.Option, command.Text(text.Field)));
 }

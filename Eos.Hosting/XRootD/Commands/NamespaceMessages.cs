@@ -5,7 +5,7 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`ns …`</summary>
 internal static class NamespaceMessages
 {
-    public static CommandWords Parse(Fields ns) =>
+    public static CommandArguments Parse(Fields ns) =>
         ParseOne(
             "ns",
             ns,
@@ -14,7 +14,7 @@ internal static class NamespaceMessages
             (3, Compact),
             (4, Master),
             (5, tree =>
-                new CommandWords("ns", "recompute_tree_size")
+                new CommandArguments("ns", "recompute_tree_size")
                     .Option("--depth", tree.Number(1))
                     .Path(DirectoryOf(tree, 2))
             ),
@@ -22,7 +22,7 @@ internal static class NamespaceMessages
             (7, Quota),
             (8, _ => throw ClientOnly.Refuse("ns drain")),
             (9, ids =>
-                new CommandWords("ns", "reserve-ids")
+                new CommandArguments("ns", "reserve-ids")
                     .Text(ids.Number(1), "the file")
                     .Text(ids.Number(2), "the directory")
             ),
@@ -31,23 +31,23 @@ internal static class NamespaceMessages
             (12, _ => new("ns", "behaviour"))
         );
 
-    private static CommandWords Tracker(Fields tracker) =>
+    private static CommandArguments Tracker(Fields tracker) =>
         (
             NameOf(tracker, 1, "", "list", "clear") == "clear"
-                ? new CommandWords("ns", "tracker", "clear")
+                ? new CommandArguments("ns", "tracker", "clear")
                 : new("ns", "tracker")
         ).Option("--name", tracker.Text(2));
 
-    private static CommandWords Statistics(Fields stat) =>
+    private static CommandArguments Statistics(Fields stat) =>
         stat.Flag(5)
-            ? new CommandWords("ns").Flag("-m", stat.Flag(2))
+            ? new CommandArguments("ns").Flag("-m", stat.Flag(2))
             : WithFlags(new("ns", "stat"), stat, (1, "-a"), (2, "-m"), (3, "-n"), (4, "--reset"));
 
-    private static CommandWords Compact(Fields compact)
+    private static CommandArguments Compact(Fields compact)
     {
-        var words = new CommandWords("ns", "compact");
+        var args = new CommandArguments("ns", "compact");
         if (!compact.Flag(1))
-            return words.Text("off", "");
+            return args.Text("off", "");
         var what = NameOf(
             compact,
             2,
@@ -58,35 +58,35 @@ internal static class NamespaceMessages
             "directories-repair",
             "all-repair"
         );
-        return words.Text("on", "").Text($"{compact.UInt(3)}", "").Text($"{compact.UInt(4)}", "").Text(what, "");
+        return args.Text("on", "").Text($"{compact.UInt(3)}", "").Text($"{compact.UInt(4)}", "").Text(what, "");
     }
 
-    private static CommandWords Master(Fields master)
+    private static CommandArguments Master(Fields master)
     {
-        var words = new CommandWords("ns", "master");
+        var args = new CommandArguments("ns", "master");
         if (master.Text(2) is { Length: > 0 } node)
-            return words.Text(node, "");
-        return words.Flag(NameOf(master, 1, "--log", "--log", "--log-clear", "--disable", "--enable"));
+            return args.Text(node, "");
+        return args.Flag(NameOf(master, 1, "--log", "--log", "--log-clear", "--disable", "--enable"));
     }
 
-    private static CommandWords Cache(Fields cache)
+    private static CommandArguments Cache(Fields cache)
     {
         var size = $"{cache.UInt(2)}";
         var single = cache.Number(4);
         return cache.UInt(1) switch
         {
-            0 => new CommandWords("ns", "cache", "set").Option("--files", size),
-            1 => new CommandWords("ns", "cache", "set").Option("--directories", size),
-            2 => new CommandWords("ns", "cache", "drop").Flag("--files"),
-            3 => new CommandWords("ns", "cache", "drop").Flag("--directories"),
-            5 => new CommandWords("ns", "cache", "drop-single-file").Text(single, "the file"),
-            6 => new CommandWords("ns", "cache", "drop-single-container").Text(single, "the directory"),
-            _ => new CommandWords("ns", "cache", "drop"),
+            0 => new CommandArguments("ns", "cache", "set").Option("--files", size),
+            1 => new CommandArguments("ns", "cache", "set").Option("--directories", size),
+            2 => new CommandArguments("ns", "cache", "drop").Flag("--files"),
+            3 => new CommandArguments("ns", "cache", "drop").Flag("--directories"),
+            5 => new CommandArguments("ns", "cache", "drop-single-file").Text(single, "the file"),
+            6 => new CommandArguments("ns", "cache", "drop-single-container").Text(single, "the directory"),
+            _ => new CommandArguments("ns", "cache", "drop"),
         };
     }
 
     /// <summary>With a user or group its usage is set, else all usage is counted again.</summary>
-    private static CommandWords Quota(Fields quota)
+    private static CommandArguments Quota(Fields quota)
     {
         var node = DirectoryOf(quota, 1);
         var owner =
@@ -94,12 +94,12 @@ internal static class NamespaceMessages
             : quota.Text(3) is { Length: > 0 } group ? $"gid:{group}"
             : "";
         if (owner.Length == 0)
-            return new CommandWords("ns", "recompute_quotanode").Path(node);
-        var words = new CommandWords("ns", "update_quotanode").Path(node).Text(owner, "");
+            return new CommandArguments("ns", "recompute_quotanode").Path(node);
+        var args = new CommandArguments("ns", "update_quotanode").Path(node).Text(owner, "");
         foreach (var (field, name) in new[] { (4, "bytes"), (5, "physicalbytes"), (6, "inodes") })
             if (quota.Number(field) is { Length: > 0 } number)
-                words.Text($"{name}:{number}", "");
-        return words;
+                args.Text($"{name}:{number}", "");
+        return args;
     }
 
     private static string DirectoryOf(Fields command, int field)

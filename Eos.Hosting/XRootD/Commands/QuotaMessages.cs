@@ -5,26 +5,26 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`quota …`</summary>
 internal static class QuotaMessages
 {
-    public static CommandWords Parse(Fields quota) =>
+    public static CommandArguments Parse(Fields quota) =>
         ParseOne(
             "quota",
             quota,
             (1, own =>
-                WithNode(new CommandWords("quota").Flag("-m", own.Flag(2)), own.Text(1), own.Flag(3), own.Flag(4))
+                WithNode(new CommandArguments("quota").Flag("-m", own.Flag(2)), own.Text(1), own.Flag(3), own.Flag(4))
             ),
             (2, List),
             (3, set => WithTexts(Limit("set", set), set, (4, "-v"), (5, "-i"))),
             (4, Remove),
             (5, node =>
-                new CommandWords("quota", "rmnode")
+                new CommandArguments("quota", "rmnode")
                     .Flag("--really-want")
-                    .Option("-p", CommandWords.PathOf(node.Text(1)))
+                    .Option("-p", CommandArguments.PathOf(node.Text(1)))
             )
         );
 
-    private static CommandWords List(Fields list) =>
+    private static CommandArguments List(Fields list) =>
         WithNode(
-            WithTexts(new CommandWords("quota", "ls"), list, (1, "-u"), (2, "-g"))
+            WithTexts(new CommandArguments("quota", "ls"), list, (1, "-u"), (2, "-g"))
                 .Flag("-m", list.Flag(4))
                 .Flag("-n", list.Flag(5)),
             list.Text(3),
@@ -32,7 +32,7 @@ internal static class QuotaMessages
             list.Flag(7)
         );
 
-    private static CommandWords Remove(Fields remove)
+    private static CommandArguments Remove(Fields remove)
     {
         const int bytes = 1,
             files = 2;
@@ -40,15 +40,15 @@ internal static class QuotaMessages
         return Limit("rm", remove).Flag("-v", limit == bytes).Flag("-i", limit == files);
     }
 
-    private static CommandWords Limit(string verb, Fields limit) =>
-        WithTexts(new CommandWords("quota", verb), limit, (1, "-u"), (2, "-g"))
-            .Option("-p", CommandWords.PathOf(limit.Text(3)));
+    private static CommandArguments Limit(string verb, Fields limit) =>
+        WithTexts(new CommandArguments("quota", verb), limit, (1, "-u"), (2, "-g"))
+            .Option("-p", CommandArguments.PathOf(limit.Text(3)));
 
-    private static CommandWords WithNode(CommandWords words, string path, bool mustExist, bool isNode) =>
-        words.Option(
+    private static CommandArguments WithNode(CommandArguments args, string path, bool mustExist, bool isNode) =>
+        args.Option(
             isNode ? "-q"
                 : mustExist ? "-x"
                 : "-p",
-            CommandWords.PathOf(path)
+            CommandArguments.PathOf(path)
         );
 }

@@ -6,40 +6,40 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`recycle …`</summary>
 internal static class RecycleMessages
 {
-    public static CommandWords Parse(Fields recycle) =>
+    public static CommandArguments Parse(Fields recycle) =>
         ParseOne("recycle", recycle, (1, List), (2, Purge), (3, Restore), (4, Configure));
 
     /// <summary>Without details it is how full the bin is.</summary>
-    private static CommandWords List(Fields list) =>
+    private static CommandArguments List(Fields list) =>
         list.Flag(1)
-            ? new CommandWords("recycle", "ls")
+            ? new CommandArguments("recycle", "ls")
                 .Flag("-m", list.Flag(3))
                 .Flag("--all", list.Flag(4))
                 .OptionalText(list.Text(5))
-            : new CommandWords("recycle").Flag("-m", list.Flag(3));
+            : new CommandArguments("recycle").Flag("-m", list.Flag(3));
 
-    private static CommandWords Purge(Fields purge) =>
-        new CommandWords("recycle", "purge")
+    private static CommandArguments Purge(Fields purge) =>
+        new CommandArguments("recycle", "purge")
             .Flag("--all", purge.Flag(1))
             .Option("--key", purge.Text(3))
             .OptionalText(purge.Text(2));
 
-    private static CommandWords Restore(Fields restore) =>
+    private static CommandArguments Restore(Fields restore) =>
         WithFlags(new("recycle", "restore"), restore, (1, "--force"), (2, "--versions"), (4, "--parents"))
             .Text(restore.Text(3), "the key");
 
-    private static CommandWords Configure(Fields config)
+    private static CommandArguments Configure(Fields config)
     {
         var what = NameOf(config, 1, "add-bin", "remove-bin", "lifetime", "ratio", "size", "inodes");
         var value = what switch
         {
-            "add-bin" or "remove-bin" => CommandWords.PathOf(config.Text(2)),
+            "add-bin" or "remove-bin" => CommandArguments.PathOf(config.Text(2)),
             "lifetime" => string.Create(CultureInfo.InvariantCulture, $"{config.UInt(3)}s"),
             "ratio" => config.Fraction(4),
             // clients send the number of files as a size, too
             "inodes" when config.UInt(6) > 0 => config.Number(6),
             _ => config.UInt(5).ToString(CultureInfo.InvariantCulture),
         };
-        return new CommandWords("recycle", "config").Option($"--{what}", value);
+        return new CommandArguments("recycle", "config").Option($"--{what}", value);
     }
 }

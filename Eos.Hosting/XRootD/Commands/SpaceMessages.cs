@@ -5,7 +5,7 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`space …`</summary>
 internal static class SpaceMessages
 {
-    public static CommandWords Parse(Fields space) =>
+    public static CommandArguments Parse(Fields space) =>
         ParseOne(
             "space",
             space,
@@ -27,7 +27,7 @@ internal static class SpaceMessages
             (14, _ => throw ClientOnly.Refuse("space groupdrainer"))
         );
 
-    private static CommandWords Reset(Fields reset)
+    private static CommandArguments Reset(Fields reset)
     {
         string[] parts =
         [
@@ -46,17 +46,17 @@ internal static class SpaceMessages
         return Of("reset", reset).Flag(part, part.Length > 0);
     }
 
-    private static CommandWords Configure(Fields config)
+    private static CommandArguments Configure(Fields config)
     {
-        var words = new CommandWords("space", "config");
+        var args = new CommandArguments("space", "config");
         var key = config.Text(2);
         return config.Flag(4)
-            ? words.Text("rm", "").Text(config.Text(1), "the space").Text(key, "the key")
-            : words.Text(config.Text(1), "the space").Text($"{key}={config.Text(3)}", "");
+            ? args.Text("rm", "").Text(config.Text(1), "the space").Text(key, "the key")
+            : args.Text(config.Text(1), "the space").Text($"{key}={config.Text(3)}", "");
     }
 
-    private static CommandWords Of(string verb, Fields command) =>
-        new CommandWords("space", verb).Text(command.Text(1), "the space");
+    private static CommandArguments Of(string verb, Fields command) =>
+        new CommandArguments("space", verb).Text(command.Text(1), "the space");
 
     private static string OnOrOff(Fields command, int field) => command.Flag(field) ? "on" : "off";
 }

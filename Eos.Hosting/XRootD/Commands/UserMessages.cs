@@ -5,68 +5,69 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Small commands of users: `acl`, `rm`, `route`, `token`, `df`.</summary>
 internal static class UserMessages
 {
-    public static CommandWords Acl(Fields acl)
+    public static CommandArguments Acl(Fields acl)
     {
         const int list = 1;
         var ofSys = acl.Flag(3);
         var ofUser = acl.Flag(4);
         // both are the default
-        var words = new CommandWords("acl").Flag("--sys", ofSys && !ofUser).Flag("--user", ofUser && !ofSys);
+        var args = new CommandArguments("acl").Flag("--sys", ofSys && !ofUser).Flag("--user", ofUser && !ofSys);
         if (acl.UInt(1) == list)
-            return words.Flag("-l").Path(acl.Text(6));
-        return words
-            .Flag("-R", acl.Flag(2))
+            return args.Flag("-l").Path(acl.Text(6));
+        return args.Flag("-R", acl.Flag(2))
             .Option("--position", acl.Number(7))
             .Text(acl.Text(5), "the rule")
             .Path(acl.Text(6));
     }
 
     /// <summary>The client has asked its user before.</summary>
-    public static CommandWords Remove(Fields remove)
+    public static CommandArguments Remove(Fields remove)
     {
-        var words = WithFlags(new CommandWords("rm"), remove, (1, "-r"), (2, "-F"), (6, "-n"), (7, "--no-globbing"))
+        var args = WithFlags(new CommandArguments("rm"), remove, (1, "-r"), (2, "-F"), (6, "-n"), (7, "--no-globbing"))
             .Flag("--no-confirmation");
         if (remove.Number(3) is { Length: > 0 } file)
-            return words.Path($"fid:{file}");
-        return words.Path(remove.Number(5) is { Length: > 0 } directory ? $"cid:{directory}" : remove.Text(4));
+            return args.Path($"fid:{file}");
+        return args.Path(remove.Number(5) is { Length: > 0 } directory ? $"cid:{directory}" : remove.Text(4));
     }
 
-    public static CommandWords Evict(Fields evict) =>
+    public static CommandArguments Evict(Fields evict) =>
         evict
             .Parts(1)
             .Aggregate(
-                WithFlags(new CommandWords("evict"), evict, (3, "--ignore-evict-counter"))
+                WithFlags(new CommandArguments("evict"), evict, (3, "--ignore-evict-counter"))
                     .Option("--fsid", evict.Part(2)?.Number(1) ?? ""),
-                (words, file) => words.Path(file.Number(2) is { Length: > 0 } id ? $"fid:{id}" : file.Text(1))
+                (args, file) => args.Path(file.Number(2) is { Length: > 0 } id ? $"fid:{id}" : file.Text(1))
             );
 
-    public static CommandWords Route(Fields route) =>
+    public static CommandArguments Route(Fields route) =>
         ParseOne(
             "route",
             route,
-            (1, list => new CommandWords("route", "ls").OptionalPath(list.Text(1))),
-            (2, link => new CommandWords("route", "link").Path(link.Text(1)).Text(EndpointsOf(link), "an endpoint")),
-            (3, unlink => new CommandWords("route", "unlink").Path(unlink.Text(1)))
+            (1, list => new CommandArguments("route", "ls").OptionalPath(list.Text(1))),
+            (2, link =>
+                new CommandArguments("route", "link").Path(link.Text(1)).Text(EndpointsOf(link), "an endpoint")
+            ),
+            (3, unlink => new CommandArguments("route", "unlink").Path(unlink.Text(1)))
         );
 
-    public static CommandWords Token(Fields token)
+    public static CommandArguments Token(Fields token)
     {
         if (token.Text(8) is { Length: > 0 } given)
-            return new CommandWords("token").Option("--token", given);
-        var words = WithTexts(new CommandWords("token"), token, (1, "--permission"), (3, "--owner"), (4, "--group"))
-            .Option("--path", CommandWords.PathOf(token.Text(6)))
+            return new CommandArguments("token").Option("--token", given);
+        var args = WithTexts(new CommandArguments("token"), token, (1, "--permission"), (3, "--owner"), (4, "--group"))
+            .Option("--path", CommandArguments.PathOf(token.Text(6)))
             .Option("--expires", token.Number(2))
             .Flag("--tree", token.Flag(7));
         foreach (var origin in token.Parts(11))
-            words.Option("--origin", $"{origin.Text(3)}#{origin.Text(2)}#{origin.Text(1)}");
-        return words;
+            args.Option("--origin", $"{origin.Text(3)}#{origin.Text(2)}#{origin.Text(1)}");
+        return args;
     }
 
-    public static CommandWords Df(Fields df)
+    public static CommandArguments Df(Fields df)
     {
         var isMonitoring = df.Flag(1);
         var isReadable = df.Flag(3);
-        return new CommandWords("df")
+        return new CommandArguments("df")
             .Flag("-m", isMonitoring)
             .Flag("-b", !isReadable && !isMonitoring)
             .Flag("-H", isReadable && !df.Flag(2))

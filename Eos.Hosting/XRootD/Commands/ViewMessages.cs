@@ -5,7 +5,7 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>`group …` and `node …`</summary>
 internal static class ViewMessages
 {
-    public static CommandWords Group(Fields group) =>
+    public static CommandArguments Group(Fields group) =>
         ParseOne(
             "group",
             group,
@@ -15,11 +15,13 @@ internal static class ViewMessages
                     .Flag("-b", list.Flag(2))
                     .OptionalText(list.Text(4))
             ),
-            (2, remove => new CommandWords("group", "rm").Text(remove.Text(1), "the group")),
-            (3, set => new CommandWords("group", "set").Text(set.Text(1), "the group").Text(set.Text(2), "the state"))
+            (2, remove => new CommandArguments("group", "rm").Text(remove.Text(1), "the group")),
+            (3, set =>
+                new CommandArguments("group", "set").Text(set.Text(1), "the group").Text(set.Text(2), "the state")
+            )
         );
 
-    public static CommandWords Node(Fields node) =>
+    public static CommandArguments Node(Fields node) =>
         ParseOne(
             "node",
             node,
@@ -28,21 +30,23 @@ internal static class ViewMessages
                     .Flag("-b", list.Flag(1))
                     .OptionalText(list.Text(3))
             ),
-            (2, remove => new CommandWords("node", "rm").Text(remove.Text(1), "the node")),
-            (3, status => new CommandWords("node", "status").Text(status.Text(1), "the node")),
+            (2, remove => new CommandArguments("node", "rm").Text(remove.Text(1), "the node")),
+            (3, status => new CommandArguments("node", "status").Text(status.Text(1), "the node")),
             (4, ConfigureNode),
-            (6, set => new CommandWords("node", "set").Text(set.Text(1), "the node").Text(set.Text(2), "the state")),
+            (6, set =>
+                new CommandArguments("node", "set").Text(set.Text(1), "the node").Text(set.Text(2), "the state")
+            ),
             (8, proxy => ProxyGroup(NameOf(proxy, 2, "", "add", "rm", "clear"), proxy.Text(3), proxy.Text(1)))
         );
 
-    public static CommandWords List(string noun, Fields list, int form, params string[] options)
+    public static CommandArguments List(string noun, Fields list, int form, params string[] options)
     {
         var option = NameOf(list, form, options);
-        return new CommandWords(noun, "ls").Flag(option, option.Length > 0);
+        return new CommandArguments(noun, "ls").Flag(option, option.Length > 0);
     }
 
     /// <summary>Newer clients change proxy groups as a key whose value begins with + or -, or is `clear`.</summary>
-    private static CommandWords ConfigureNode(Fields config)
+    private static CommandArguments ConfigureNode(Fields config)
     {
         var node = config.Text(1);
         var key = config.Text(2);
@@ -58,12 +62,12 @@ internal static class ViewMessages
                 value[1..],
                 node
             );
-        return new CommandWords("node", "config").Text(node, "the node").Text($"{key}={value}", "");
+        return new CommandArguments("node", "config").Text(node, "the node").Text($"{key}={value}", "");
     }
 
-    private static CommandWords ProxyGroup(string change, string group, string node)
+    private static CommandArguments ProxyGroup(string change, string group, string node)
     {
-        var words = new CommandWords("node", $"proxygroup{change}");
-        return (change == "clear" ? words : words.Text(group, "the group")).Text(node, "the node");
+        var args = new CommandArguments("node", $"proxygroup{change}");
+        return (change == "clear" ? args : args.Text(group, "the group")).Text(node, "the node");
     }
 }

@@ -74,9 +74,9 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
 
         // File by file it takes 1.5 entries and 1.9 syncs. Status, leases and totals are written by the clock, and on
         // a slow machine fewer files meet.
-        var most = Math.Min(Files, (Files / 3) + (int)(20 * (SystemClock.Instance.Now - begun).TotalSeconds));
-        Assert.InRange(entries, 1, most);
-        Assert.InRange(syncs, 1, most);
+        var max = Math.Min(Files, (Files / 3) + (int)(20 * (SystemClock.Instance.Now - begun).TotalSeconds));
+        Assert.InRange(entries, 1, max);
+        Assert.InRange(syncs, 1, max);
         await space.WholeAsync(fs);
 
         int Syncs() => space.Filesystems.Sum(one => Instance.VolumeOf(one).SyncsOfPacks);

@@ -257,6 +257,6 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     [InlineData("repair status=maybe", "'status' is on or off")]
     [InlineData("repair speed=1", "'speed' is no key of repair: it has status, grace")]
     [InlineData("repair off", "'off' is not KEY=VALUE")]
-    public Task A_wrong_setting_is_refused_with_its_reason(string words, string reason) =>
-        RefusedAsync(Errno.Invalid, reason, $"service config {words}");
+    public Task A_wrong_setting_is_refused_with_its_reason(string args, string reason) =>
+        RefusedAsync(Errno.Invalid, reason, $"service config {args}");
 }

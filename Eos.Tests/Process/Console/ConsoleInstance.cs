@@ -58,10 +58,10 @@ public sealed class ConsoleInstance : IAsyncLifetime
     internal string Origin(int node = 0) => $"http://{Nodes[node].Status.Http}";
 
     /// <summary>What a command of root prints, which must succeed.</summary>
-    internal async Task<string> EosAsync(params string[] words)
+    internal async Task<string> EosAsync(params string[] args)
     {
-        var outcome = await Nodes[0].CliAsync(words);
-        Assert.True(outcome.Code == 0, $"{string.Join(' ', words)}: {outcome.Error}");
+        var outcome = await Nodes[0].CliAsync(args);
+        Assert.True(outcome.Code == 0, $"{string.Join(' ', args)}: {outcome.Error}");
         return outcome.Output.Trim();
     }
 
@@ -110,7 +110,7 @@ internal sealed record ConsoleAnswer(HttpStatusCode Status, JsonNode Body)
 internal sealed class ConsoleClient(string origin, SocketsHttpHandler handler) : IDisposable
 {
     public ConsoleClient(string origin)
-        : this(origin, DirectHttp.Handler(Eventually.Patience)) { }
+        : this(origin, DirectHttp.Handler(Eventually.Timeout)) { }
 
     public HttpClient Http { get; } = With(handler, origin);
 

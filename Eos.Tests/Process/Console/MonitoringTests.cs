@@ -11,7 +11,7 @@ namespace Eos.Tests.Processes;
 [Collection(ConsoleCollection.Name)]
 public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
 {
-    private readonly HttpClient _http = DirectHttp.Client(Eventually.Patience);
+    private readonly HttpClient _http = DirectHttp.Client(Eventually.Timeout);
 
     public void Dispose() => _http.Dispose();
 

@@ -10,7 +10,7 @@ internal static class Boot
     private const int KeysEach = 100;
     private const int Window = 64; // commands under way
     private static readonly string Value = new('v', 100);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1),
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1),
         Writing = TimeSpan.FromSeconds(4);
 
     public static async Task<int> RunAsync(int keys, int rounds, Action<string> tell)
@@ -67,7 +67,7 @@ internal static class Boot
         using var pace = new PeriodicTimer(Writing);
         var writing =
             way == Ending.KilledWhileWriting
-                ? LoadAsync(node.Redis, 0, int.MaxValue / KeysEach - 1, Words(keys, round))
+                ? LoadAsync(node.Redis, 0, int.MaxValue / KeysEach - 1, Arguments(keys, round))
                 : Task.CompletedTask;
         if (way == Ending.KilledWhileWriting)
             await pace.WaitForNextTickAsync();
@@ -82,7 +82,7 @@ internal static class Boot
     {
         var clock = Stopwatch.StartNew();
         node.Start();
-        await Eventually.Is(() => node.AskAsync(question, Patience), a => a.StartsWith('$'), "the key is there");
+        await Eventually.Is(() => node.AskAsync(question, Timeout), a => a.StartsWith('$'), "the key is there");
         return clock.Elapsed;
     }
 
@@ -95,13 +95,13 @@ internal static class Boot
         var batches = (keys + KeysEach - 1) / KeysEach;
         for (var done = 0; done < batches; )
         {
-            await Eventually.Is(() => node.AskAsync("SET loading 1", Patience), a => a == "+OK", "it takes writes");
-            done = await LoadAsync(node.Redis, done, batches, Words(keys, 0));
+            await Eventually.Is(() => node.AskAsync("SET loading 1", Timeout), a => a == "+OK", "it takes writes");
+            done = await LoadAsync(node.Redis, done, batches, Arguments(keys, 0));
         }
     }
 
     /// <summary>Returns how many batches are acknowledged.</summary>
-    private static async Task<int> LoadAsync(int port, int first, int batches, Func<int, IEnumerable<string>> words)
+    private static async Task<int> LoadAsync(int port, int first, int batches, Func<int, IEnumerable<string>> args)
     {
         using var client = await RespClient.ConnectAsync(port);
         using var room = new SemaphoreSlim(Window);
@@ -117,7 +117,7 @@ internal static class Boot
             for (var batch = first; batch < batches && !hearing.IsCompleted; batch++)
             {
                 await room.WaitAsync();
-                await client.SendAsync(RespClient.Command(["MSET", .. words(batch)]));
+                await client.SendAsync(RespClient.Command(["MSET", .. args(batch)]));
             }
         }
         catch (System.Net.Sockets.SocketException)
@@ -129,7 +129,7 @@ internal static class Boot
     }
 
     /// <summary>The words of a batch of keys, by its number.</summary>
-    private static Func<int, IEnumerable<string>> Words(int keys, int seed) =>
+    private static Func<int, IEnumerable<string>> Arguments(int keys, int seed) =>
         batch => Enumerable.Range(0, KeysEach).SelectMany(k => new[] { Key(batch * KeysEach + k + seed, keys), Value });
 
     private static string Key(int number, int keys) => $"boot:{number * 2654435761L % keys:D10}";

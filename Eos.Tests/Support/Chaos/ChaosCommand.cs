@@ -23,85 +23,85 @@ internal static class ChaosCommand
                ./eos chaos --catch-up MIB
         """;
 
-    public static async Task<int> RunAsync(IReadOnlyList<string> words)
+    public static async Task<int> RunAsync(IReadOnlyList<string> args)
     {
-        if (words is ["--sim", "--files", "--seeds", var range] && Raft.SimChaos.Range(range) is var (first, last))
+        if (args is ["--sim", "--files", "--seeds", var range] && Raft.SimChaos.Range(range) is var (first, last))
             return Files.FileFilms.Show(first, last, TimeSpan.FromDays(365));
-        if (words is ["--sim", "--files", ..] && MinutesOf(words.ElementAtOrDefault(2)) is { } simulated)
+        if (args is ["--sim", "--files", ..] && MinutesOf(args.ElementAtOrDefault(2)) is { } simulated)
             return Files.FileFilms.Show(1, ulong.MaxValue, simulated);
-        if (words is ["--files", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } real)
-            return await FileChaos.RunAsync(real, SeedOf(words.ElementAtOrDefault(2)));
-        if (words is ["--services", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } tended)
-            return await ServiceChaos.RunAsync(tended, SeedOf(words.ElementAtOrDefault(2)));
-        if (words is ["--mount", ..] && MinutesOf(words.ElementAtOrDefault(1)) is { } mounted)
-            return await MountChaos.RunAsync(mounted, SeedOf(words.ElementAtOrDefault(2)));
-        if (words is ["--catch-up", var size] && int.TryParse(size, out var mebibytes) && mebibytes > 0)
+        if (args is ["--files", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } real)
+            return await FileChaos.RunAsync(real, SeedOf(args.ElementAtOrDefault(2)));
+        if (args is ["--services", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } tended)
+            return await ServiceChaos.RunAsync(tended, SeedOf(args.ElementAtOrDefault(2)));
+        if (args is ["--mount", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } mounted)
+            return await MountChaos.RunAsync(mounted, SeedOf(args.ElementAtOrDefault(2)));
+        if (args is ["--catch-up", var size] && int.TryParse(size, out var mebibytes) && mebibytes > 0)
             return await CatchUp.RunAsync(mebibytes, Console.WriteLine);
         if (
-            words is ["--disaster", ..]
-            && int.TryParse(words.ElementAtOrDefault(1) ?? "10", out var disasters)
+            args is ["--disaster", ..]
+            && int.TryParse(args.ElementAtOrDefault(1) ?? "10", out var disasters)
             && disasters > 0
         )
-            return await DisasterChaos.RunAsync(disasters, SeedOf(words.ElementAtOrDefault(2)));
-        if (words is ["--upgrade", var newer])
+            return await DisasterChaos.RunAsync(disasters, SeedOf(args.ElementAtOrDefault(2)));
+        if (args is ["--upgrade", var newer])
             return await UpgradeAsync(UpgradeChaos.Step.FromThisBuild(Path.GetFullPath(newer)));
-        if (words is ["--upgrade-from", var release])
+        if (args is ["--upgrade-from", var release])
             return await UpgradeAsync(UpgradeChaos.Step.FromLastRelease(release));
-        if (words.Count > 0 && words[0] == "--sim")
-            return Raft.SimChaos.Run([.. words.Skip(1)]);
+        if (args.Count > 0 && args[0] == "--sim")
+            return Raft.SimChaos.Run([.. args.Skip(1)]);
         if (
-            words.Count is 1 or 2 or 3
-            && words[0] == "--failover"
-            && int.TryParse(words.ElementAtOrDefault(1) ?? "50", out var kills)
+            args.Count is 1 or 2 or 3
+            && args[0] == "--failover"
+            && int.TryParse(args.ElementAtOrDefault(1) ?? "50", out var kills)
             && kills > 0
         )
-            return await Failover.RunAsync(kills, words.ElementAtOrDefault(2) ?? "default", Console.WriteLine);
+            return await Failover.RunAsync(kills, args.ElementAtOrDefault(2) ?? "default", Console.WriteLine);
         if (
-            words.Count is 2 or 3
-            && words[0] == "--boot"
-            && int.TryParse(words[1], out var keys)
+            args.Count is 2 or 3
+            && args[0] == "--boot"
+            && int.TryParse(args[1], out var keys)
             && keys > 0
-            && int.TryParse(words.ElementAtOrDefault(2) ?? "5", out var rounds)
+            && int.TryParse(args.ElementAtOrDefault(2) ?? "5", out var rounds)
             && rounds > 0
         )
             return await Boot.RunAsync(keys, rounds, Console.WriteLine);
         if (
-            words.Count is 1 or 2
-            && words[0] == "--namespace"
-            && int.TryParse(words.ElementAtOrDefault(1) ?? "20", out kills)
+            args.Count is 1 or 2
+            && args[0] == "--namespace"
+            && int.TryParse(args.ElementAtOrDefault(1) ?? "20", out kills)
             && kills > 0
         )
             return await new NamespaceFailover(Console.WriteLine).RunAsync(kills);
-        if (words is ["--instance", ..] && MinutesOf(words.ElementAtOrDefault(1) ?? "5") is { } harmed)
-            return await new InstanceChaos(SeedOf(words.ElementAtOrDefault(2)), Console.WriteLine).RunAsync(harmed);
+        if (args is ["--instance", ..] && MinutesOf(args.ElementAtOrDefault(1) ?? "5") is { } harmed)
+            return await new InstanceChaos(SeedOf(args.ElementAtOrDefault(2)), Console.WriteLine).RunAsync(harmed);
         if (
-            words.Count is 1 or 2 or 3
-            && words[0] == "--trees"
-            && int.TryParse(words.ElementAtOrDefault(1) ?? "20", out rounds)
+            args.Count is 1 or 2 or 3
+            && args[0] == "--trees"
+            && int.TryParse(args.ElementAtOrDefault(1) ?? "20", out rounds)
             && rounds > 0
         )
             return await TreesAsync(
                 rounds,
-                ulong.TryParse(words.ElementAtOrDefault(2), out var seed) ? seed : (ulong)SeedOf(null)
+                ulong.TryParse(args.ElementAtOrDefault(2), out var seed) ? seed : (ulong)SeedOf(null)
             );
         if (
-            words.Count is 1 or 2
-            && words[0] == "--pause"
-            && double.TryParse(words.ElementAtOrDefault(1) ?? "60", CultureInfo.InvariantCulture, out var seconds)
+            args.Count is 1 or 2
+            && args[0] == "--pause"
+            && double.TryParse(args.ElementAtOrDefault(1) ?? "60", CultureInfo.InvariantCulture, out var seconds)
             && seconds > 0
         )
             return await new LongPause(Console.WriteLine).RunAsync(TimeSpan.FromSeconds(seconds), victims: 2) ? 0 : 1;
         var minutes = 2.0;
         var nodes = 3;
-        for (var i = 0; i < words.Count; i += 2)
+        for (var i = 0; i < args.Count; i += 2)
         {
             var good =
-                i + 1 < words.Count
-                && words[i] switch
+                i + 1 < args.Count
+                && args[i] switch
                 {
-                    "--minutes" => double.TryParse(words[i + 1], CultureInfo.InvariantCulture, out minutes)
+                    "--minutes" => double.TryParse(args[i + 1], CultureInfo.InvariantCulture, out minutes)
                         && minutes > 0,
-                    "--nodes" => int.TryParse(words[i + 1], out nodes) && nodes is 3 or 5,
+                    "--nodes" => int.TryParse(args[i + 1], out nodes) && nodes is 3 or 5,
                     _ => false,
                 };
             if (good)
@@ -134,8 +134,8 @@ internal static class ChaosCommand
             ? seed
             : Random.Shared.Next();
 
-    private static TimeSpan? MinutesOf(string? word) =>
-        double.TryParse(word ?? "2", CultureInfo.InvariantCulture, out var minutes) && minutes > 0
+    private static TimeSpan? MinutesOf(string? arg) =>
+        double.TryParse(arg ?? "2", CultureInfo.InvariantCulture, out var minutes) && minutes > 0
             ? TimeSpan.FromMinutes(minutes)
             : null;
 

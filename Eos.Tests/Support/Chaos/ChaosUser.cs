@@ -7,7 +7,7 @@ namespace Eos.Tests.Support.Chaos;
 /// <param name="failed">Is told what was tried, and why it has failed.</param>
 internal sealed class ChaosUser(EosClient client, string directory, Random chance, Action<string, EosException> failed)
 {
-    private const int MostFiles = 60;
+    private const int MaxFiles = 60;
 
     private int _names;
 
@@ -43,7 +43,7 @@ internal sealed class ChaosUser(EosClient client, string directory, Random chanc
     private (string Kind, FileState Before, FileState After, Func<Task> Run) Choose()
     {
         var fresh = $"{directory}{(chance.Next(2) == 0 ? "/sub" : "")}/f{++_names}";
-        if (chance.Next(MostFiles) >= Files.Count)
+        if (chance.Next(MaxFiles) >= Files.Count)
         {
             var content = HttpFiles.Bytes(_names, chance.Next(1000, chance.Next(3) == 0 ? 60_000 : 600_000));
             return ("upload", new(fresh, null), new(fresh, content), () =>

@@ -21,31 +21,33 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
     private readonly Dictionary<
         int,
         (EosClient Root, EosClient Stranger, CancellationTokenSource Enough, Task Makers)
-    > _doors = [];
+    > _gateways = [];
     private int _round;
 
     /// <summary>Lets makers begin that speak to that node first; those of before have ended.</summary>
-    public void Open(int door)
+    public void Open(int endpoint)
     {
-        var root = nodes.Client(door);
-        var stranger = nodes.Client(door, uid: Stranger);
+        var root = nodes.Client(endpoint);
+        var stranger = nodes.Client(endpoint, uid: Stranger);
         var enough = new CancellationTokenSource();
         var round = ++_round;
-        _doors.Add(
-            door,
+        _gateways.Add(
+            endpoint,
             (
                 root,
                 stranger,
                 enough,
-                Task.WhenAll(books.Select(book => MakeAsync(root, stranger, book, $"d{door}-{round}", enough.Token)))
+                Task.WhenAll(
+                    books.Select(book => MakeAsync(root, stranger, book, $"d{endpoint}-{round}", enough.Token))
+                )
             )
         );
     }
 
     /// <summary>The makers of that door finish what they have begun.</summary>
-    public async Task CloseAsync(int door)
+    public async Task CloseAsync(int endpoint)
     {
-        if (!_doors.Remove(door, out var open))
+        if (!_gateways.Remove(endpoint, out var open))
             return;
         await open.Enough.CancelAsync();
         await open.Makers;
@@ -56,8 +58,8 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
 
     public async Task CloseAllAsync()
     {
-        foreach (var door in _doors.Keys.ToList())
-            await CloseAsync(door);
+        foreach (var endpoint in _gateways.Keys.ToList())
+            await CloseAsync(endpoint);
     }
 
     /// <summary>Lists all directories and compares; reads every file, if wanted.</summary>

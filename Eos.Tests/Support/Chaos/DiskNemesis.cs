@@ -115,9 +115,9 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
         }
 
         Console.WriteLine($"  {harmed.Count} copies on filesystem {fs}");
-        foreach (var (path, isMended) in harmed)
+        foreach (var (path, isRepaired) in harmed)
             await Eventually.Is(
-                async () => !await IsPlaceAsync(fs, path) || isMended(),
+                async () => !await IsPlaceAsync(fs, path) || isRepaired(),
                 done => done,
                 $"{path} is made again"
             );

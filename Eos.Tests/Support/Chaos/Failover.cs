@@ -18,7 +18,7 @@ internal static partial class Failover
     private static readonly HistoryClient.Work Work = new(
         Keys: 16,
         Pause: TimeSpan.FromMilliseconds(1),
-        Patience: TimeSpan.FromSeconds(2),
+        Timeout: TimeSpan.FromSeconds(2),
         Writes: 1
     );
 

@@ -11,14 +11,14 @@ internal static class FileChaos
         await nodes.CliAsync("attr", "set", "default=raid6", "/eos/dev/ec");
         await nodes.CliAsync("attr", "set", "default=replica", "/eos/dev");
         var script = Path.Combine(AppContext.BaseDirectory, "Support", "Chaos", "file-writers.py");
-        string[] words =
+        string[] args =
         [
             script,
             $"{seed}",
             $"root://{nodes[0].Status.Values["root"]}",
             .. nodes.All.Select(n => n.Data),
         ];
-        using var writers = Child.Start("/usr/bin/python3", words, []);
+        using var writers = Child.Start("/usr/bin/python3", args, []);
         var said = writers.StandardOutput.ReadToEndAsync();
         var complained = writers.StandardError.ReadToEndAsync();
 

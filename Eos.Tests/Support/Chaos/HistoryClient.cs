@@ -13,7 +13,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
     /// <summary>
     /// How it works: keys of each kind, the pause between two operations, and how long it waits for an answer.
     /// </summary>
-    public sealed record Work(int Keys, TimeSpan Pause, TimeSpan Patience, double Writes = 0.5);
+    public sealed record Work(int Keys, TimeSpan Pause, TimeSpan Timeout, double Writes = 0.5);
 
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(5);
     private readonly Random _random = new(history.NextSeed());
@@ -116,7 +116,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
     {
         try
         {
-            _connection ??= await RespClient.ConnectAsync(_port).WaitAsync(work.Patience);
+            _connection ??= await RespClient.ConnectAsync(_port).WaitAsync(work.Timeout);
         }
         catch (Exception e) when (e is SocketException or TimeoutException)
         {
@@ -125,7 +125,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         }
         try
         {
-            var answer = await _connection.AskAsync(command).WaitAsync(work.Patience);
+            var answer = await _connection.AskAsync(command).WaitAsync(work.Timeout);
             if (answer.StartsWith("-MOVED", StringComparison.Ordinal))
             {
                 await ElsewhereAsync(

@@ -9,7 +9,7 @@ namespace Eos.Tests.Support.Chaos;
 /// <summary>Where directories live: asks the shard regions of the nodes, as a node would.</summary>
 internal sealed class Homes(QdbProcesses nodes) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly ActorSystem _system = ActorSystem.Create(
         "eos-homes",
@@ -44,7 +44,7 @@ internal sealed class Homes(QdbProcesses nodes) : IDisposable
         {
             var state = await _system
                 .ActorSelection($"akka.tcp://eos@{nodes.AddressOf(node)}/system/sharding/{DirectorySharding.TypeName}")
-                .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Patience);
+                .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Timeout);
             return state.Failed.Count > 0
                 ? null
                 : state
@@ -68,5 +68,5 @@ internal sealed class Homes(QdbProcesses nodes) : IDisposable
         return -1;
     }
 
-    public void Dispose() => _system.Terminate().Wait(Patience);
+    public void Dispose() => _system.Terminate().Wait(Timeout);
 }

@@ -41,8 +41,8 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
                 await client.MakeDirectoryAsync(book.Path, mode: CreateLoad.RootAlone);
 
         await using var load = new CreateLoad(nodes, books, Pause, removes: 3);
-        for (var door = 0; door < Nodes; door++)
-            load.Open(door);
+        for (var endpoint = 0; endpoint < Nodes; endpoint++)
+            load.Open(endpoint);
         var nemesis = new ProcessNemesis(nodes, seed, Note);
         var recoveries = new List<TimeSpan>();
         try

@@ -14,7 +14,7 @@ internal sealed class LongPause(Action<string> tell)
     private const int Nodes = 3;
     private const int Directories = 12;
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <param name="victims">How many are stopped, one after the other.</param>
     /// <returns>Whether all of them served in time.</returns>
@@ -88,7 +88,7 @@ internal sealed class LongPause(Action<string> tell)
     /// </summary>
     private static async Task<bool> ServesAllAsync(QdbProcesses nodes, int node)
     {
-        await using var client = nodes.Client(node, Patience);
+        await using var client = nodes.Client(node, Timeout);
         for (var i = 0; i < Directories; i++)
         {
             if (!await client.ListAsync(Path(i)).AnyAsync(e => e.Name == nodes.Nodes[node].Name))

@@ -71,8 +71,8 @@ internal sealed class LyingStore : IDisposable
         try
         {
             using var reader = new StreamReader(new NetworkStream(socket, ownsSocket: true), Encoding.Latin1);
-            while (await CommandAsync(reader) is { } words)
-                await socket.SendAsync(Encoding.Latin1.GetBytes(Answer(words)));
+            while (await CommandAsync(reader) is { } args)
+                await socket.SendAsync(Encoding.Latin1.GetBytes(Answer(args)));
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
         {
@@ -85,23 +85,23 @@ internal sealed class LyingStore : IDisposable
     {
         if (await reader.ReadLineAsync() is not { } head)
             return null;
-        var words = new string[int.Parse(head.AsSpan(1))];
-        for (var i = 0; i < words.Length; i++)
+        var args = new string[int.Parse(head.AsSpan(1))];
+        for (var i = 0; i < args.Length; i++)
         {
             await reader.ReadLineAsync();
-            words[i] = await reader.ReadLineAsync() ?? throw new IOException("half a command");
+            args[i] = await reader.ReadLineAsync() ?? throw new IOException("half a command");
         }
-        return words;
+        return args;
     }
 
-    private string Answer(string[] words)
+    private string Answer(string[] args)
     {
         lock (_gate)
         {
             var lies = _random.Next(100) == 0;
-            var key = words[0] is "HSET" or "HGET" ? $"{words[1]}/{words[2]}" : words[1];
+            var key = args[0] is "HSET" or "HGET" ? $"{args[1]}/{args[2]}" : args[1];
             var (value, before) = _values.GetValueOrDefault(key);
-            switch (words[0])
+            switch (args[0])
             {
                 case "GET" or "HGET":
                     var told = lies && _lie == Lie.ReadsThePast ? before : value;
@@ -114,9 +114,9 @@ internal sealed class LyingStore : IDisposable
                     var forgets =
                         lies && (_lie == Lie.ForgetsWrites || _lie == Lie.DoesNotKnow && _random.Next(2) == 0);
                     if (!forgets)
-                        _values[key] = (words[^1], value);
+                        _values[key] = (args[^1], value);
                     return lies && _lie == Lie.DoesNotKnow ? "-ERR unavailable\r\n"
-                        : words[0] == "SET" ? "+OK\r\n"
+                        : args[0] == "SET" ? "+OK\r\n"
                         : ":1\r\n";
             }
         }

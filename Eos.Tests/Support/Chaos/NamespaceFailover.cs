@@ -16,7 +16,7 @@ internal sealed class NamespaceFailover(Action<string> tell)
     private static readonly HistoryClient.Work KvWork = new(
         Keys: 16,
         Pause: TimeSpan.FromMilliseconds(5),
-        Patience: TimeSpan.FromSeconds(2),
+        Timeout: TimeSpan.FromSeconds(2),
         Writes: 1
     );
 
@@ -46,8 +46,8 @@ internal sealed class NamespaceFailover(Action<string> tell)
 
         using var homes = new Homes(nodes);
         await using var load = new CreateLoad(nodes, books, Pause);
-        for (var door = 0; door < Nodes; door++)
-            load.Open(door);
+        for (var endpoint = 0; endpoint < Nodes; endpoint++)
+            load.Open(endpoint);
         var history = new History();
         using var end = new CancellationTokenSource();
         using var writer = new HistoryClient(history, nodes.Ports, KvWork);

@@ -21,7 +21,7 @@ internal static class ProcessChaos
     private static readonly HistoryClient.Work Work = new(
         Keys: 8,
         Pause: TimeSpan.FromMilliseconds(4),
-        Patience: TimeSpan.FromSeconds(2)
+        Timeout: TimeSpan.FromSeconds(2)
     );
 
     public static async Task<Result> RunAsync(int nodes, TimeSpan time, int seed, Action<string> tell)

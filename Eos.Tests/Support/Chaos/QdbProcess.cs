@@ -4,7 +4,7 @@ namespace Eos.Tests.Support.Chaos;
 /// A real node with the role qdb in a process of its own, which is killed, stopped and started on the same folder and
 /// ports.
 /// </summary>
-internal sealed class QdbProcess(string name, string folder, int redis, IReadOnlyList<string> words) : IAsyncDisposable
+internal sealed class QdbProcess(string name, string folder, int redis, IReadOnlyList<string> args) : IAsyncDisposable
 {
     private readonly List<IReadOnlyCollection<string>> _runs = [];
     private NodeProcess? _process;
@@ -27,7 +27,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         _process = NodeProcess.Start(
             name,
             Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
-            [Child.PathOf("Eos.Host.dll"), "--data", folder, "--name", name, .. words]
+            [Child.PathOf("Eos.Host.dll"), "--data", folder, "--name", name, .. args]
         );
         _runs.Add(_process.Said);
     }

@@ -97,12 +97,12 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
     {
         var tree = new PossibleTrees();
         var done = new List<string>();
-        foreach (var words in new string[][] { ["mkdir", top], ["chmod", "777", top] })
-            if (await client.RunAsync(words) is { Code: not 0 } failed)
-                return ($"{string.Join(' ', words)}: {failed}", 0);
+        foreach (var args in new string[][] { ["mkdir", top], ["chmod", "777", top] })
+            if (await client.RunAsync(args) is { Code: not 0 } failed)
+                return ($"{string.Join(' ', args)}: {failed}", 0);
         foreach (var command in plan)
         {
-            var outcome = await client.RunAsync(command.Words(top));
+            var outcome = await client.RunAsync(command.Arguments(top));
             done.Add($"{command}: {outcome.Code}");
             if (tree.Told(command, outcome) is { } wrong)
                 return ($"{top}\n{string.Join('\n', done)}\n{wrong}", tree.Unknown);

@@ -55,11 +55,11 @@ internal sealed class WalkedTrees(IReadOnlyList<CommandLineInProcess> clients, s
         return left.Code == (int)Eos.Kernel.Errno.NoEntry ? null : $"rm -r {tree}: {said}; left: {left}";
     }
 
-    private static async Task MustAsync(CommandLineInProcess client, params string[] words)
+    private static async Task MustAsync(CommandLineInProcess client, params string[] args)
     {
-        var said = await client.RunAsync(words);
+        var said = await client.RunAsync(args);
         if (said.Code != 0)
-            throw new InvalidOperationException($"{string.Join(' ', words)}: {said}");
+            throw new InvalidOperationException($"{string.Join(' ', args)}: {said}");
     }
 
     private async Task<IReadOnlyList<string?>> EachAsync(Func<CommandLineInProcess, int, Task<string?>> work) =>

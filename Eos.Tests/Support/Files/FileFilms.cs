@@ -6,7 +6,7 @@ namespace Eos.Tests.Support.Files;
 /// <summary>`./eos chaos --sim --files`: runs of open files on all processors.</summary>
 internal static class FileFilms
 {
-    private const int MostViolations = 20;
+    private const int MaxViolations = 20;
 
     /// <summary>Names the seeds that fail. Of a single seed it tells the story.</summary>
     public static int Show(ulong first, ulong last, TimeSpan time)
@@ -15,7 +15,7 @@ internal static class FileFilms
         var shown = 0L;
         var violations = 0;
         var work = new ConcurrentDictionary<string, int>();
-        var seeds = Films.Seeds(first, last).TakeWhile(_ => DateTime.UtcNow < end && violations < MostViolations);
+        var seeds = Films.Seeds(first, last).TakeWhile(_ => DateTime.UtcNow < end && violations < MaxViolations);
         Parallel.ForEach(
             Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering),
             new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },

@@ -108,10 +108,10 @@ internal sealed class ServiceNemesis
     private static bool IsCopying(SimNode node) =>
         !node.Process.IsDead && node.Process.Gate.State.Transfers.Values.Any(transfer => transfer.Restores);
 
-    private void Administer(string noun, string verb, params string[] words)
+    private void Administer(string noun, string verb, params string[] args)
     {
-        _world.Note($"{noun} {verb} {string.Join(' ', words)}");
-        var answer = _world.Ask(h => new Administer(h, noun, verb, [.. words], NoOptions));
+        _world.Note($"{noun} {verb} {string.Join(' ', args)}");
+        var answer = _world.Ask(h => new Administer(h, noun, verb, [.. args], NoOptions));
         Assert.True(answer is Report, $"{answer}");
     }
 

@@ -44,9 +44,9 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
         var all = new byte[length - from + 1];
         for (var done = 0; ; )
         {
-            var most = film.Chances.Of(0.5) ? all.Length : 1 + film.Chances.Below(all.Length);
+            var max = film.Chances.Of(0.5) ? all.Length : 1 + film.Chances.Below(all.Length);
             var (count, refusal) = await read(
-                all.AsMemory(done, Math.Min(most, all.Length - done)),
+                all.AsMemory(done, Math.Min(max, all.Length - done)),
                 from + done,
                 default
             );

@@ -80,10 +80,10 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     public void FoundBad(ChainGrant replica, ReplicaFault fault) => Handle(new FoundBad(replica, fault));
 
-    Task IFilesystemGate.RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan patience, CancellationToken _)
+    Task IFilesystemGate.RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan timeout, CancellationToken _)
     {
         Handle(new FoundBad(replica, fault) { IsAwaited = true });
-        return _restorer.WhenHealedAsync(replica.Capability.File, patience);
+        return _restorer.WhenHealedAsync(replica.Capability.File, timeout);
     }
 
     Task<FstProtocol.Owned?> IFilesystemGate.AskDirectoryAsync(FstProtocol.WhoOwns question)
@@ -151,8 +151,8 @@ internal sealed class SimFilesystem : IFilesystemGate
         switch (effect)
         {
             case FilesystemEffect.Answer x:
-                if (_waiting.Remove(x.Transfer, out var door))
-                    door.TrySetResult(x.Message);
+                if (_waiting.Remove(x.Transfer, out var endpoint))
+                    endpoint.TrySetResult(x.Message);
                 break;
             case FilesystemEffect.ToDirectory x:
                 _world.TellDirectory(x.Message, answer => Handle(answer));

@@ -21,7 +21,7 @@ internal sealed class SimJobContext(SimServers world, ServiceAudit audit, SimJob
 
     public int OpenQuestions { get; private set; }
 
-    public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
+    public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
     {
         if (message is DirectoryProtocol.ICommand command)
             audit.NoteCommand(job, command.Call.Op);
@@ -36,7 +36,7 @@ internal sealed class SimJobContext(SimServers world, ServiceAudit audit, SimJob
 
     async Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
         ImmutableArray<ReplicaOrder> orders,
-        TimeSpan? patience
+        TimeSpan? timeout
     ) => [.. await Task.WhenAll(orders.Select(order => OrderAsync((ReplicaOrder)world.Tamper(order))).ToList())];
 
     async Task<ulong?> IOperationContext.AskAnsweredLengthAsync(ReplicaPlace place, string capability)
@@ -70,7 +70,7 @@ internal sealed class SimJobContext(SimServers world, ServiceAudit audit, SimJob
     public Task<ImmutableArray<INodeReply>> AskNodesAsync(
         string actor,
         object message,
-        TimeSpan patience,
+        TimeSpan timeout,
         Func<INodeReply, bool>? isEnough = null,
         bool onlyHere = false
     ) => throw NotOfJobs();

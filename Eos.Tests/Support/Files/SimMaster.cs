@@ -74,7 +74,7 @@ internal sealed class SimMaster : IJobHost
 
     public void Queue(string service, StoredJob job)
     {
-        Store(ServiceRows.Jobs, ServiceRows.Key(service, job.File, job.Slot), StoredJob.Shape.Encode(job));
+        Store(ServiceRows.Jobs, ServiceRows.Key(service, job.File, job.Slot), StoredJob.Codec.Encode(job));
         Array.ForEach(_runs, run => run.Wake(new FileSource.Queue(service)));
     }
 

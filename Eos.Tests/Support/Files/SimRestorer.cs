@@ -52,11 +52,11 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
             world.Loop.Start(() => RunAsync(job));
     }
 
-    public async Task WhenHealedAsync(FileId file, TimeSpan patience)
+    public async Task WhenHealedAsync(FileId file, TimeSpan timeout)
     {
         if (!_running.TryGetValue((file, RestoreTask.Heal), out var ended))
             return;
-        if (await Task.WhenAny(ended.Task, world.Loop.PauseAsync(patience)) != ended.Task)
+        if (await Task.WhenAny(ended.Task, world.Loop.PauseAsync(timeout)) != ended.Task)
             throw new EosException(Errno.TryAgain, $"filesystem {fs.Id} is repairing file {file}");
     }
 

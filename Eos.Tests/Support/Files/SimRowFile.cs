@@ -29,8 +29,8 @@ internal sealed class SimRowFile : IRowFile
 
     public byte[]? Find(long key) => _rows.GetValueOrDefault(key);
 
-    public List<(long Key, byte[] Value)> Read(long after, long before, int most) =>
-        [.. _rows.Where(row => row.Key > after && row.Key < before).Take(most).Select(row => (row.Key, row.Value))];
+    public List<(long Key, byte[] Value)> Read(long after, long before, int max) =>
+        [.. _rows.Where(row => row.Key > after && row.Key < before).Take(max).Select(row => (row.Key, row.Value))];
 
     public List<(long Key, byte[] Value)> ReadNeighbours(long key) =>
         [.. Read(long.MinValue, key, int.MaxValue).TakeLast(1), .. Read(key, long.MaxValue, 1)];

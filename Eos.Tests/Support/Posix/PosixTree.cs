@@ -8,7 +8,7 @@ namespace Eos.Tests.Support.Posix;
 /// </summary>
 internal sealed class PosixTree
 {
-    private const int MostLinks = 40;
+    private const int MaxLinks = 40;
     private readonly Folder _top;
 
     public PosixTree()
@@ -301,7 +301,7 @@ internal sealed class PosixTree
     ///     is judged there, with another errno.</param>
     private Spot Find(uint user, string path, bool follow, bool looks, int links)
     {
-        if (links > MostLinks)
+        if (links > MaxLinks)
             throw new No(Errno.Loop);
         var at = _top;
         var names = path.Split('/', StringSplitOptions.RemoveEmptyEntries);

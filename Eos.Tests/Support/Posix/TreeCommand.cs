@@ -55,7 +55,7 @@ internal sealed record TreeCommand(TreeVerb Verb, uint User, string Path, string
         select new TreeCommand(verb, user, path, other, value);
 
     /// <summary>The words of the command line, below that directory.</summary>
-    public string[] Words(string top) =>
+    public string[] Arguments(string top) =>
         [
             "-r",
             $"{User}",
@@ -77,5 +77,5 @@ internal sealed record TreeCommand(TreeVerb Verb, uint User, string Path, string
             },
         ];
 
-    public override string ToString() => string.Join(' ', Words(""));
+    public override string ToString() => string.Join(' ', Arguments(""));
 }

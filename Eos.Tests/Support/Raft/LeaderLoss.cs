@@ -12,7 +12,7 @@ namespace Eos.Tests.Support.Raft;
 internal static class LeaderLoss
 {
     private const int KillsOfAGroup = 10;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     public static RaftSettings SettingsOf(string preset) =>
         RaftSettings.From(new Settings(EosNode.Configuration, "eos.raft"), preset);
@@ -87,7 +87,7 @@ internal static class LeaderLoss
 
     private static SimMember Await(World world, SimMember? notThis = null)
     {
-        var end = world.Agenda.Now + Patience;
+        var end = world.Agenda.Now + Timeout;
         while (world.Agenda.Now < end)
         {
             if (Find(world, notThis) is { } leader)
@@ -95,7 +95,7 @@ internal static class LeaderLoss
             world.Agenda.Step();
         }
         throw new Violation(
-            $"nobody leads for {Patience}: "
+            $"nobody leads for {Timeout}: "
                 + string.Join(
                     " | ",
                     world.Members.Select(m => $"{m.Id} {m.Up} {m.State.Role} t{m.State.Term} last {m.State.Log.Last}")

@@ -8,15 +8,15 @@ internal static class SimChaos
 {
     private const string Usage = "usage: ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]";
 
-    public static int Run(IReadOnlyList<string> words)
+    public static int Run(IReadOnlyList<string> args)
     {
-        if (words is ["--failover", var count] && int.TryParse(count, out var kills) && kills > 0)
+        if (args is ["--failover", var count] && int.TryParse(count, out var kills) && kills > 0)
         {
             foreach (var preset in (string[])["tight", "default", "relaxed"])
                 Console.WriteLine(LeaderLoss.Describe(preset, LeaderLoss.Times(LeaderLoss.SettingsOf(preset), kills)));
             return 0;
         }
-        var (seeds, minutes) = words switch
+        var (seeds, minutes) = args switch
         {
             [] => (Films.Seeds(1), 1),
             ["--minutes", var n] when double.TryParse(n, CultureInfo.InvariantCulture, out var m) && m > 0 => (

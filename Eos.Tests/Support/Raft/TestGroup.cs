@@ -8,7 +8,7 @@ namespace Eos.Tests.Support.Raft;
 /// <summary>One member of a group on loopback, with an actor system of its own and what survives a restart.</summary>
 internal sealed class TestMember(int port, string folder, string hocon)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static ulong _seed;
 
     public MemberId Id { get; } = new($"127.0.0.1:{port}");
@@ -59,12 +59,12 @@ internal sealed class TestMember(int port, string folder, string hocon)
         }
     }
 
-    public Task Stop() => System.Terminate().WaitAsync(Patience);
+    public Task Stop() => System.Terminate().WaitAsync(Timeout);
 
     /// <summary>Its files are gone.</summary>
     public void Lose() => Directory.Delete(Folder, recursive: true);
 
-    public Task<MemberStatus> Describe() => Actor.Ask<MemberStatus>(new DescribeMember(), Patience);
+    public Task<MemberStatus> Describe() => Actor.Ask<MemberStatus>(new DescribeMember(), Timeout);
 
     public TestSubmission Submit(string entry)
     {
@@ -75,7 +75,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
 
     /// <summary>Asks for a change of members or of the leader.</summary>
     public async Task<string> Change(object request) =>
-        await Actor.Ask<object>(request, Patience) switch
+        await Actor.Ask<object>(request, Timeout) switch
         {
             Done => "done",
             NotDone no => no.Why,
@@ -86,7 +86,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
     {
         var reading = new TestReading(key);
         Actor.Tell(new RaftNodeProtocol.Ask([reading]));
-        return reading.Answer.WaitAsync(Patience);
+        return reading.Answer.WaitAsync(Timeout);
     }
 }
 
@@ -110,7 +110,7 @@ internal sealed class TestGroup : IAsyncDisposable
         foreach (var port in ports)
             group.Add(
                 port,
-                $"{hocon}\n{PatientGroup.Of(count)}",
+                $"{hocon}\n{RelaxedRaftTimeouts.Of(count)}",
                 string.Join(", ", ports.Select(p => $"\"127.0.0.1:{p}\""))
             );
         return group;
@@ -138,7 +138,7 @@ internal sealed class TestGroup : IAsyncDisposable
     public TestMember AddOutsider(string hocon = "") =>
         Add(
             FreePort.Take(1)[0],
-            $"{hocon}\n{PatientGroup.Of(_members.Count)}",
+            $"{hocon}\n{RelaxedRaftTimeouts.Of(_members.Count)}",
             string.Join(", ", _members.Select(m => $"\"{m.Id}\""))
         );
 
@@ -166,7 +166,7 @@ internal sealed class TestGroup : IAsyncDisposable
         while (true)
         {
             var leader = await Leader();
-            var (fate, _, _) = await leader.Submit(entry).Answer.WaitAsync(Eventually.Patience);
+            var (fate, _, _) = await leader.Submit(entry).Answer.WaitAsync(Eventually.Timeout);
             if (fate == Fate.Applied)
                 return;
         }

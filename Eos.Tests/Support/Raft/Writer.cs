@@ -12,7 +12,7 @@ internal sealed class Writer
 {
     private static readonly TimeSpan Duration = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RoleDuration = 4 * Duration;
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(80);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(80);
 
     private sealed record Open(ulong Number, IEntry Entry, Action<IAnswer> Answered);
 
@@ -233,7 +233,7 @@ internal sealed class Writer
         var once = new Once(new OpId(_client, open.Number), _open.Keys.First(), open.Entry);
         _all.Send(once, answer => _world.Agenda.After(_all.Delay(), () => Hear(open, answer)));
         if (_world.Agenda.Now < _until)
-            _world.Agenda.After(Patience, () => Send(open));
+            _world.Agenda.After(Timeout, () => Send(open));
     }
 
     private void Hear(Open open, IAnswer answer)

@@ -24,7 +24,7 @@ public class ServiceInstance : IAsyncLifetime
 {
     private static readonly string[] Quick =
     [
-        .. PatientGroup.Settings,
+        .. RelaxedRaftTimeouts.Settings,
         "eos.journal.session.duration=60s",
         "eos.formation.isolation=120s",
         "eos.master.lease=60s",
@@ -77,12 +77,12 @@ public class ServiceInstance : IAsyncLifetime
         {
             Instance = await FindAsync(InstanceProtocol.Name),
         };
-        _keys = (await new CapabilityKeyBook(KvGroup.Get(System).Client).LoadAsync(Eventually.Patience))!;
+        _keys = (await new CapabilityKeyBook(KvGroup.Get(System).Client).LoadAsync(Eventually.Timeout))!;
         Client = EosNode.Connect(
             System,
             _eos,
             new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
-            Eventually.Patience
+            Eventually.Timeout
         );
         _line = new CommandLineInProcess(
             GatewayLink.To(System, gateway, ClientSettings.From(new Settings(Settings.Reference, "eos.client")))
@@ -159,7 +159,7 @@ public class ServiceInstance : IAsyncLifetime
         );
         await _eos.Instance.Ask<InstanceProtocol.Changed>(
             new InstanceProtocol.Change(OpSource.Fresh().Next(), _ => removal),
-            Eventually.Patience
+            Eventually.Timeout
         );
         foreach (var fs in filesystems)
         {
@@ -169,7 +169,7 @@ public class ServiceInstance : IAsyncLifetime
     }
 
     internal Task WriteRowAsync(string key, string value) =>
-        _eos.Instance.Ask<InstanceProtocol.RowWritten>(new InstanceProtocol.WriteRow(key, value), Eventually.Patience);
+        _eos.Instance.Ask<InstanceProtocol.RowWritten>(new InstanceProtocol.WriteRow(key, value), Eventually.Timeout);
 
     /// <summary>Entries of the group's log so far.</summary>
     internal async Task<long> CountEntriesAsync() => (long)(await _nodes.DescribeAsync()).Log.Committed.Value;

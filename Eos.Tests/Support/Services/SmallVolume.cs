@@ -51,7 +51,7 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
         if (access != FileAccess.Read)
         {
             Interlocked.Increment(ref _waiting);
-            Writable.Wait(Eventually.Patience);
+            Writable.Wait(Eventually.Timeout);
             Interlocked.Decrement(ref _waiting);
         }
 

@@ -27,9 +27,9 @@ public sealed class AttrCommandTests
     public async Task With_j_attributes_are_JSON_nested_at_the_dots_of_their_keys(string verb)
     {
         var run = new Run(_gateway);
-        var words = verb.Split(' ');
-        Assert.Equal(0, await run.Line(["-j", "attr", .. words, "/eos/dev/f"]));
-        var attributes = System.Text.Json.Nodes.JsonNode.Parse(run.Output)!["attr"]![words[0]]!;
+        var args = verb.Split(' ');
+        Assert.Equal(0, await run.Line(["-j", "attr", .. args, "/eos/dev/f"]));
+        var attributes = System.Text.Json.Nodes.JsonNode.Parse(run.Output)!["attr"]![args[0]]!;
         Assert.Equal("a b", (string?)attributes[0]!["user"]!["tag"]);
     }
 

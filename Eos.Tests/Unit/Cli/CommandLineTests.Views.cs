@@ -151,7 +151,7 @@ public partial class CommandLineTests
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(noun, "ls", "-m"));
-        var printed = run.Output.Split(' ').Select(word => word.Split('=')[0]).ToArray();
+        var printed = run.Output.Split(' ').Select(arg => arg.Split('=')[0]).ToArray();
         Assert.Equal(keys.Split(' '), printed[..keys.Split(' ').Length]);
     }
 }

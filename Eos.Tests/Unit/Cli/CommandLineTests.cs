@@ -63,10 +63,10 @@ public partial class CommandLineTests
     [InlineData("mkdir")]
     [InlineData("cp", "/eos/dev/x")]
     [InlineData("--mgm", ":", "ls")]
-    public async Task A_usage_error_is_EINVAL(params string[] words)
+    public async Task A_usage_error_is_EINVAL(params string[] args)
     {
         var run = new Run(_gateway);
-        Assert.Equal(22, await run.Line(words));
+        Assert.Equal(22, await run.Line(args));
         Assert.StartsWith("error: ", run.Error);
         Assert.EndsWith("(errc=22) (Invalid argument)\n", run.Error);
         Assert.Empty(_gateway.Asked);
@@ -100,14 +100,14 @@ public partial class CommandLineTests
     [InlineData("--no-confirmation", "rm", "-r", "/eos/dev")]
     [InlineData("--no-confirmation", "rm", "-r", "/eos/*")]
     [InlineData("--really-want", "quota", "rmnode", "-p", "/eos/dev/d")]
-    public async Task What_destroys_much_needs_a_word_where_nobody_can_be_asked(string sure, params string[] words)
+    public async Task What_destroys_much_needs_a_word_where_nobody_can_be_asked(string sure, params string[] args)
     {
         _gateway.File("/eos/dev/a/f", 1);
         var run = new Run(_gateway);
-        Assert.Equal(22, await run.Line(words));
+        Assert.Equal(22, await run.Line(args));
         Assert.Contains($"needs {sure} where nobody can be asked", run.Error);
         Assert.DoesNotContain(_gateway.Asked, request => request is RemoveTree or RemoveFile or Administer);
-        await run.Line([.. words, sure]);
+        await run.Line([.. args, sure]);
         Assert.Contains(_gateway.Asked, request => request is RemoveTree or Administer);
     }
 
@@ -319,10 +319,10 @@ public partial class CommandLineTests
     [InlineData("@name")]
     [InlineData("[name]")]
     [InlineData("--", "-name")]
-    public async Task Unusual_names_are_names(params string[] words)
+    public async Task Unusual_names_are_names(params string[] args)
     {
-        var name = words[^1];
-        Assert.Equal(0, await new Run(_gateway).Line(["mkdir", .. words[..^1], name]));
+        var name = args[^1];
+        Assert.Equal(0, await new Run(_gateway).Line(["mkdir", .. args[..^1], name]));
         Assert.True(_gateway.Has("/" + name));
     }
 

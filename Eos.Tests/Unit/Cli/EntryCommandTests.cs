@@ -9,11 +9,11 @@ public sealed class EntryCommandTests
 {
     private readonly FakeGateway _gateway = new();
 
-    private async Task<(T Asked, string Output)> Ask<T>(params string[] words)
+    private async Task<(T Asked, string Output)> Ask<T>(params string[] args)
         where T : IRequest
     {
         var run = new Run(_gateway);
-        Assert.Equal(0, await run.Line(words));
+        Assert.Equal(0, await run.Line(args));
         return (_gateway.Asked.OfType<T>().Last(), run.Output);
     }
 

@@ -40,12 +40,12 @@ public sealed partial class ExampleTests
     {
         var examples = Examples
             .All.Where(e => e.File != "docs/reference/cli.md")
-            .Select(e => (e.File, e.Line, Words: Examples.WordsOf(e.Line)))
+            .Select(e => (e.File, e.Line, Arguments: Examples.ArgumentsOf(e.Line)))
             .ToList();
         Assert.True(examples.Count > 30, $"{examples.Count} examples were found");
         var wrong = examples
-            .Where(e => !NotOfTheClient.Contains(e.Words.FirstOrDefault()))
-            .Select(e => $"{e.Line}: {ProblemOf(e.Words)}")
+            .Where(e => !NotOfTheClient.Contains(e.Arguments.FirstOrDefault()))
+            .Select(e => $"{e.Line}: {ProblemOf(e.Arguments)}")
             .Where(IsProblem)
             .ToList();
         Assert.Empty(wrong);
@@ -58,10 +58,10 @@ public sealed partial class ExampleTests
         Assert.True(calls.Count > 60, $"{calls.Count} were found");
         var wrong =
             from call in calls
-            let words = call.Line.Split(' ')[1..]
-            where !words[0].StartsWith('-') && !NotOfTheClient.Contains(words[0])
-            from noun in words[0].Split('|')
-            from problem in ProblemsOf(noun, words[1..])
+            let args = call.Line.Split(' ')[1..]
+            where !args[0].StartsWith('-') && !NotOfTheClient.Contains(args[0])
+            from noun in args[0].Split('|')
+            from problem in ProblemsOf(noun, args[1..])
             select $"{call.File}: {call.Line}: {problem}";
         Assert.Empty(wrong);
     }
@@ -84,7 +84,7 @@ public sealed partial class ExampleTests
         var usages = Examples.Of("docs/reference/cli.md").ToList();
         Assert.True(usages.Count > 100, $"{usages.Count} usages were found");
         var wrong = usages
-            .Select(usage => $"{usage}: {ProblemOf(Examples.WordsOf(WithArguments(usage)))}")
+            .Select(usage => $"{usage}: {ProblemOf(Examples.ArgumentsOf(WithArguments(usage)))}")
             .Where(IsProblem)
             .ToList();
         Assert.Empty(wrong);
@@ -126,24 +126,23 @@ public sealed partial class ExampleTests
         command.Subcommands.SelectMany(CommandsBelow).Append(command);
 
     /// <summary>What does not exist of `noun verb --option`; words in capitals stand for something else.</summary>
-    private IEnumerable<string> ProblemsOf(string noun, string[] words)
+    private IEnumerable<string> ProblemsOf(string noun, string[] args)
     {
         if (Find(_commands.Root, noun) is not { } command)
             return [$"no command {noun}"];
-        foreach (var word in words.TakeWhile(word => Verbs().IsMatch(word)))
+        foreach (var arg in args.TakeWhile(arg => Verbs().IsMatch(arg)))
         {
             if (command.Subcommands.Count == 0)
                 break;
-            var verbs = word.Split('|');
+            var verbs = arg.Split('|');
             if (verbs.FirstOrDefault(verb => Find(command, verb) is null) is { } unknown)
                 return [$"no command {noun} {unknown}"];
             command = Find(command, verbs[0])!;
         }
-        return words
-            .SelectMany(word => word.Trim('[', ']').Split('|'))
-            .Where(word => OptionName().IsMatch(word))
-            .Where(word => !command.Options.Any(o => o.Name == word || o.Aliases.Contains(word)))
-            .Select(word => $"no option {word}");
+        return args.SelectMany(arg => arg.Trim('[', ']').Split('|'))
+            .Where(arg => OptionName().IsMatch(arg))
+            .Where(arg => !command.Options.Any(o => o.Name == arg || o.Aliases.Contains(arg)))
+            .Select(arg => $"no option {arg}");
     }
 
     private static Command? Find(Command above, string name) =>
@@ -158,7 +157,7 @@ public sealed partial class ExampleTests
                 string.Join(' ', argument.Value.Split(' ').Select(_ => "1"))
             );
 
-    private string ProblemOf(IReadOnlyList<string> words) => _commands.Parse(words, inShell: false).Problem?.Text ?? "";
+    private string ProblemOf(IReadOnlyList<string> args) => _commands.Parse(args, inShell: false).Problem?.Text ?? "";
 
     [GeneratedRegex("^[a-z][a-z_|-]*$")]
     private static partial Regex Verbs();

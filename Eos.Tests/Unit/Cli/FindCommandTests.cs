@@ -52,7 +52,7 @@ public class FindCommandTests
     {
         var gateway = new FakeGateway().Directory("/eos/dev/d").File("/eos/dev/d/a\nforged size=7", 12);
         foreach (
-            var words in (string[][])
+            var args in (string[][])
                 [
                     ["find", "-f"],
                     ["find", "-f", "-m"],
@@ -65,11 +65,11 @@ public class FindCommandTests
         )
         {
             var run = new Run(gateway);
-            Assert.Equal(0, await run.Line([.. words, "/eos/dev/d"]));
+            Assert.Equal(0, await run.Line([.. args, "/eos/dev/d"]));
             Assert.All(run.Output.TrimEnd('\n').Split('\n'), line =>
                 Assert.False(
                     line.StartsWith("forged", StringComparison.Ordinal),
-                    $"{string.Join(' ', words)}: {run.Output}"
+                    $"{string.Join(' ', args)}: {run.Output}"
                 )
             );
         }
@@ -191,10 +191,10 @@ public class FindCommandTests
         Assert.Equal("error: no permissions to read directory /eos/dev/d (errc=13) (Permission denied)\n", run.Error);
     }
 
-    private static async Task<string> Print(params string[] words)
+    private static async Task<string> Print(params string[] args)
     {
         var run = new Run(Gateway);
-        Assert.Equal(0, await run.Line(words));
+        Assert.Equal(0, await run.Line(args));
         return run.Output;
     }
 

@@ -154,7 +154,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
 
     private static bool HasFiles(TreePart part) => part.Files >= 2;
 
-    private async Task<Outcome> CheckAsync(Func<TreePart, bool>? breaksAt = null, params string[] words)
+    private async Task<Outcome> CheckAsync(Func<TreePart, bool>? breaksAt = null, params string[] args)
     {
         _breaksAt = breaksAt;
         var (output, error) = (new StringWriter(), new StringWriter());
@@ -168,7 +168,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
             Clock = _clock,
         };
         _checks++;
-        var code = await new CommandLine(session, "ns").RunAsync(["ns", "check", .. words], inShell: false, default);
+        var code = await new CommandLine(session, "ns").RunAsync(["ns", "check", .. args], inShell: false, default);
         _checks--;
         return new Outcome(code, output.ToString(), error.ToString());
     }

@@ -181,14 +181,14 @@ public class MistakeTests
 
     private async Task Fails(string line, int code, string text)
     {
-        Assert.True(Eos.Cli.Shell.Words.TrySplit(line, out var words, out _));
-        var found = await RunAsync(words);
+        Assert.True(Eos.Cli.Shell.ArgumentSplitter.TrySplit(line, out var args, out _));
+        var found = await RunAsync(args);
         Assert.True(found == code, $"eos {line}: {found}\n{_output}{_error}");
         Assert.Contains(text, _error.ToString());
         Assert.EndsWith($"(errc={code}) ({((Errno)code).Text()})\n", _error.ToString());
     }
 
-    private async Task<int> RunAsync(IReadOnlyList<string> words)
+    private async Task<int> RunAsync(IReadOnlyList<string> args)
     {
         _output.GetStringBuilder().Clear();
         _error.GetStringBuilder().Clear();
@@ -207,8 +207,8 @@ public class MistakeTests
             ),
             new Names("/nonexistent", "/nonexistent")
         );
-        return await new CommandLine(session, words.FirstOrDefault()).RunAsync(
-            words,
+        return await new CommandLine(session, args.FirstOrDefault()).RunAsync(
+            args,
             inShell: false,
             CancellationToken.None
         );

@@ -40,8 +40,8 @@ public sealed class PathTokenTests
     [InlineData("root://host//T", "/eos/dev/d/f")]
     public void A_token_is_taken_out_of_a_path(string typed, string path)
     {
-        var (words, token) = PathToken.Take(["cp", typed.Replace("T", Token), "/tmp/x"]);
-        Assert.Equal(["cp", path, "/tmp/x"], words);
+        var (args, token) = PathToken.Take(["cp", typed.Replace("T", Token), "/tmp/x"]);
+        Assert.Equal(["cp", path, "/tmp/x"], args);
         Assert.Equal(Token, token);
     }
 
@@ -52,8 +52,8 @@ public sealed class PathTokenTests
     [InlineData("xT")]
     public void Names_that_only_look_like_it_stay(string typed)
     {
-        var (words, token) = PathToken.Take([typed.Replace("T", Token)]);
-        Assert.Equal([typed.Replace("T", Token)], words);
+        var (args, token) = PathToken.Take([typed.Replace("T", Token)]);
+        Assert.Equal([typed.Replace("T", Token)], args);
         Assert.Null(token);
     }
 
@@ -88,6 +88,6 @@ public sealed class PathTokenTests
     [Theory]
     [InlineData("--socket", "/run/eos/socket", "whoami")]
     [InlineData("--key", "file", "--socket", "/run/eos/socket", "ls", "--", "-x")]
-    public void Options_before_the_command_keep_their_values(params string[] words) =>
-        Assert.Equal(words, EosSpelling.Translate(words));
+    public void Options_before_the_command_keep_their_values(params string[] args) =>
+        Assert.Equal(args, EosSpelling.Translate(args));
 }

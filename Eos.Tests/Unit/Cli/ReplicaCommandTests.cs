@@ -12,10 +12,10 @@ public sealed class ReplicaCommandTests
     [Theory]
     [InlineData(false, "file", "adjustreplica", "/eos/dev/f")]
     [InlineData(true, "file", "adjustreplica", "--nodrop", "/eos/dev/f")]
-    public async Task Adjustreplica_says_what_was_ordered(bool keepsAll, params string[] words)
+    public async Task Adjustreplica_says_what_was_ordered(bool keepsAll, params string[] args)
     {
         var run = new Run(_gateway);
-        Assert.Equal(0, await run.Line(words));
+        Assert.Equal(0, await run.Line(args));
         Assert.Equal(
             "success: scheduled replication from source fs=1 => target fs=2\nsuccess: dropping replica on fsid=3\n",
             run.Output

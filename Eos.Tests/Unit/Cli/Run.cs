@@ -14,7 +14,7 @@ internal sealed class Run(FakeGateway gateway, string input = "")
     public string Error => _error.ToString();
 
     /// <summary>The exit code; output and errors are those of this line alone.</summary>
-    public async Task<int> Line(params string[] words)
+    public async Task<int> Line(params string[] args)
     {
         _output.GetStringBuilder().Clear();
         _error.GetStringBuilder().Clear();
@@ -32,8 +32,8 @@ internal sealed class Run(FakeGateway gateway, string input = "")
             options => new EosClient(gateway, options.Claim with { Name = "ann", Host = "here" }),
             new Names("/nonexistent", "/nonexistent")
         );
-        return await new CommandLine(session, words.FirstOrDefault()).RunAsync(
-            ["-r", "4001", "5001", .. words],
+        return await new CommandLine(session, args.FirstOrDefault()).RunAsync(
+            ["-r", "4001", "5001", .. args],
             inShell: false,
             CancellationToken.None
         );

@@ -53,7 +53,7 @@ public class ShellTests
         await using var session = Session();
         session.Directory = "/eos/dev";
         var commands = new CommandLine(session);
-        var completer = new Completer(session, [.. commands.CommandNames], commands.WordsAfter);
+        var completer = new Completer(session, [.. commands.CommandNames], commands.CandidatesAfter);
         var (from, found) = await completer.CompleteAsync(line, CancellationToken.None);
         Assert.Equal(start, from);
         Assert.Equal(choices, found);

@@ -70,10 +70,10 @@ public class TreeCommandTests
         Assert.Equal("a[b\n", await Print("ls", "/eos/dev/d/a[b"));
     }
 
-    private async Task<string> Print(params string[] words)
+    private async Task<string> Print(params string[] args)
     {
         var run = new Run(_gateway);
-        Assert.Equal(0, await run.Line(words));
+        Assert.Equal(0, await run.Line(args));
         return run.Output;
     }
 }

@@ -22,8 +22,8 @@ public sealed class UnknownOptionTests
         foreach (var name in line.CommandNames)
         {
             verbs.Add(name);
-            foreach (var word in line.WordsAfter(name).Where(word => word[0] != '-'))
-                verbs.Add($"{name} {word}");
+            foreach (var arg in line.CandidatesAfter(name).Where(arg => arg[0] != '-'))
+                verbs.Add($"{name} {arg}");
         }
         return verbs;
     }
@@ -32,7 +32,7 @@ public sealed class UnknownOptionTests
     [MemberData(nameof(Verbs))]
     public async Task Every_verb_names_the_option_that_it_does_not_have(string verb)
     {
-        string[] words = verb.Split(' ');
+        string[] args = verb.Split(' ');
         foreach (
             string[] rest in (string[][])
                 [
@@ -46,9 +46,9 @@ public sealed class UnknownOptionTests
         {
             var gateway = new FakeGateway();
             var run = new Run(gateway);
-            Assert.Equal(22, await run.Line([.. words, .. rest]));
+            Assert.Equal(22, await run.Line([.. args, .. rest]));
             Assert.Contains(
-                $" has no option {rest.First(word => word[0] == '-')} (errc=22) (Invalid argument)",
+                $" has no option {rest.First(arg => arg[0] == '-')} (errc=22) (Invalid argument)",
                 run.Error
             );
             Assert.Empty(gateway.Asked);

@@ -163,7 +163,7 @@ public sealed class FolderUpdateTests : IDisposable
     public void Holes_that_a_checksum_would_need_are_refused_at_once_beyond_a_limit_and_older_ones_count()
     {
         const ChecksumType type = ChecksumType.Md5;
-        const long limit = HoleLimit.Most;
+        const long limit = HoleLimit.Max;
         Upload([], type);
         Update(update => update.SetLength(4 * Block));
         _disk.Keep(File, OpenOf(1));

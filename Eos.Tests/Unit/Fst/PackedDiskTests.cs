@@ -26,13 +26,13 @@ public sealed class PackedDiskTests : IDisposable
     [Fact]
     public async Task A_hundred_thousand_files_take_a_few_inodes()
     {
-        Restart(PackLimits.Usual);
+        Restart(PackLimits.Default);
         foreach (var some in Enumerable.Range(1, 100_000).Chunk(1000))
         {
             await Task.WhenAll(some.Select(number => Task.Run(() => StoreAsync(number, 100))));
             Disk.Tend();
         }
-        Restart(PackLimits.Usual);
+        Restart(PackLimits.Default);
 
         Assert.InRange(
             Directory.EnumerateFileSystemEntries(_folder.Path, "*", SearchOption.AllDirectories).Count(),
@@ -104,7 +104,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task An_index_that_is_damaged_under_a_running_disk_is_made_anew_by_the_next_boot()
+    public async Task An_index_that_is_damaged_under_a_running_disk_is_made_again_by_the_next_boot()
     {
         await StoreManyAsync(100);
         Disk.Delete([IdOf(1)]);
@@ -208,10 +208,10 @@ public sealed class PackedDiskTests : IDisposable
     [Fact]
     public async Task A_power_cut_that_loses_any_page_of_a_compactions_marks_loses_no_item()
     {
-        Restart(PackLimits.Usual);
+        Restart(PackLimits.Default);
         await StoreManyAsync(1200);
         Disk.Delete([.. Enumerable.Range(1, 1200).Where(number => number % 4 > 0).Select(IdOf)]);
-        Restart(PackLimits.Usual);
+        Restart(PackLimits.Default);
         var old = Packs().Single().FullName;
         var before = await File.ReadAllBytesAsync(old);
         Disk.Tend();

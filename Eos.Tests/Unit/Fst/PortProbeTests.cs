@@ -9,7 +9,7 @@ namespace Eos.Tests.Unit.Fst;
 
 public sealed class PortProbeTests : IDisposable
 {
-    private readonly PortProbe _probe = new(Eventually.Patience);
+    private readonly PortProbe _probe = new(Eventually.Timeout);
 
     public void Dispose() => _probe.Dispose();
 
@@ -36,10 +36,10 @@ public sealed class PortProbeTests : IDisposable
     [Fact]
     public async Task A_port_that_is_silent_does_not_refuse()
     {
-        using var impatient = new PortProbe(TimeSpan.FromMilliseconds(50));
+        using var shortTimeout = new PortProbe(TimeSpan.FromMilliseconds(50));
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        Assert.Empty(await impatient.RefusingAsync([At(1, ((IPEndPoint)silent.LocalEndpoint).Port)]));
+        Assert.Empty(await shortTimeout.RefusingAsync([At(1, ((IPEndPoint)silent.LocalEndpoint).Port)]));
     }
 
     [Fact]
@@ -50,12 +50,12 @@ public sealed class PortProbeTests : IDisposable
         listener.Prefixes.Add($"http://127.0.0.1:{port}/");
         listener.Start();
         var first = _probe.RefusingAsync([At(1, port)]);
-        var asked = await listener.GetContextAsync().WaitAsync(Eventually.Patience);
+        var asked = await listener.GetContextAsync().WaitAsync(Eventually.Timeout);
         var others = Enumerable.Range(0, 50).Select(_ => _probe.RefusingAsync([At(1, port)])).ToArray();
         asked.Response.Close();
-        (await listener.GetContextAsync().WaitAsync(Eventually.Patience)).Response.Close();
+        (await listener.GetContextAsync().WaitAsync(Eventually.Timeout)).Response.Close();
         Assert.Empty(await first);
-        Assert.All(await Task.WhenAll(others).WaitAsync(Eventually.Patience), refusing => Assert.Empty(refusing));
+        Assert.All(await Task.WhenAll(others).WaitAsync(Eventually.Timeout), refusing => Assert.Empty(refusing));
     }
 
     private static async Task BreakAllAsync(TcpListener listener)

@@ -53,7 +53,7 @@ public sealed class RecordFileTests : IDisposable
 
         Assert.Equal(Castagnoli.Compute(bytes.AsSpan(..^5)), BitConverter.ToUInt32(bytes.AsSpan(^4)));
         Assert.Equal((5ul, 300_000ul), (fields.UInt(1), fields.UInt(4)));
-        Assert.Null(fields.OptionalPart(9, BlockTable.Shape));
+        Assert.Null(fields.OptionalPart(9, BlockTable.Codec));
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public class RestoreRulesTests
     }
 
     [Fact]
-    public void What_is_to_be_deleted_is_not_made_anew_and_a_failed_try_abandons_no_open()
+    public void What_is_to_be_deleted_is_not_made_again_and_a_failed_try_abandons_no_open()
     {
         var c = FilesystemCase.Booted();
         Assert.Empty(c.Take(new End(c.Begin(Wanted(5)))));

@@ -22,7 +22,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly SmallVolume _volume = new();
-    private readonly PeerPort _peers = new(Eventually.Patience);
+    private readonly PeerPort _peers = new(Eventually.Timeout);
     private readonly SortedDictionary<ulong, FileRecord> _files = [];
     private readonly SortedDictionary<ulong, ReplicaFault> _found = [];
     private readonly PackedDisk _disk;
@@ -90,17 +90,17 @@ public sealed class ScannerTests : IScanNames, IDisposable
         Assert.InRange(_messages, 1, 40);
     }
 
-    public Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int most)
+    public Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int max)
     {
         _messages++;
-        var rows = _files.Keys.Where(file => file > after.Value).Take(most);
+        var rows = _files.Keys.Where(file => file > after.Value).Take(max);
         return Task.FromResult(rows.Select(file => (new FileId(file), Parent)).ToImmutableArray());
     }
 
     public Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)
     {
         _messages++;
-        var found = files.Take(Eos.Namespace.LookupFiles.Most).Select(file => _files[file.Value]);
+        var found = files.Take(Eos.Namespace.LookupFiles.Max).Select(file => _files[file.Value]);
         return Task.FromResult(found.ToImmutableArray());
     }
 

@@ -309,12 +309,12 @@ public sealed class AccessTests
     }
 
     private static IFinal Run(NamespaceInMemory eos, string line) =>
-        line.Split(' ') is var words
+        line.Split(' ') is var args
             ? eos.Do(h => new Administer(
                 h,
                 "access",
-                words[0],
-                [.. words[1..]],
+                args[0],
+                [.. args[1..]],
                 System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty
             ))
             : throw new ArgumentException(line);

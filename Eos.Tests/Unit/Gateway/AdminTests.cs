@@ -184,20 +184,20 @@ public sealed class AdminTests
 
     private static ImmutableSortedDictionary<string, string> Options => ImmutableSortedDictionary<string, string>.Empty;
 
-    private IFinal Ask(uint uid, string noun, string verb, params string[] words) =>
-        _eos.Do(h => new Administer(h, noun, verb, [.. words], Options), uid);
+    private IFinal Ask(uint uid, string noun, string verb, params string[] args) =>
+        _eos.Do(h => new Administer(h, noun, verb, [.. args], Options), uid);
 
-    private IFinal Ask(uint uid, string noun, string verb, string[] words, params string[] options) =>
+    private IFinal Ask(uint uid, string noun, string verb, string[] args, params string[] options) =>
         _eos.Do(
-            h => new Administer(h, noun, verb, [.. words], options.ToImmutableSortedDictionary(o => o, o => $"a {o}")),
+            h => new Administer(h, noun, verb, [.. args], options.ToImmutableSortedDictionary(o => o, o => $"a {o}")),
             uid
         );
 
-    private string[] Lines(string noun, string verb, params string[] words) =>
-        [.. Assert.IsType<Report>(Ask(0, noun, verb, words)).Lines];
+    private string[] Lines(string noun, string verb, params string[] args) =>
+        [.. Assert.IsType<Report>(Ask(0, noun, verb, args)).Lines];
 
-    private Errno Refusal(string noun, string verb, params string[] words) => Refusal(0, noun, verb, words);
+    private Errno Refusal(string noun, string verb, params string[] args) => Refusal(0, noun, verb, args);
 
-    private Errno Refusal(uint uid, string noun, string verb, params string[] words) =>
-        Assert.IsType<Refused>(Ask(uid, noun, verb, words)).Why;
+    private Errno Refusal(uint uid, string noun, string verb, params string[] args) =>
+        Assert.IsType<Refused>(Ask(uid, noun, verb, args)).Why;
 }

@@ -136,7 +136,7 @@ public abstract class CheckTests
     public void A_quota_node_that_books_other_use_than_its_files_have_is_named()
     {
         Assert.IsType<Report>(
-            _eos.Do(h => new Administer(h, "quota", "set", [], Words(("g", "99"), ("v", "1T"), ("p", "/eos/dev/d/"))))
+            _eos.Do(h => new Administer(h, "quota", "set", [], Options(("g", "99"), ("v", "1T"), ("p", "/eos/dev/d/"))))
         );
         _eos.Settle();
         Assert.Empty(Check());
@@ -263,8 +263,8 @@ public abstract class CheckTests
         }
     }
 
-    private static ImmutableSortedDictionary<string, string> Words(params (string Key, string Value)[] words) =>
-        words.ToImmutableSortedDictionary(w => w.Key, w => w.Value, StringComparer.Ordinal);
+    private static ImmutableSortedDictionary<string, string> Options(params (string Key, string Value)[] args) =>
+        args.ToImmutableSortedDictionary(w => w.Key, w => w.Value, StringComparer.Ordinal);
 
     public sealed class ByPaths() : CheckTests(hasSlots: false)
     {

@@ -20,16 +20,15 @@ public sealed class FsDeedTests
 
     private IFinal Ask(string line, ulong from = 0, uint uid = 0)
     {
-        var words = line.Split(' ');
-        var options = words
-            .Where(w => w.StartsWith("--", StringComparison.Ordinal))
+        var args = line.Split(' ');
+        var options = args.Where(w => w.StartsWith("--", StringComparison.Ordinal))
             .ToImmutableSortedDictionary(o => o[2..], _ => "", StringComparer.Ordinal);
         return _eos.Do(
             h => new Administer(
                 h,
-                words[0],
-                words[1],
-                [.. words.Skip(2).Where(w => !w.StartsWith("--", StringComparison.Ordinal))],
+                args[0],
+                args[1],
+                [.. args.Skip(2).Where(w => !w.StartsWith("--", StringComparison.Ordinal))],
                 options,
                 from
             ),
@@ -143,7 +142,7 @@ public sealed class FsDeedTests
         Assert.Equal([false, true], _eos.Ordered.OfType<FstProtocol.OrderBoot>().Select(o => o.Sweeps));
         Assert.Equal("success: boot message sent to node1:8001:/disk", Lines("fs boot 1 --syncmgm"));
         var look = Assert.IsType<ReplicaOrder>(_eos.Ordered[^1]);
-        Assert.Equal((new FsId(1), OrderKind.Look, true), (look.Fs, look.Kind, look.Mends));
+        Assert.Equal((new FsId(1), OrderKind.Look, true), (look.Fs, look.Kind, look.IsRepair));
         Assert.Equal(Errno.Invalid, Why("fs boot 1 --syncmgm --syncdisk"));
     }
 

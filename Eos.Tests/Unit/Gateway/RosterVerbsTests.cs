@@ -20,19 +20,19 @@ public sealed class RosterVerbsTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void A_card_is_read_as_it_was_written_also_with_keys_of_later_versions()
+    public void A_node_info_is_read_as_it_was_written_also_with_keys_of_later_versions()
     {
-        var card = Card(1) with { Name = "a b=c", Problem = "no\nspace", AlsoAccepts = 2, IsRedisOpen = true };
+        var info = Info(1) with { Name = "a b=c", Problem = "no\nspace", AlsoAccepts = 2, IsRedisOpen = true };
 
-        Assert.Equal(card, NodeCard.Parse($"{card} later=1 alone"));
-        Assert.Null(NodeCard.Parse("name=x"));
+        Assert.Equal(info, NodeInfo.Parse($"{info} later=1 alone"));
+        Assert.Null(NodeInfo.Parse("name=x"));
     }
 
     [Fact]
     public void The_new_key_signs_only_when_every_running_node_accepts_it()
     {
-        var ready = (int n) => Card(n) with { ClusterKeys = new("new old"), AlsoAccepts = 2 };
-        var offered = Roster(ready(1), ready(2), Card(3)) with
+        var ready = (int n) => Info(n) with { ClusterKeys = new("new old"), AlsoAccepts = 2 };
+        var offered = Roster(ready(1), ready(2), Info(3)) with
         {
             Rotation = new KeyRotation(RotationStep.Offered, ["old"], "new", "secret"),
             SigningKeys = Signing with { Previous = CapabilityKeyText.Next(Signing).Current },
@@ -40,34 +40,34 @@ public sealed class RosterVerbsTests
 
         Assert.Equal("waiting for node3 to store the new keys", Say(offered, "key rotate"));
         Assert.Equal("changes: use the new keys", Say(Without(offered, 3), "key rotate"));
-        var starting = Without(offered, 3) with { Living = offered.Living.Remove(Card(3).Node).Add(new("h3:2552", 9)) };
+        var starting = Without(offered, 3) with { Living = offered.Living.Remove(Info(3).Node).Add(new("h3:2552", 9)) };
         Assert.Equal("waiting for h3:2552 to store the new keys", Say(starting, "key rotate"));
-        var stuck = offered with { Cards = [ready(1), ready(2), Card(3) with { Problem = "read-only" }] };
+        var stuck = offered with { NodeInfos = [ready(1), ready(2), Info(3) with { Problem = "read-only" }] };
         Assert.StartsWith("InputOutput: node3 can't store the new keys: read-only", Say(stuck, "key rotate"));
         Assert.StartsWith("Busy: the rotation is not complete", Say(offered, "key retire"));
     }
 
     [Fact]
     public void Nothing_is_retired_before_a_rotation() =>
-        Assert.StartsWith("Invalid: there are no old keys", Say(Roster(Card(1)), "key retire"));
+        Assert.StartsWith("Invalid: there are no old keys", Say(Roster(Info(1)), "key retire"));
 
     [Fact]
     public void A_format_begins_only_when_all_nodes_run_and_know_it()
     {
-        var all = Roster(Card(1, Later), Card(2, Later), Card(3, Later));
+        var all = Roster(Info(1, Later), Info(2, Later), Info(3, Later));
 
         Assert.Equal("changes: begin format 4", Say(all, "upgrade finish"));
         Assert.StartsWith("Busy: all nodes must run, and one is away: node3", Say(Without(all, 3), "upgrade finish"));
         Assert.StartsWith(
             "Busy: format 4 is not known to node2",
-            Say(Roster(Card(1, Later), Card(2)), "upgrade finish")
+            Say(Roster(Info(1, Later), Info(2)), "upgrade finish")
         );
         Assert.StartsWith("waiting for node1, node2, node3 to mark", Say(all with { Format = 4 }, "upgrade finish"));
     }
 
     [Fact]
     public void A_node_that_is_away_still_holds_the_level_of_messages_down() =>
-        Assert.Equal(1, Without(Roster(Card(1, Later), Card(2)), 2).MessageLevel);
+        Assert.Equal(1, Without(Roster(Info(1, Later), Info(2)), 2).MessageLevel);
 
     [Theory]
     [InlineData(2, "upgrade to the version in between")]
@@ -78,7 +78,7 @@ public sealed class RosterVerbsTests
     [Fact]
     public void A_node_is_drained_beside_a_missing_one_only_by_force_and_forgotten_only_when_it_is_away()
     {
-        var roster = Without(Roster(Card(1), Card(2), Card(3)), 3);
+        var roster = Without(Roster(Info(1), Info(2), Info(3)), 3);
 
         Assert.StartsWith("Busy: node3 is away", Say(roster, "node drain node1"));
         Assert.StartsWith("changes", Say(roster, "node drain h1:2552", "force"));
@@ -102,10 +102,10 @@ public sealed class RosterVerbsTests
         var load = known.Load with { OldestTransfer = since + oldest * TimeSpan.FromSeconds(1) };
         var at = since + TimeSpan.FromSeconds(reported);
         _eos.View = _eos.View.Apply(known with { Load = load, At = at, Sequence = known.Sequence + 1 }, at);
-        var card = Card(1) with { DataPlace = known.Identity.Node };
-        var drains = ImmutableDictionary<string, NodeDrain>.Empty.Add(card.Place, new(since, card.DataPlace));
+        var info = Info(1) with { DataPlace = known.Identity.Node };
+        var drains = ImmutableDictionary<string, NodeDrain>.Empty.Add(info.Place, new(since, info.DataPlace));
 
-        var said = Say(Roster(card) with { Drains = drains }, "node drain node1");
+        var said = Say(Roster(info) with { Drains = drains }, "node drain node1");
 
         Assert.StartsWith(isOver ? "success" : "waiting for transfers of node1", said);
     }
@@ -114,7 +114,7 @@ public sealed class RosterVerbsTests
     public void An_instance_without_a_roster_says_so() =>
         Assert.Equal(Errno.NotSupported, _eos.Refusal(head => new Administer(head, "key", "rotate", [], NoOptions)));
 
-    private static NodeCard Card(int n, Levels? levels = null) =>
+    private static NodeInfo Info(int n, Levels? levels = null) =>
         new(new($"h{n}:2552", n), $"node{n}", "1", levels ?? Earlier)
         {
             Format = 3,
@@ -122,20 +122,20 @@ public sealed class RosterVerbsTests
             Signs = 1,
         };
 
-    private static RosterState Roster(params NodeCard[] cards) =>
-        new(1, [.. cards], [.. cards.Select(card => card.Node)]) { Format = 3, SigningKeys = Signing };
+    private static RosterState Roster(params NodeInfo[] infos) =>
+        new(1, [.. infos], [.. infos.Select(info => info.Node)]) { Format = 3, SigningKeys = Signing };
 
     private static RosterState Without(RosterState roster, int n) =>
         roster with
         {
-            Living = roster.Living.Remove(Card(n).Node),
+            Living = roster.Living.Remove(Info(n).Node),
         };
 
     private string Say(RosterState roster, string line, params string[] options)
     {
-        var words = line.Split(' ');
+        var args = line.Split(' ');
         var flags = options.ToImmutableSortedDictionary(option => option, _ => "");
-        var request = new Administer(_eos.Head(), words[0], words[1], [.. words[2..]], flags);
+        var request = new Administer(_eos.Head(), args[0], args[1], [.. args[2..]], flags);
         var root = VirtualIdentity.Nobody("localhost", "") with { Caller = Caller.Root };
         var facts = new AdminFacts(request, root, _eos.Instance.State, _eos.View, _eos.Now, _eos.Settings);
         return Assert.IsType<AdminVerdict.Consult>(AdminTable.Decide(facts)).Decide(roster) switch

@@ -17,15 +17,9 @@ public sealed class VidVerbTests
     private VidBook Book => VidBook.Parse(_eos.Instance.State.Section(VidBook.Section));
 
     private IFinal Ask(string line, uint uid = 0) =>
-        line.Split(' ') is var words
+        line.Split(' ') is var args
             ? _eos.Do(
-                h => new Administer(
-                    h,
-                    "vid",
-                    words[0],
-                    [.. words[1..]],
-                    ImmutableSortedDictionary<string, string>.Empty
-                ),
+                h => new Administer(h, "vid", args[0], [.. args[1..]], ImmutableSortedDictionary<string, string>.Empty),
                 uid
             )
             : throw new ArgumentException(line);

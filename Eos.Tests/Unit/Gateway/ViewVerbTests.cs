@@ -15,17 +15,16 @@ public sealed class ViewVerbTests
 
     private IFinal Ask(string line, uint uid = 0)
     {
-        var words = line.Split(' ');
-        var options = words
-            .Where(w => w.StartsWith("--", StringComparison.Ordinal))
+        var args = line.Split(' ');
+        var options = args.Where(w => w.StartsWith("--", StringComparison.Ordinal))
             .Select(w => w[2..].Split('='))
             .ToImmutableSortedDictionary(o => o[0], o => o.ElementAtOrDefault(1) ?? "", StringComparer.Ordinal);
         return _eos.Do(
             h => new Administer(
                 h,
-                words[0],
-                words[1],
-                [.. words.Skip(2).Where(w => !w.StartsWith("--", StringComparison.Ordinal))],
+                args[0],
+                args[1],
+                [.. args.Skip(2).Where(w => !w.StartsWith("--", StringComparison.Ordinal))],
                 options
             ),
             uid

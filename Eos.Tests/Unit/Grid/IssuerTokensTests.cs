@@ -48,7 +48,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
             Directory = "/eos/d",
             Scope = "storage.read:/",
         };
-        Assert.Equal((Proof.Issuer, "ann", expected), (identity.Proof, identity.Name, identity.Endorsement));
+        Assert.Equal((Proof.Issuer, "ann", expected), (identity.Credentials, identity.Name, identity.Endorsement));
         await RefusedAsync(Errno.AccessDenied, $"{parts[0]}.{wider}.{parts[2]}");
         await RefusedAsync(Errno.AccessDenied, $"{MockIssuer.Part(new { alg = "none" })}.{parts[1]}.");
         await RefusedAsync(Errno.AccessDenied, _issuer.Sign("", ("aud", "another site")));
@@ -148,9 +148,9 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
 
     private IssuerTokens TokensTrusting(string authorities)
     {
-        var usual = GridSettings.From(new Settings(Settings.Reference, "eos.grid"));
+        var defaults = GridSettings.From(new Settings(Settings.Reference, "eos.grid"));
         return new IssuerTokens(
-            usual with
+            defaults with
             {
                 Issuers = [new(_issuer.Url, "/eos/d")],
             },

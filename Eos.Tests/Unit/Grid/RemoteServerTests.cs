@@ -54,7 +54,7 @@ public sealed class RemoteServerTests : IDisposable
     {
         var order = new CopyRequest(true, new Uri($"{server.Url}/f"), [], true, [], false);
         var addresses = CopySources.For(IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 0), 0);
-        using var remote = new RemoteServer(order, addresses, new SourceAuthorities(_folder.Path), Eventually.Patience)
+        using var remote = new RemoteServer(order, addresses, new SourceAuthorities(_folder.Path), Eventually.Timeout)
         {
             NeedsTls = true,
         };

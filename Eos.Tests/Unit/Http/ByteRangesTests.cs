@@ -50,8 +50,8 @@ public class ByteRangesTests
     [Fact]
     public void There_are_only_so_many_parts()
     {
-        Assert.False(ByteRanges.AreTooMany(Parts(ByteRanges.MostParts)));
-        Assert.True(ByteRanges.AreTooMany(Parts(ByteRanges.MostParts + 1)));
+        Assert.False(ByteRanges.AreTooMany(Parts(ByteRanges.MaxParts)));
+        Assert.True(ByteRanges.AreTooMany(Parts(ByteRanges.MaxParts + 1)));
 
         static string Parts(int count) =>
             "bytes=" + string.Join(',', Enumerable.Range(0, count).Select(i => $"{i}-{i}"));

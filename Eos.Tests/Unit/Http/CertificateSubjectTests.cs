@@ -47,7 +47,7 @@ public sealed class CertificateSubjectTests
     }
 
     [Fact]
-    public void Without_a_certificate_of_its_own_the_door_does_not_open()
+    public void Without_a_certificate_of_its_own_the_endpoint_does_not_open()
     {
         var on = ConfigurationFactory.ParseString("eos.http.enable-ssl = on").WithFallback(Settings.Reference);
         Assert.NotNull(HttpSettings.From(new Settings(on, "eos.http")).Tls);

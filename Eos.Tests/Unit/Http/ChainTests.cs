@@ -171,7 +171,7 @@ public sealed class ChainTests : IAsyncLifetime
             "it was held there"
         );
         await NothingIsLeftAsync();
-        await passing.WaitAsync(Eventually.Patience);
+        await passing.WaitAsync(Eventually.Timeout);
 
         async Task PassAsync()
         {

@@ -96,17 +96,17 @@ public sealed class DownloadTests : IAsyncLifetime
     [Fact]
     public async Task A_thousand_ranges_come_in_one_answer_and_more_are_refused()
     {
-        using (var answer = await AskAsync(ByteRanges.MostParts))
+        using (var answer = await AskAsync(ByteRanges.MaxParts))
         {
             Assert.Equal(HttpStatusCode.PartialContent, answer.StatusCode);
             var text = await answer.Content.ReadAsStringAsync();
-            Assert.Equal(ByteRanges.MostParts, text.Split("Content-Range: ").Length - 1);
+            Assert.Equal(ByteRanges.MaxParts, text.Split("Content-Range: ").Length - 1);
         }
 
-        using (var answer = await AskAsync(ByteRanges.MostParts + 1))
+        using (var answer = await AskAsync(ByteRanges.MaxParts + 1))
         {
             Assert.Equal(HttpStatusCode.RequestedRangeNotSatisfiable, answer.StatusCode);
-            Assert.Contains($"at most {ByteRanges.MostParts} ranges", await answer.Content.ReadAsStringAsync());
+            Assert.Contains($"at most {ByteRanges.MaxParts} ranges", await answer.Content.ReadAsStringAsync());
         }
 
         async Task<HttpResponseMessage> AskAsync(int count)

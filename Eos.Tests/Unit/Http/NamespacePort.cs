@@ -23,12 +23,12 @@ internal sealed class NamespacePort : IAsyncDisposable
     /// <summary>What tickets of the port are signed by.</summary>
     public static readonly byte[] TicketKey = new byte[32];
 
-    private readonly HttpDoors _doors;
+    private readonly HttpDoors _endpoints;
     private readonly EosClient _client;
 
-    private NamespacePort(HttpDoors doors, EosClient client, DataPort data, FakeGateway gateway)
+    private NamespacePort(HttpDoors endpoints, EosClient client, DataPort data, FakeGateway gateway)
     {
-        _doors = doors;
+        _endpoints = endpoints;
         _client = client;
         Data = data;
         Gateway = gateway;
@@ -41,11 +41,11 @@ internal sealed class NamespacePort : IAsyncDisposable
 
     public HttpClient Client { get; }
 
-    public int Port => _doors.MgmPort;
+    public int Port => _endpoints.MgmPort;
 
-    public int RootPort => _doors.RootPort;
+    public int RootPort => _endpoints.RootPort;
 
-    public string Url => $"http://127.0.0.1:{_doors.MgmPort}";
+    public string Url => $"http://127.0.0.1:{_endpoints.MgmPort}";
 
     /// <param name="root">Null: as in tests of data ports.</param>
     /// <param name="commands">What runs commands; null: the command line.</param>
@@ -85,7 +85,7 @@ internal sealed class NamespacePort : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
-        await _doors.DisposeAsync();
+        await _endpoints.DisposeAsync();
         await _client.DisposeAsync();
         await Data.DisposeAsync();
     }

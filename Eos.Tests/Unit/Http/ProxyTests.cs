@@ -36,7 +36,7 @@ public sealed class ProxyTests : IDisposable
         var got = new MemoryStream();
         await client.GetAsync("/eos/dev/x", got); // the head fetches them from the other
         Assert.Equal(bytes, got.ToArray());
-        using var probe = new EndpointProbe(Eventually.Patience);
+        using var probe = new EndpointProbe(Eventually.Timeout);
         var endpoint = new Endpoint("127.0.0.1", 1, ports.Ports[0].Port);
         Assert.Equal(EndpointStanding.Online, await probe.AskAsync(endpoint));
         Assert.False(_proxy.Pending());

@@ -111,7 +111,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
             using var answer = await PostAsync(HttpFiles.Bytes(seed, seed));
             Assert.Contains(answer.StatusCode, new[] { HttpStatusCode.BadRequest, HttpStatusCode.OK });
         }
-        using var tooLong = await PostAsync(new byte[ReplicaBatch.MostBytes + 1]);
+        using var tooLong = await PostAsync(new byte[ReplicaBatch.MaxBytes + 1]);
 
         Assert.Equal(HttpStatusCode.BadRequest, tooLong.StatusCode);
         Assert.Empty(_all.OnDisks);

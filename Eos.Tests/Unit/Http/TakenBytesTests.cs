@@ -14,7 +14,7 @@ public class TakenBytesTests
             Assert.False(taken.IsStalled);
         }
 
-        for (var look = 1; look <= TakenBytes.MostLooks; look++)
+        for (var look = 1; look <= TakenBytes.MaxPolls; look++)
         {
             Assert.False(taken.IsStalled);
             taken = taken.After(new TcpProgress(99, IsWaiting: true));

@@ -169,7 +169,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Wrong_bytes_that_came_already_are_fetched_anew_or_are_an_error()
+    public async Task Wrong_bytes_that_came_already_are_fetched_again_or_are_an_error()
     {
         var stored = await _client.PutAsync(Path, new MemoryStream(Bytes));
         _ports.ForgetBlocks(0, stored.File);

@@ -39,7 +39,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void Without_proof_or_with_one_that_is_switched_off_it_is_nobody()
+    public void Without_credential_or_with_one_that_is_switched_off_it_is_nobody()
     {
         Assert.Equal((99u, 99u), (Who(Ann with { Proof = Proof.None }).Uid, Who(Ann with { Proof = Proof.None }).Gid));
         Assert.Equal(99u, Who(Ann, ("sss:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid);

@@ -80,7 +80,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void Without_one_it_holds_the_client_key_or_has_no_proof()
+    public void Without_one_it_holds_the_client_key_or_has_no_credential()
     {
         Assert.Equal(
             (Proof.ClusterKey, 0u, "sss"),

@@ -163,15 +163,19 @@ public class DataCommandTests
             deque-push-back d 1 2 3 => :3
             """
         );
-        var page = Assert.IsType<Reply.ArrayValue>(_kv.ReadReply(KvBench.Words("deque-scan-back d 0 COUNT 2")));
+        var page = Assert.IsType<Reply.ArrayValue>(_kv.ReadReply(KvBench.RequestOf("deque-scan-back d 0 COUNT 2")));
         Assert.Equal("[$2 $3]", page.Items[1].ToString());
         var cursor = ((Reply.BulkString)page.Items[0]).Value;
-        var next = new Request([.. KvBench.Words("deque-scan-back d").Words, cursor]);
+        var next = new Request([.. KvBench.RequestOf("deque-scan-back d").Words, cursor]);
         Assert.Equal("[$0 [$1]]", _kv.ReadReply(next).ToString());
         foreach (var outside in new ulong[] { 0, ulong.MaxValue })
         {
             byte[] far = [.. "next:"u8, .. Keys.Number(outside)];
-            next = new Request([.. KvBench.Words("deque-scan-back d").Words, far, .. KvBench.Words("COUNT 2").Words]);
+            next = new Request([
+                .. KvBench.RequestOf("deque-scan-back d").Words,
+                far,
+                .. KvBench.RequestOf("COUNT 2").Words,
+            ]);
             Assert.EndsWith(outside == 0 ? "[$0 []]" : "[$2 $3]]", _kv.ReadReply(next).ToString());
         }
         _kv.Play("deque-clear d => :3");

@@ -222,7 +222,7 @@ public sealed class GroupRestoreTests : IDisposable
                 ),
                 [submission]
             );
-            outcome = ((KvProtocol.Outcome)(await fate.Task.WaitAsync(EngineFeed.Patience)).Outcome!).Answer;
+            outcome = ((KvProtocol.Outcome)(await fate.Task.WaitAsync(EngineFeed.Timeout)).Outcome!).Answer;
         }
         return outcome;
     }
@@ -239,7 +239,7 @@ public sealed class GroupRestoreTests : IDisposable
         using var engine = StateFiles.Engine(file, new EngineEar());
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Checkpoint(From, (_, trouble) => done.SetResult(trouble));
-        Assert.Null(await done.Task.WaitAsync(EngineFeed.Patience));
+        Assert.Null(await done.Task.WaitAsync(EngineFeed.Timeout));
     }
 
     private static void Alter(string file, string sql)

@@ -51,12 +51,12 @@ public sealed class KvEngineTests : IDisposable
     [Fact]
     public async Task An_answer_that_may_be_stale_is_not_given()
     {
-        var reading = new KvReading(new UserReads([KvBench.Words("get a")]), _ => Assert.Fail("answered"));
+        var reading = new KvReading(new UserReads([KvBench.RequestOf("get a")]), _ => Assert.Fail("answered"));
         var stale = new TaskCompletionSource<IReadOnlyList<IReading>>(
             TaskCreationOptions.RunContinuationsAsynchronously
         );
         _engine.Read(LogIndex.None, TimeSpan.Zero, [reading], () => false, stale.SetResult);
-        Assert.Same(reading, Assert.Single(await stale.Task.WaitAsync(EngineFeed.Patience)));
+        Assert.Same(reading, Assert.Single(await stale.Task.WaitAsync(EngineFeed.Timeout)));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public class ScanCursorTests
         {
             read = 0;
             found = other.Find(number, Rows);
-            Assert.InRange(read, 1, ScanCursors.MostSearched);
+            Assert.InRange(read, 1, ScanCursors.MaxSearched);
             asked++;
         } while (found is null);
         Assert.Equal(("240000", 3), (Text(found), asked));
@@ -46,7 +46,7 @@ public class ScanCursorTests
     }
 
     [Fact]
-    public void Where_the_key_is_gone_as_well_the_scan_begins_anew()
+    public void Where_the_key_is_gone_as_well_the_scan_begins_again()
     {
         var number = new ScanCursors().Give(Bytes("000700"));
         _keys.RemoveWhere(key => string.CompareOrdinal(key, "000700") >= 0);

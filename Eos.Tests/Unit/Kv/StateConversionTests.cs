@@ -212,6 +212,6 @@ public sealed class StateConversionTests : IDisposable
     {
         var found = new TaskCompletionSource<StateVerdict>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Verify(found.SetResult);
-        return found.Task.WaitAsync(EngineFeed.Patience);
+        return found.Task.WaitAsync(EngineFeed.Timeout);
     }
 }

@@ -79,7 +79,7 @@ public sealed class StateDamageTests : IDisposable
         new EngineFeed(engine, _last).Foreign($"set another {new string('v', 30_000)}");
 
         await FailsWithDamageAsync();
-        await Task.Run(engine.Dispose).WaitAsync(EngineFeed.Patience);
+        await Task.Run(engine.Dispose).WaitAsync(EngineFeed.Timeout);
     }
 
     [Theory]
@@ -199,8 +199,8 @@ public sealed class StateDamageTests : IDisposable
         engine.Checkpoint(_folder.Of("copy"), (_, error) => refusal.SetResult(error));
         engine.Read(LogIndex.None, TimeSpan.Zero, [reading], () => true, _ => { });
 
-        Assert.Contains("rebuilding", await refusal.Task.WaitAsync(EngineFeed.Patience), StringComparison.Ordinal);
-        Assert.Equal(KvFateKind.Refused, (await fate.Task.WaitAsync(EngineFeed.Patience)).Kind);
+        Assert.Contains("rebuilding", await refusal.Task.WaitAsync(EngineFeed.Timeout), StringComparison.Ordinal);
+        Assert.Equal(KvFateKind.Refused, (await fate.Task.WaitAsync(EngineFeed.Timeout)).Kind);
         var feed = new EngineFeed(engine);
         await feed.Own("set a 1");
         Assert.Equal("$1", await feed.Ask("get a", LogIndex.None));
@@ -261,6 +261,6 @@ public sealed class StateDamageTests : IDisposable
     {
         var piece = new TaskCompletionSource<SnapshotPiece>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Export(snapshot, 0, 1 << 20, piece.SetResult);
-        return piece.Task.WaitAsync(EngineFeed.Patience);
+        return piece.Task.WaitAsync(EngineFeed.Timeout);
     }
 }

@@ -116,10 +116,10 @@ public sealed class StateFileTests : IDisposable
         await feed.Ask("get a");
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Compact(done.SetResult);
-        Assert.Null(await done.Task.WaitAsync(EngineFeed.Patience));
+        Assert.Null(await done.Task.WaitAsync(EngineFeed.Timeout));
         var figures = new TaskCompletionSource<StateFigures>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Describe(figures.SetResult);
-        var f = await figures.Task.WaitAsync(EngineFeed.Patience);
+        var f = await figures.Task.WaitAsync(EngineFeed.Timeout);
         Assert.Equal((400ul, 200L), (f.At.Position.Index.Value, f.Rows));
         Assert.InRange(f.FileSize, 200 * 2000, 200 * 3200);
         Assert.Equal("$" + new string('v', 2000), await feed.Ask("get key1"));
@@ -143,8 +143,8 @@ public sealed class StateFileTests : IDisposable
         };
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Compact(done.SetResult);
-        Assert.Null(await done.Task.WaitAsync(EngineFeed.Patience));
-        await temporary.Task.WaitAsync(EngineFeed.Patience);
+        Assert.Null(await done.Task.WaitAsync(EngineFeed.Timeout));
+        await temporary.Task.WaitAsync(EngineFeed.Timeout);
     }
 
     [FullDiskFact]
@@ -159,7 +159,7 @@ public sealed class StateFileTests : IDisposable
         await feed.Ask("get key1");
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Compact(done.SetResult);
-        Assert.Contains("no room", await done.Task.WaitAsync(EngineFeed.Patience), StringComparison.Ordinal);
+        Assert.Contains("no room", await done.Task.WaitAsync(EngineFeed.Timeout), StringComparison.Ordinal);
         await feed.Own("set a 1");
         var verdict = await Verify(engine);
         Assert.Equal((null, 11L), (verdict.Trouble, verdict.Rows));
@@ -327,7 +327,7 @@ public sealed class StateFileTests : IDisposable
     {
         var found = new TaskCompletionSource<StateVerdict>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Verify(found.SetResult);
-        return found.Task.WaitAsync(EngineFeed.Patience);
+        return found.Task.WaitAsync(EngineFeed.Timeout);
     }
 
     private static Task<(SnapshotInfo? At, string? Trouble)> Copy(KvEngine engine, string folder)
@@ -336,6 +336,6 @@ public sealed class StateFileTests : IDisposable
             TaskCreationOptions.RunContinuationsAsynchronously
         );
         engine.Checkpoint(folder, (at, trouble) => done.SetResult((at, trouble)));
-        return done.Task.WaitAsync(EngineFeed.Patience);
+        return done.Task.WaitAsync(EngineFeed.Timeout);
     }
 }

@@ -49,7 +49,7 @@ public sealed class StateReplayTests : IDisposable
     [InlineData(100, 100)]
     [InlineData(99, 163)]
     [InlineData(1, 163)]
-    public async Task Applying_waits_for_a_file_that_can_not_be_written(ulong beforeTheRush, ulong most)
+    public async Task Applying_waits_for_a_file_that_can_not_be_written(ulong beforeTheRush, ulong max)
     {
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(Path, ear, "replay.changes = 100");
@@ -64,7 +64,7 @@ public sealed class StateReplayTests : IDisposable
             feed.Foreign("set key 1");
         await ear.Reaches(100);
         await Eventually.Stays(
-            () => ear.AppliedUpTo.Value <= most,
+            () => ear.AppliedUpTo.Value <= max,
             TimeSpan.FromMilliseconds(300),
             "it applied more than a start may have to apply again"
         );

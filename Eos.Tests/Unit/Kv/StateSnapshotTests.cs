@@ -190,7 +190,7 @@ public sealed class StateSnapshotTests : IDisposable
         );
         var piece = new TaskCompletionSource<SnapshotPiece>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Export(kept!, 0, PieceSize, piece.SetResult);
-        await piece.Task.WaitAsync(EngineFeed.Patience);
+        await piece.Task.WaitAsync(EngineFeed.Timeout);
         await Eventually.Is(
             async () =>
             {
@@ -228,7 +228,7 @@ public sealed class StateSnapshotTests : IDisposable
     {
         var found = new TaskCompletionSource<SnapshotPiece>(TaskCreationOptions.RunContinuationsAsynchronously);
         _leader.Export(asked, offset, PieceSize, found.SetResult);
-        return found.Task.WaitAsync(EngineFeed.Patience);
+        return found.Task.WaitAsync(EngineFeed.Timeout);
     }
 
     private static Task<(ulong, bool)> Send(KvEngine follower, SnapshotPiece piece)
@@ -238,7 +238,7 @@ public sealed class StateSnapshotTests : IDisposable
             new SnapshotChunk(new Term(1), piece.Snapshot, piece.Offset, piece.Bytes, 0, default),
             (received, installed) => kept.SetResult((received, installed))
         );
-        return kept.Task.WaitAsync(EngineFeed.Patience);
+        return kept.Task.WaitAsync(EngineFeed.Timeout);
     }
 
     private static SnapshotPiece Flipped(SnapshotPiece piece)

@@ -89,7 +89,7 @@ public sealed class StateSyncTests : IDisposable
         Assert.Equal($"${n}", await new EngineFeed(engine, (ulong)after).Ask("get n"));
         var verdict = new TaskCompletionSource<StateVerdict>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Verify(verdict.SetResult);
-        Assert.Null((await verdict.Task.WaitAsync(EngineFeed.Patience)).Trouble);
+        Assert.Null((await verdict.Task.WaitAsync(EngineFeed.Timeout)).Trouble);
     }
 
     /// <summary>An engine whose first fsync ends only when more has been applied, and then fails.</summary>

@@ -71,7 +71,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void A_session_that_is_taken_anew_does_not_bring_its_old_leases_back()
+    public void A_session_that_is_taken_again_does_not_bring_its_old_leases_back()
     {
         var old = new Fence("node/a", _kv.Give<LeaseGranted>(new AcquireLease("node/a", "a", Second)).Token);
         _kv.Give<LeaseGranted>(new AcquireBound("shard/7", "a", old));

@@ -85,6 +85,6 @@ public class LogStateTests
     private static LogLine Line(int number, Severity severity) =>
         new(Instant.Epoch + TimeSpan.FromSeconds(number), severity, "akka://eos/user/x", $"{number}");
 
-    private static string[] Texts(LogState log, Severity least, string word) =>
-        [.. log.Find(Instant.Epoch, least, word, 1000).Select(l => l.Text)];
+    private static string[] Texts(LogState log, Severity least, string arg) =>
+        [.. log.Find(Instant.Epoch, least, arg, 1000).Select(l => l.Text)];
 }

@@ -18,7 +18,7 @@ public sealed class BoundTests : IClock, IGatewayLink
     public TransferSettings Transfer => throw new NotSupportedException("no bytes are moved");
 
     [Fact]
-    public void After_each_miss_more_files_go_the_usual_way_and_after_a_hit_none()
+    public void After_each_miss_more_files_go_the_default_way_and_after_a_hit_none()
     {
         var carriage = new Carriage();
         var pauses = Enumerable.Range(0, 11).Select(_ => SkippedAfter(wasTaken: false)).ToList();

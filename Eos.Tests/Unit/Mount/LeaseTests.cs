@@ -141,7 +141,7 @@ public sealed class LeaseTests : IClock
     [Fact]
     public void One_user_does_not_take_the_room_of_all()
     {
-        for (ulong mount = 0; mount < LeaseBook.MostMountsOfUser; mount++)
+        for (ulong mount = 0; mount < LeaseBook.MaxMountsPerUser; mount++)
             Assert.True(IsAdmitted(mount, uid: 5));
         Assert.False(IsAdmitted(ulong.MaxValue, uid: 5));
         Assert.True(IsAdmitted(ulong.MaxValue, uid: 6));

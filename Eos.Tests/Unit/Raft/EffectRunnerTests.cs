@@ -125,7 +125,7 @@ public sealed class EffectRunnerTests : IDisposable
         );
         Assert.False(reading.Answer.IsCompleted);
         Round(new Alive(term, _sent.OfType<Heartbeat>().Last().SentAt));
-        Assert.Equal("", await reading.Answer.WaitAsync(Eventually.Patience));
+        Assert.Equal("", await reading.Answer.WaitAsync(Eventually.Timeout));
         Assert.Equal(2, read);
     }
 

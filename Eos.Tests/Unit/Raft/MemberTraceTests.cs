@@ -16,7 +16,7 @@ public class MemberTraceTests
     {
         _traces.Learn(Member, Trace(4, 20), epoch: 1);
         var late = Trace(3, 14);
-        Assert.Null(_traces.Against(Member, late, isMet: true, _traces.Find(Member)));
+        Assert.Null(_traces.Validate(Member, late, isMet: true, _traces.Find(Member)));
         _traces.Learn(Member, late, epoch: 1);
         Assert.Equal(Trace(4, 20), _traces.Find(Member));
     }
@@ -25,10 +25,10 @@ public class MemberTraceTests
     [InlineData(3, 20, "f1", "had come to term 4")]
     [InlineData(4, 14, "f1", "had entry 20")]
     [InlineData(4, 20, "f2", "not the one that it had")]
-    public void A_member_that_begins_anew_must_have_what_it_had(ulong term, ulong last, string folder, string why)
+    public void A_member_that_begins_again_must_have_what_it_had(ulong term, ulong last, string folder, string why)
     {
         _traces.Learn(Member, Trace(4, 20), epoch: 1);
-        var told = _traces.Against(Member, Trace(term, last, folder), isMet: false, _traces.Find(Member));
+        var told = _traces.Validate(Member, Trace(term, last, folder), isMet: false, _traces.Find(Member));
         Assert.Contains(why, told, StringComparison.Ordinal);
     }
 }

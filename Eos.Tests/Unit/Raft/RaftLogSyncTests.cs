@@ -52,7 +52,7 @@ public sealed class RaftLogSyncTests : IDisposable
         }
         Assert.Equal(await ContentsAsync(whole), await ContentsAsync(file));
 
-        Task<Exception?> SaidAsync() => health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
+        Task<Exception?> SaidAsync() => health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Timeout);
     }
 
     private static async Task<string> ContentsAsync(string file)

@@ -225,7 +225,7 @@ public sealed class RaftLogTests : IDisposable
         damaged.Read(new LogIndex(1), 1000, _ => said.TrySetResult(null));
         Assert.Contains(
             "entry 2",
-            Assert.IsType<RaftLogRefused>(await said.Task.WaitAsync(Eventually.Patience)).Message
+            Assert.IsType<RaftLogRefused>(await said.Task.WaitAsync(Eventually.Timeout)).Message
         );
     }
 
@@ -242,13 +242,13 @@ public sealed class RaftLogTests : IDisposable
         foreach (var from in (ulong[])[3, 1, 2])
             again.Read(new LogIndex(from), 1, slice => found.Writer.TryWrite(slice.Batches[0].First.Value));
         foreach (var from in (ulong[])[3, 1, 2])
-            Assert.Equal(from, await found.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience));
+            Assert.Equal(from, await found.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Timeout));
         Assert.False(
             Assert
-                .IsType<SqliteFailure>(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience))
+                .IsType<SqliteFailure>(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Timeout))
                 .IsDamage
         );
-        Assert.Null(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience));
+        Assert.Null(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Timeout));
         Assert.Equal(5ul, (await again.StoreAsync(Persist(1, null, null, Batch(1, 5)))).Index.Value);
     }
 
@@ -284,7 +284,7 @@ public sealed class RaftLogTests : IDisposable
         var said = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var log = Open(File, health: e => said.TrySetResult(e));
         log.Store(Persist(1, null, null, Batch(1, 5)), _ => said.TrySetResult(null));
-        Assert.IsType<InvalidOperationException>(await said.Task.WaitAsync(Eventually.Patience));
+        Assert.IsType<InvalidOperationException>(await said.Task.WaitAsync(Eventually.Timeout));
     }
 
     [FullDiskFact]
@@ -309,12 +309,12 @@ public sealed class RaftLogTests : IDisposable
                     last.SetResult();
             });
         }
-        Assert.IsType<SqliteFailure>(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience));
+        Assert.IsType<SqliteFailure>(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Timeout));
         Assert.Empty(acknowledged);
         Assert.Single((await log.ReadAsync(1)).Batches);
         System.IO.File.Delete(filler);
-        Assert.Null(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience));
-        await last.Task.WaitAsync(Eventually.Patience);
+        Assert.Null(await health.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Timeout));
+        await last.Task.WaitAsync(Eventually.Timeout);
         Assert.Equal(Enumerable.Range(2, 9).Select(i => (ulong)i), acknowledged);
         Assert.Equal(10, (await log.ReadAsync(1)).Batches.Length);
     }

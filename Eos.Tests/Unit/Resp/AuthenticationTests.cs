@@ -15,9 +15,9 @@ public class AuthenticationTests
     [Fact]
     public async Task Nothing_is_done_for_a_stranger()
     {
-        await using var door = await RespDouble.StartAsync(Asked);
+        await using var endpoint = await RespDouble.StartAsync(Asked);
         await RespServerTests.PlayAsync(
-            door,
+            endpoint,
             $"""
             get a => -NOAUTH Authentication required.
             nonsense => -NOAUTH Authentication required.
@@ -33,7 +33,7 @@ public class AuthenticationTests
             hello 3 auth default wrong => -ERR invalid password
             """
         );
-        using var client = await door.ConnectAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.StartsWith("-NOAUTH HELLO must be called", await client.AskAsync("hello 3"));
         Assert.StartsWith("{$server", await client.AskAsync($"hello 3 auth default {Secret} setname me"));
         Assert.Equal("$me", await client.AskAsync("client getname"));
@@ -42,8 +42,8 @@ public class AuthenticationTests
     [Fact]
     public async Task Localhost_is_believed_unless_it_is_asked_too()
     {
-        await using var door = await RespDouble.StartAsync($"password = \"{Secret}\"");
-        await RespServerTests.PlayAsync(door, "get a => nil");
+        await using var endpoint = await RespDouble.StartAsync($"password = \"{Secret}\"");
+        await RespServerTests.PlayAsync(endpoint, "get a => nil");
         await using var open = await RespDouble.StartAsync();
         await RespServerTests.PlayAsync(
             open,
@@ -57,16 +57,16 @@ public class AuthenticationTests
     [Fact]
     public async Task A_stranger_can_send_no_more_than_it_takes_to_authenticate()
     {
-        await using var door = await RespDouble.StartAsync(Asked);
-        using var many = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync(Asked);
+        using var many = await endpoint.ConnectAsync();
         await many.SendAsync("*11\r\n");
         Assert.Equal("-ERR Protocol error: invalid multibulk length", await many.ReadAsync());
         Assert.True(await many.IsClosedAsync());
-        using var large = await door.ConnectAsync();
+        using var large = await endpoint.ConnectAsync();
         await large.SendAsync("*2\r\n$3\r\nGET\r\n$20000\r\n");
         Assert.Equal("-ERR Protocol error: invalid bulk length", await large.ReadAsync());
         Assert.True(await large.IsClosedAsync());
-        using var honest = await door.ConnectAsync();
+        using var honest = await endpoint.ConnectAsync();
         await honest.SendAsync(
             (byte[])
                 [
@@ -81,8 +81,8 @@ public class AuthenticationTests
     [Fact]
     public async Task The_challenge()
     {
-        await using var door = await RespDouble.StartAsync(Asked);
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync(Asked);
+        using var client = await endpoint.ConnectAsync();
         var nonce = new string('n', 64);
         Assert.Equal("-ERR no challenge is in progress", await client.AskAsync("hmac-auth-validate-challenge x"));
         Assert.Equal(
@@ -97,7 +97,7 @@ public class AuthenticationTests
         Assert.Equal("-ERR no challenge is in progress", await client.AskAsync("hmac-auth-validate-challenge x"));
 
         var late = Sign(await GenerateAsync());
-        door.Clock.By = TimeSpan.FromSeconds(61);
+        endpoint.Clock.By = TimeSpan.FromSeconds(61);
         await client.SendAsync(late);
         Assert.Equal("-ERR deadline passed", await client.ReadAsync());
         await client.SendAsync(Sign(await GenerateAsync()));
@@ -118,7 +118,7 @@ public class AuthenticationTests
     [InlineData("", "192.0.2.7", false)]
     [InlineData("open = on", "192.0.2.7", true)]
     [InlineData($"password = \"{Secret}\"", "192.0.2.7", true)]
-    public void Without_a_password_only_the_own_machine_is_served_unless_the_door_is_said_to_be_open(
+    public void Without_a_password_only_the_own_machine_is_served_unless_the_endpoint_is_said_to_be_open(
         string settings,
         string from,
         bool isServed
@@ -139,11 +139,11 @@ public class AuthenticationTests
         if (OperatingSystem.IsWindows())
             return;
         File.SetUnixFileMode(file, UnixFileMode.UserRead);
-        await using var door = await RespDouble.StartAsync(
+        await using var endpoint = await RespDouble.StartAsync(
             $"password-file = \"{file}\", require-password-for-localhost = on"
         );
         await RespServerTests.PlayAsync(
-            door,
+            endpoint,
             $"""
             get a => -NOAUTH Authentication required.
             auth {Secret} => +OK

@@ -18,9 +18,9 @@ public class ClusterCommandTests
     [Fact]
     public async Task All_slots_are_the_leaders()
     {
-        await using var door = await RespDouble.StartAsync();
-        door.Group.Cluster = Group;
-        using var client = await door.ConnectAsync();
+        await using var server = await RespDouble.StartAsync();
+        server.Group.Cluster = Group;
+        using var client = await server.ConnectAsync();
         Assert.Equal(
             "[[:0 :16383 [$10.0.0.1 :7777 $aa []] [$10.0.0.2 :7777 $bb []]]]",
             await client.AskAsync("cluster slots")
@@ -46,9 +46,9 @@ public class ClusterCommandTests
     [Fact]
     public async Task Without_a_leader_the_cluster_is_down()
     {
-        await using var door = await RespDouble.StartAsync();
+        await using var endpoint = await RespDouble.StartAsync();
         await RespServerTests.PlayAsync(
-            door,
+            endpoint,
             """
             cluster slots => -CLUSTERDOWN The cluster is down
             cluster shards => -CLUSTERDOWN The cluster is down
@@ -59,7 +59,7 @@ public class ClusterCommandTests
             cluster keyslot => -ERR wrong number of arguments for 'cluster|keyslot' command
             """
         );
-        using var client = await door.ConnectAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.StartsWith(
             "$cluster_state:fail\r\ncluster_slots_assigned:16384\r\ncluster_slots_ok:0\r\n",
             await client.AskAsync("cluster info")
@@ -74,21 +74,21 @@ public class ClusterCommandTests
     [InlineData("{}foo", 9500)]
     public async Task Keys_have_the_slots_of_Redis(string key, int slot)
     {
-        await using var door = await RespDouble.StartAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.Equal($":{slot}", await client.AskAsync($"cluster keyslot {key}"));
     }
 
     [Fact]
     public async Task Keys_are_counted_page_by_page()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.Equal(":0", await client.AskAsync("dbsize"));
         await client.SendAsync(string.Concat(Enumerable.Range(0, 25_000).Select(i => $"SET k{i} v\r\n")));
         for (var i = 0; i < 25_000; i++)
             await client.ReadAsync();
         Assert.Equal(":25000", await client.AskAsync("dbsize"));
-        Assert.Equal([1, 1, 1, 1], door.Group.Questions);
+        Assert.Equal([1, 1, 1, 1], endpoint.Group.Questions);
     }
 }

@@ -12,9 +12,9 @@ public class PubSubTests
     [Fact]
     public async Task Messages_reach_channels_and_patterns()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var listener = await door.ConnectAsync();
-        using var speaker = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var listener = await endpoint.ConnectAsync();
+        using var speaker = await endpoint.ConnectAsync();
         await listener.SendAsync("SUBSCRIBE news sport\r\n");
         Assert.Equal(["[$subscribe $news :1]", "[$subscribe $sport :2]"], await ReadAsync(listener, 2));
         Assert.Equal("[$psubscribe $n*s :3]", await listener.AskAsync("psubscribe n*s"));
@@ -38,9 +38,9 @@ public class PubSubTests
     [Fact]
     public async Task With_push_types_other_commands_stay_allowed()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var listener = await door.ConnectAsync();
-        using var speaker = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var listener = await endpoint.ConnectAsync();
+        using var speaker = await endpoint.ConnectAsync();
         Assert.Equal("+OK", await listener.AskAsync("activate-push-types"));
         await listener.SendAsync("SUBSCRIBE a b\r\n");
         Assert.Equal(
@@ -55,8 +55,8 @@ public class PubSubTests
     [Fact]
     public async Task Version_3_gets_pushes()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var listener = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var listener = await endpoint.ConnectAsync();
         await listener.AskAsync("hello 3");
         Assert.Equal(">($psubscribe $* :1)", await listener.AskAsync("psubscribe *"));
         await listener.SendAsync("PUBLISH c x\r\nGET a\r\n");
@@ -69,9 +69,9 @@ public class PubSubTests
     [Fact]
     public async Task Versioned_hashes_tell_their_changes()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var listener = await door.ConnectAsync();
-        using var writer = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var listener = await endpoint.ConnectAsync();
+        using var writer = await endpoint.ConnectAsync();
         await listener.AskAsync("subscribe __vhash@v");
         await writer.SendAsync("VHSET v f 1\r\n");
         Assert.Equal(":1", await writer.ReadAsync());
@@ -83,11 +83,11 @@ public class PubSubTests
     [Fact]
     public async Task Subscribers_are_sent_to_the_new_leader()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var listener = await door.ConnectAsync();
-        using var other = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var listener = await endpoint.ConnectAsync();
+        using var other = await endpoint.ConnectAsync();
         await listener.AskAsync("subscribe c");
-        door.Group.View = new GroupView(false, "10.0.0.1:7777");
+        endpoint.Group.View = new GroupView(false, "10.0.0.1:7777");
         Assert.Equal("-MOVED 0 10.0.0.1:7777", await listener.ReadAsync());
         Assert.True(await listener.IsClosedAsync());
         Assert.Equal("+PONG", await other.AskAsync("ping"));
@@ -97,11 +97,11 @@ public class PubSubTests
     [Fact]
     public async Task Where_to_go_is_said_also_when_it_comes_while_an_answer_is_being_sent()
     {
-        await using var door = await RespDouble.StartAsync();
+        await using var endpoint = await RespDouble.StartAsync();
         var asked = new Pipe();
         var answered = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
         var connection = new Connection(
-            door.Server,
+            endpoint.Server,
             new Ends(asked.Reader, answered.Writer),
             1,
             new IPEndPoint(IPAddress.Loopback, 1),
@@ -117,7 +117,7 @@ public class PubSubTests
         var last = await answered.Reader.ReadAsync();
         Assert.Equal("-MOVED 0 10.0.0.1:7777\r\n", Encoding.ASCII.GetString(last.Buffer));
         answered.Reader.AdvanceTo(last.Buffer.End);
-        await running.WaitAsync(Eventually.Patience);
+        await running.WaitAsync(Eventually.Timeout);
     }
 
     private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;
@@ -125,10 +125,10 @@ public class PubSubTests
     [Fact]
     public async Task A_subscriber_that_does_not_read_is_let_go_and_others_are_not_hurt()
     {
-        await using var door = await RespDouble.StartAsync("push-queue = 64 KiB");
-        using var slow = await door.ConnectAsync();
-        using var quick = await door.ConnectAsync();
-        using var speaker = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync("push-queue = 64 KiB");
+        using var slow = await endpoint.ConnectAsync();
+        using var quick = await endpoint.ConnectAsync();
+        using var speaker = await endpoint.ConnectAsync();
         await slow.AskAsync("subscribe c");
         await quick.AskAsync("subscribe c");
         var payload = new string('x', 20_000);

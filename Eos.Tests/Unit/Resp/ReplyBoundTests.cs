@@ -9,52 +9,52 @@ namespace Eos.Tests.Unit.Resp;
 public class ReplyBoundTests
 {
     private const int Values = 24;
-    private const string Patient = "write-timeout = 300s\n";
+    private const string LongTimeouts = "write-timeout = 300s\n";
 
     [Fact]
     public async Task Replies_that_nobody_reads_are_bounded_and_come_in_order_when_they_are_read()
     {
-        await using var door = await RespDouble.StartAsync(
-            Patient + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
+        await using var endpoint = await RespDouble.StartAsync(
+            LongTimeouts + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
-        using var other = await door.ConnectAsync();
+        using var other = await endpoint.ConnectAsync();
         await FillAsync(other);
-        using var slow = await door.ConnectAsync();
+        using var slow = await endpoint.ConnectAsync();
         await slow.SendAsync(
             string.Concat(Enumerable.Range(0, 3 * Values).Select(i => $"GET k{i % Values}\r\n"))
                 + "SET after 1\r\nGET after\r\n"
         );
-        await Eventually.True(() => door.Server.BacklogBytes > 1 << 20, "replies wait");
-        Assert.InRange(await WatchAsync(door, other), 1 << 20, 7 << 20); // backlog-bytes, one question, and requests
+        await Eventually.True(() => endpoint.Server.BacklogBytes > 1 << 20, "replies wait");
+        Assert.InRange(await WatchAsync(endpoint, other), 1 << 20, 7 << 20); // backlog-bytes, one question, and requests
         for (var i = 0; i < 3 * Values; i++)
             Assert.True(
                 (await slow.ReadAsync()).StartsWith($"$k{i % Values}/", StringComparison.Ordinal),
                 $"reply {i}"
             );
         Assert.Equal(["+OK", "$1"], await RespServerTests.ReadAsync(slow, 2));
-        await Eventually.True(() => door.Server.BacklogBytes == 0, "all is given back");
+        await Eventually.True(() => endpoint.Server.BacklogBytes == 0, "all is given back");
     }
 
     [Fact]
     public async Task Many_who_do_not_read_are_bounded_together_and_others_are_served()
     {
-        await using var door = await RespDouble.StartAsync(
-            Patient + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
+        await using var endpoint = await RespDouble.StartAsync(
+            LongTimeouts + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
-        using var other = await door.ConnectAsync();
+        using var other = await endpoint.ConnectAsync();
         await FillAsync(other);
-        var slow = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => door.ConnectAsync()));
+        var slow = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => endpoint.ConnectAsync()));
         var keys = string.Join(' ', Enumerable.Range(0, 3).Select(i => $"k{i}"));
         foreach (var client in slow)
             await client.SendAsync(
                 string.Concat(Enumerable.Range(0, Values).Select(i => $"GET k{i}\r\n")) + $"MGET {keys}\r\nPING\r\n"
             );
-        await Eventually.True(() => door.Server.BacklogBytes > 16 << 20, "replies of many wait");
+        await Eventually.True(() => endpoint.Server.BacklogBytes > 16 << 20, "replies of many wait");
         // backlog-total, and one value for each
-        Assert.InRange(await WatchAsync(door, other), 16 << 20, (32 << 20) + (20 << 20) + (4 << 20));
+        Assert.InRange(await WatchAsync(endpoint, other), 16 << 20, (32 << 20) + (20 << 20) + (4 << 20));
         foreach (var client in slow)
             await ReadAllAsync(client);
-        await Eventually.True(() => door.Server.BacklogBytes == 0, "all is given back");
+        await Eventually.True(() => endpoint.Server.BacklogBytes == 0, "all is given back");
 
         async Task ReadAllAsync(RespClient client)
         {
@@ -68,23 +68,23 @@ public class ReplyBoundTests
     [Fact]
     public async Task A_client_that_goes_without_reading_leaves_nothing()
     {
-        await using var door = await RespDouble.StartAsync(
+        await using var endpoint = await RespDouble.StartAsync(
             "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
-        using var other = await door.ConnectAsync();
+        using var other = await endpoint.ConnectAsync();
         await FillAsync(other);
         for (var i = 0; i < 5; i++)
         {
-            using var slow = await door.ConnectAsync();
+            using var slow = await endpoint.ConnectAsync();
             await slow.SendAsync(
                 "MULTI\r\nGET k1\r\nEXEC\r\n"
                     + string.Concat(Enumerable.Range(0, Values).Select(k => $"GET k{k}\r\n"))
                     + "MGET k1 k2 k3 k4 k5\r\nMULTI\r\nSET a 1\r\n"
             );
-            await Eventually.True(() => door.Server.BacklogBytes > 1 << 19, "it has replies waiting");
+            await Eventually.True(() => endpoint.Server.BacklogBytes > 1 << 19, "it has replies waiting");
         }
         await Eventually.True(
-            () => door.Server.Clients == 1 && door.Server.BacklogBytes == 0,
+            () => endpoint.Server.Clients == 1 && endpoint.Server.BacklogBytes == 0,
             "nothing is left of them"
         );
         Assert.StartsWith("[$k0/", await other.AskAsync("MGET k0 k1 k2 k3 k4"));
@@ -98,8 +98,8 @@ public class ReplyBoundTests
     [InlineData("VHGETALL v")]
     public async Task A_reply_too_large_is_an_error_and_the_connection_goes_on(string command)
     {
-        await using var door = await RespDouble.StartAsync("max-reply = 16 MiB");
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync("max-reply = 16 MiB");
+        using var client = await endpoint.ConnectAsync();
         foreach (var i in Enumerable.Range(0, 20))
         {
             Assert.Equal("+OK", await client.AskAsync($"set k{i} {Value(i)}"));
@@ -117,14 +117,14 @@ public class ReplyBoundTests
         await RespServerTests.ReadAsync(client, 22);
         Assert.Equal($"-ERR reply too large: at most {16 << 20} bytes", await client.ReadAsync());
         Assert.StartsWith("$k3/", await client.ReadAsync());
-        await Eventually.True(() => door.Server.BacklogBytes == 0, "all is given back");
+        await Eventually.True(() => endpoint.Server.BacklogBytes == 0, "all is given back");
     }
 
     [Fact]
     public async Task Pages_end_when_they_are_large()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var client = await endpoint.ConnectAsync();
         for (var i = 10; i < 30; i++)
             await client.AskAsync($"hset h k{i} {Value(i)}");
         for (var i = 10; i < 30; i++)
@@ -161,8 +161,8 @@ public class ReplyBoundTests
     [Fact]
     public async Task Values_that_are_taken_away_are_not_lost_for_want_of_room()
     {
-        await using var door = await RespDouble.StartAsync(Patient);
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync(LongTimeouts);
+        using var client = await endpoint.ConnectAsync();
         for (var i = 0; i < 40; i++)
             await client.AskAsync($"deque-push-back d {Value(i)}");
         await client.SendAsync(string.Concat(Enumerable.Repeat("DEQUE-POP-FRONT d\r\n", 20)));
@@ -177,17 +177,17 @@ public class ReplyBoundTests
         Assert.DoesNotContain("$k35/", popped);
         Assert.Contains("-ERR reply too large: ", popped);
         Assert.Equal(":5", await client.AskAsync("deque-len d"));
-        await Eventually.True(() => door.Server.BacklogBytes == 0, "all is given back");
+        await Eventually.True(() => endpoint.Server.BacklogBytes == 0, "all is given back");
     }
 
     [Fact]
     public async Task Transactions_of_all_clients_are_bounded()
     {
-        await using var door = await RespDouble.StartAsync(
+        await using var endpoint = await RespDouble.StartAsync(
             "backlog-bytes = 1 MiB, query-bytes = 2 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
         );
         var value = new string('x', 1 << 20);
-        var clients = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => door.ConnectAsync()));
+        var clients = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => endpoint.ConnectAsync()));
         var refused = 0;
         foreach (var client in clients)
         {
@@ -197,7 +197,7 @@ public class ReplyBoundTests
                 refused++;
         }
         Assert.Equal(3, refused); // a quarter of the whole is 8 MiB
-        await Eventually.True(() => door.Server.BacklogBytes < 8 << 20, "what is refused is not kept");
+        await Eventually.True(() => endpoint.Server.BacklogBytes < 8 << 20, "what is refused is not kept");
         Assert.Equal("+OK", await clients[0].AskAsync("discard"));
         Assert.Equal("-EXECABORT Transaction discarded because of previous errors.", await clients[9].AskAsync("exec"));
         Assert.Equal("+OK", await clients[9].AskAsync("multi"));
@@ -205,14 +205,14 @@ public class ReplyBoundTests
         Assert.Equal("[+OK]", await clients[9].AskAsync("exec"));
         foreach (var client in clients)
             await client.AskAsync("reset");
-        await Eventually.True(() => door.Server.BacklogBytes == 0, "all is given back");
+        await Eventually.True(() => endpoint.Server.BacklogBytes == 0, "all is given back");
     }
 
     [Fact]
     public async Task Names_of_channels_are_bounded()
     {
-        await using var door = await RespDouble.StartAsync("channel-bytes = 4 KiB");
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync("channel-bytes = 4 KiB");
+        using var client = await endpoint.ConnectAsync();
         await client.SendAsync(
             RespClient.Command([.. new[] { "subscribe" }, .. Enumerable.Range(0, 14).Select(i => $"channel-{i}")])
         );
@@ -224,7 +224,7 @@ public class ReplyBoundTests
         Assert.Equal("[$unsubscribe $channel-1 :13]", await client.AskAsync("unsubscribe channel-1"));
         Assert.Equal("[$subscribe $a :14]", await client.AskAsync("subscribe a"));
         Assert.Equal("+RESET", await client.AskAsync("reset"));
-        await Eventually.True(() => door.Server.BacklogBytes == 0, "all is given back");
+        await Eventually.True(() => endpoint.Server.BacklogBytes == 0, "all is given back");
     }
 
     /// <summary>A value of 1 MiB that says whose it is.</summary>
@@ -240,16 +240,16 @@ public class ReplyBoundTests
     }
 
     /// <summary>The most that the door held while another client was served a few hundred times.</summary>
-    private static async Task<long> WatchAsync(RespDouble door, RespClient other)
+    private static async Task<long> WatchAsync(RespDouble endpoint, RespClient other)
     {
-        var most = 0L;
+        var max = 0L;
         for (var i = 0; i < 200; i++)
         {
             Assert.Equal("+OK", await other.AskAsync($"set n {i}"));
             Assert.Equal($"${i}", await other.AskAsync("get n"));
-            most = Math.Max(most, door.Server.BacklogBytes);
+            max = Math.Max(max, endpoint.Server.BacklogBytes);
         }
         Assert.StartsWith("$k7/", await other.AskAsync("get k7"));
-        return Math.Max(most, door.Server.BacklogBytes);
+        return Math.Max(max, endpoint.Server.BacklogBytes);
     }
 }

@@ -35,8 +35,8 @@ public class RespReaderTests
     [InlineData("SET a \"\"\r\n", "SET|a|")]
     [InlineData("\r\n\r\nPING\r\n", "PING")]
     [InlineData("*0\r\n*-1\r\nPING\r\n", "PING")]
-    public void Lines_typed_by_hand_are_commands_and_empty_ones_are_nothing(string text, string words) =>
-        Assert.Equal([words], Read(text));
+    public void Lines_typed_by_hand_are_commands_and_empty_ones_are_nothing(string text, string args) =>
+        Assert.Equal([args], Read(text));
 
     [Theory]
     [InlineData("*2\r\n$3\r\nGET\r\n$1")]
@@ -65,19 +65,18 @@ public class RespReaderTests
     [Fact]
     public void One_request_has_a_bound_as_a_whole()
     {
-        var word = "$1048576\r\n" + new string('x', 1 << 20) + "\r\n";
-        Assert.Single(Read("*2\r\n" + word + word));
-        Assert.Contains("too big request", Refusal("*5\r\n" + word + word + word + word + "$1\r\n"));
+        var arg = "$1048576\r\n" + new string('x', 1 << 20) + "\r\n";
+        Assert.Single(Read("*2\r\n" + arg + arg));
+        Assert.Contains("too big request", Refusal("*5\r\n" + arg + arg + arg + arg + "$1\r\n"));
         Assert.Contains("too big inline", Refusal(new string('x', 1025)));
     }
 
     [Theory]
     [InlineData(2, 1_500_000, "an argument has 1500000 bytes, the limit is 1048576")]
     [InlineData(4, 1_048_576, "the arguments have 3145728 bytes or more, the limit is 2097152")]
-    public void A_request_that_is_too_large_is_read_over_and_those_behind_it_are_whole(int words, int size, string why)
+    public void A_request_that_is_too_large_is_read_over_and_those_behind_it_are_whole(int args, int size, string why)
     {
-        var large =
-            $"*{words}\r\n" + string.Concat(Enumerable.Repeat($"${size}\r\n{new string('x', size)}\r\n", words));
+        var large = $"*{args}\r\n" + string.Concat(Enumerable.Repeat($"${size}\r\n{new string('x', size)}\r\n", args));
         var reader = new RespReader(Limits);
         var found = new List<RespCommand>();
         var all = Encoding.Latin1.GetBytes("PING\r\n" + large + "*2\r\n$3\r\nGET\r\n$1\r\na\r\n");
@@ -89,7 +88,7 @@ public class RespReaderTests
             rest = buffer.ToArray();
         }
         Assert.Equal([null, why, null], found.Select(c => c.Refusal));
-        Assert.Equal(words, found[1].Words.Length);
+        Assert.Equal(args, found[1].Words.Length);
         Assert.Equal("a", Encoding.Latin1.GetString(found[2].Words[1].Span));
     }
 

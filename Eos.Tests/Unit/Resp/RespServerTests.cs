@@ -10,9 +10,9 @@ public class RespServerTests
     [Fact]
     public async Task Connection_commands()
     {
-        await using var door = await RespDouble.StartAsync();
+        await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
-            door,
+            endpoint,
             """
             PING => +PONG
             ping hello => $hello
@@ -47,9 +47,9 @@ public class RespServerTests
     [Fact]
     public async Task Data_commands_and_their_errors()
     {
-        await using var door = await RespDouble.StartAsync();
+        await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
-            door,
+            endpoint,
             """
             SET a 1 => +OK
             get a => $1
@@ -66,9 +66,9 @@ public class RespServerTests
     [Fact]
     public async Task Version_3_has_maps_sets_and_one_null()
     {
-        await using var door = await RespDouble.StartAsync();
+        await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
-            door,
+            endpoint,
             """
             hset h f 1 => :1
             sadd s m => :1
@@ -77,7 +77,7 @@ public class RespServerTests
             HELLO 3 SETNAME => -ERR Syntax error in HELLO option 'SETNAME'
             """
         );
-        using var client = await door.ConnectAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.StartsWith("{$server $redis $version $7.0.0", await client.AskAsync("HELLO 3 SETNAME bob"));
         Assert.Equal("{$f $1}", await client.AskAsync("hgetall h"));
         Assert.Equal("~($m)", await client.AskAsync("smembers s"));
@@ -92,31 +92,31 @@ public class RespServerTests
     [Fact]
     public async Task Replies_are_in_order_and_consecutive_writes_are_one_entry()
     {
-        await using var door = await RespDouble.StartAsync("entry-commands = 10");
-        using var client = await door.ConnectAsync();
-        door.Group.Hold();
+        await using var endpoint = await RespDouble.StartAsync("entry-commands = 10");
+        using var client = await endpoint.ConnectAsync();
+        endpoint.Group.Hold();
         var script = new StringBuilder();
         for (var i = 0; i < 25; i++)
             script.Append($"INCR n\r\n");
         await client.SendAsync(script + "PING\r\nGET n\r\nECHO x\r\nINCR n\r\nGET n\r\nnonsense\r\n");
-        door.Group.Release();
+        endpoint.Group.Release();
         for (var i = 1; i <= 25; i++)
             Assert.Equal($":{i}", await client.ReadAsync());
         Assert.Equal(
             ["+PONG", "$25", "$x", ":26", "$26", "-ERR unknown command 'nonsense'"],
             await ReadAsync(client, 6)
         );
-        Assert.Equal([10, 10, 5, 1], door.Group.Entries);
-        Assert.Equal([1, 1], door.Group.Questions);
-        Assert.False(door.Group.HasMixed, "a question was asked before the write before it was done");
+        Assert.Equal([10, 10, 5, 1], endpoint.Group.Entries);
+        Assert.Equal([1, 1], endpoint.Group.Questions);
+        Assert.False(endpoint.Group.HasMixed, "a question was asked before the write before it was done");
     }
 
     [Fact]
     public async Task Transactions()
     {
-        await using var door = await RespDouble.StartAsync();
+        await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
-            door,
+            endpoint,
             """
             exec => -ERR EXEC without MULTI
             discard => -ERR DISCARD without MULTI
@@ -147,15 +147,15 @@ public class RespServerTests
             get a => $2
             """
         );
-        Assert.Equal([4], door.Group.Entries);
-        Assert.Equal([2, 1, 1], door.Group.Questions);
+        Assert.Equal([4], endpoint.Group.Entries);
+        Assert.Equal([2, 1, 1], endpoint.Group.Questions);
     }
 
     [Fact]
     public async Task A_transaction_too_large_is_refused_as_a_whole()
     {
-        await using var door = await RespDouble.StartAsync("entry-bytes = 1 KiB, max-transaction = 2 KiB");
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync("entry-bytes = 1 KiB, max-transaction = 2 KiB");
+        using var client = await endpoint.ConnectAsync();
         Assert.Equal("+OK", await client.AskAsync("multi"));
         Assert.Equal("+QUEUED", await client.AskAsync("set a 1"));
         Assert.Equal(
@@ -169,10 +169,10 @@ public class RespServerTests
     [Fact]
     public async Task A_follower_sends_clients_to_the_leader_and_reads_stale_on_request()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.Equal("+OK", await client.AskAsync("set a 1"));
-        door.Group.View = new GroupView(false, "10.0.0.1:7777");
+        endpoint.Group.View = new GroupView(false, "10.0.0.1:7777");
         Assert.Equal("-MOVED 15495 10.0.0.1:7777", await client.AskAsync("get a"));
         Assert.Equal("-MOVED 15495 10.0.0.1:7777", await client.AskAsync("set a 2"));
         Assert.Equal("-MOVED 0 10.0.0.1:7777", await client.AskAsync("scan 0"));
@@ -183,7 +183,7 @@ public class RespServerTests
         Assert.Equal(["+OK", "+QUEUED", "-MOVED 15495 10.0.0.1:7777"], await ReadAsync(client, 3));
         await client.SendAsync("GET a\r\nGET {b}a\r\n");
         Assert.Equal(["-MOVED 15495 10.0.0.1:7777", "-MOVED 3300 10.0.0.1:7777"], await ReadAsync(client, 2));
-        door.Group.View = new GroupView(false, null);
+        endpoint.Group.View = new GroupView(false, null);
         Assert.Equal("-ERR unavailable", await client.AskAsync("get a"));
         Assert.Equal("+OK", await client.AskAsync("activate-stale-reads"));
         Assert.Equal("$1", await client.AskAsync("get a"));
@@ -192,23 +192,23 @@ public class RespServerTests
         Assert.Equal("-ERR unavailable", await client.AskAsync("get a"));
         Assert.Equal("+OK", await client.AskAsync("readonly"));
         Assert.Equal("$1", await client.AskAsync("get a"));
-        door.Group.View = new GroupView(true, null);
-        door.Group.Forgets = true;
+        endpoint.Group.View = new GroupView(true, null);
+        endpoint.Group.Forgets = true;
         Assert.Equal("-ERR unavailable", await client.AskAsync("set a 3"));
     }
 
     [Fact]
     public async Task Commands_are_counted()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var client = await endpoint.ConnectAsync();
         await client.SendAsync("SET a 1\r\nGET a\r\nGET a\r\nMULTI\r\nSET a 1\r\nEXEC\r\n");
         await ReadAsync(client, 6);
         Assert.StartsWith(
             "[[+TOTALS [+READS 2 +WRITES 1 +TXREAD 0 +TXREADWRITE 1]]",
             await client.AskAsync("command-stats")
         );
-        door.Clock.By = TimeSpan.FromSeconds(20);
+        endpoint.Clock.By = TimeSpan.FromSeconds(20);
         await Eventually.Is(
             () => client.AskAsync("command_stats"),
             s => s.Contains("[+TIMESTAMP ") && s.Split("+READS 2 +WRITES 1").Length == 3,
@@ -219,9 +219,9 @@ public class RespServerTests
     [Fact]
     public async Task A_monitor_sees_the_commands_of_others_but_no_password()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var watcher = await door.ConnectAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var watcher = await endpoint.ConnectAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.Equal("+OK", await watcher.AskAsync("monitor"));
         await client.AskAsync("set a \"\n");
         await client.AskAsync("auth secret");
@@ -232,9 +232,9 @@ public class RespServerTests
     [Fact]
     public async Task Clients_are_listed_and_can_be_let_go()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var victim = await door.ConnectAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var victim = await endpoint.ConnectAsync();
+        using var client = await endpoint.ConnectAsync();
         Assert.Equal("+OK", await victim.AskAsync("client setname victim"));
         var id = (await victim.AskAsync("client id"))[1..];
         Assert.Contains("name=victim", await client.AskAsync("client list"));
@@ -247,18 +247,18 @@ public class RespServerTests
     [Fact]
     public async Task Quit_and_the_end_of_input_close_after_the_last_answer()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var quitter = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var quitter = await endpoint.ConnectAsync();
         await quitter.SendAsync("SET a 1\r\nQUIT\r\nSET a 2\r\n");
         Assert.Equal(["+OK", "+OK", "<closed>"], await ReadAsync(quitter, 3));
-        using var ender = await door.ConnectAsync();
-        door.Group.Hold();
+        using var ender = await endpoint.ConnectAsync();
+        endpoint.Group.Hold();
         await ender.SendAsync("GET a\r\nGET");
         ender.Finish();
-        door.Group.Release();
+        endpoint.Group.Release();
         Assert.Equal(["$1", "<closed>"], await ReadAsync(ender, 2));
         await Eventually.True(
-            () => door.Server.Clients == 0 && door.Server.BacklogBytes == 0,
+            () => endpoint.Server.Clients == 0 && endpoint.Server.BacklogBytes == 0,
             "nothing is left of them"
         );
     }
@@ -266,8 +266,8 @@ public class RespServerTests
     [Fact]
     public async Task Every_command_of_the_table_has_a_description()
     {
-        await using var door = await RespDouble.StartAsync();
-        using var client = await door.ConnectAsync();
+        await using var endpoint = await RespDouble.StartAsync();
+        using var client = await endpoint.ConnectAsync();
         var count = int.Parse((await client.AskAsync("command count"))[1..]);
         Assert.True(count > 100);
         Assert.Equal(count, (await client.AskAsync("command list")).Split(' ').Length);
@@ -275,9 +275,9 @@ public class RespServerTests
         Assert.Equal(count, (await client.AskAsync("command")).Split("[$").Length - 1);
     }
 
-    internal static async Task PlayAsync(RespDouble door, string script)
+    internal static async Task PlayAsync(RespDouble endpoint, string script)
     {
-        using var client = await door.ConnectAsync();
+        using var client = await endpoint.ConnectAsync();
         foreach (var line in script.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
             var parts = line.Split(" => ");

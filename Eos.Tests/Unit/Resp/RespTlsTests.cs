@@ -17,8 +17,8 @@ public sealed class RespTlsTests : IDisposable
     [Fact]
     public async Task Commands_large_values_and_the_goodbye_go_through()
     {
-        await using var door = await StartAsync();
-        await using var client = await ConnectAsync(door.Server.Port);
+        await using var endpoint = await StartAsync();
+        await using var client = await ConnectAsync(endpoint.Server.Port);
         var large = new string('x', 1 << 20);
         await client.WriteAsync(
             (byte[])
@@ -28,29 +28,29 @@ public sealed class RespTlsTests : IDisposable
                     .. RespClient.Command("quit"),
                 ]
         );
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.Timeout);
         using var answers = new MemoryStream();
         await client.CopyToAsync(answers, limit.Token);
         Assert.Equal($"+OK\r\n${1 << 20}\r\n{large}\r\n+OK\r\n", Encoding.ASCII.GetString(answers.ToArray()));
-        await Eventually.True(() => door.Server.Clients == 0, "the connection is over");
+        await Eventually.True(() => endpoint.Server.Clients == 0, "the connection is over");
     }
 
     [Fact]
     public async Task Who_speaks_in_the_clear_or_never_ends_the_handshake_is_let_go()
     {
-        await using var door = await StartAsync("ssl.handshake-timeout = 5s");
-        using var silent = await RespClient.ConnectAsync(door.Server.Port);
-        using var plain = await RespClient.ConnectAsync(door.Server.Port);
+        await using var endpoint = await StartAsync("ssl.handshake-timeout = 5s");
+        using var silent = await RespClient.ConnectAsync(endpoint.Server.Port);
+        using var plain = await RespClient.ConnectAsync(endpoint.Server.Port);
         await plain.SendAsync(RespClient.Command("ping"));
         while (await plain.ReadAsync() != "<closed>")
         {
             // an alert of TLS may come first
         }
         Assert.True(await silent.IsClosedAsync());
-        await using var healthy = await ConnectAsync(door.Server.Port);
+        await using var healthy = await ConnectAsync(endpoint.Server.Port);
         await healthy.WriteAsync(RespClient.Command("ping"));
         var answer = new byte[7];
-        await healthy.ReadExactlyAsync(answer).AsTask().WaitAsync(Eventually.Patience);
+        await healthy.ReadExactlyAsync(answer).AsTask().WaitAsync(Eventually.Timeout);
         Assert.Equal("+PONG\r\n", Encoding.ASCII.GetString(answer));
     }
 
@@ -69,7 +69,7 @@ public sealed class RespTlsTests : IDisposable
 
     private Task<RespDouble> StartAsync(string more = "") =>
         RespDouble.StartAsync(
-            $"enable-ssl = on, ssl.certificate {{ path = \"{OwnCertificate.Write(_folder).Pkcs12}\", password = {OwnCertificate.Word} }}\n{more}"
+            $"enable-ssl = on, ssl.certificate {{ path = \"{OwnCertificate.Write(_folder).Pkcs12}\", password = {OwnCertificate.Password} }}\n{more}"
         );
 
     private static async Task<SslStream> ConnectAsync(int port)

@@ -102,7 +102,7 @@ public sealed class ConsoleLoginTests
     public void Nobody_and_bearers_of_tokens_and_passwords_get_no_link() =>
         Assert.All(
             [
-                Logins.AtDoor(_world, Claim.Nobody),
+                Logins.AtEndpoint(_world, Claim.Nobody),
                 _world.Bearer("rwx", tree: true, $"{D}/"),
                 Logins.WithMacaroon(_world, Owner, "/"),
                 Logins.WithIssuersToken(_world, Owner, D),
@@ -126,7 +126,7 @@ public sealed class ConsoleLoginTests
 
     private string LoginBy(string code) => ConsoleSession.LoginOf(Assert.IsType<Report>(LogIn(code)).Lines[0], Secret);
 
-    private Head With(string login) => Logins.AtDoor(_world, Claim.Nobody with { Login = login });
+    private Head With(string login) => Logins.AtEndpoint(_world, Claim.Nobody with { Login = login });
 
     /// <summary>Null: the login is refused.</summary>
     private uint? UidOf(string login)

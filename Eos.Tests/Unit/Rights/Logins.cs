@@ -27,7 +27,7 @@ internal static class Logins
 
     /// <summary>With all activities.</summary>
     public static Head WithMacaroon(RightsWorld world, uint uid, string path) =>
-        AtDoor(world, Claim.Nobody with { Token = Macaroon(world, uid, path) });
+        AtEndpoint(world, Claim.Nobody with { Token = Macaroon(world, uid, path) });
 
     /// <summary>With all scopes.</summary>
     public static Head WithIssuersToken(RightsWorld world, uint uid, string path) =>
@@ -52,7 +52,7 @@ internal static class Logins
         return Assert.IsType<Report>(answer).Records[0].Pairs[0].Value;
     }
 
-    public static Head AtDoor(RightsWorld world, Claim claim) =>
+    public static Head AtEndpoint(RightsWorld world, Claim claim) =>
         world.Eos.Head() with
         {
             Claim = claim with { Door = "https" },
@@ -63,7 +63,7 @@ internal static class Logins
         var password = Passwords.Create();
         var options = NoOptions.Add("id", Passwords.IdOf(password)).Add("digest", Passwords.DigestOf(password));
         Assert.IsType<Report>(world.Eos.Do(h => new Administer(h, "password", "new", ["label"], options), uid));
-        return AtDoor(world, Claim.Nobody with { Login = $"{uid}:{password}" });
+        return AtEndpoint(world, Claim.Nobody with { Login = $"{uid}:{password}" });
     }
 
     private static Head Mapped(
@@ -71,7 +71,7 @@ internal static class Logins
         uint uid,
         string protocol,
         string pattern,
-        Proof proof,
+        Proof credentials,
         string name,
         Endorsement? endorsement
     )
@@ -79,11 +79,11 @@ internal static class Logins
         var eos = world.Eos;
         eos.Instance.Set(VidBook.Section, $"{protocol}:\"{pattern}\":uid", $"{uid}");
         eos.Instance.Set(VidBook.Section, $"{protocol}:\"{pattern}\":gid", $"{Group}");
-        var ticket = new Ticket(proof, 99, 99, name, "h", eos.Now + TimeSpan.FromMinutes(1))
+        var ticket = new Ticket(credentials, 99, 99, name, "h", eos.Now + TimeSpan.FromMinutes(1))
         {
             Endorsement = endorsement,
         };
         var signed = SignedTicket.Sign(ticket, SignedTicket.KeyOf(eos.Facts.SigningKeys()!.Current));
-        return AtDoor(world, Claim.Nobody with { Ticket = signed });
+        return AtEndpoint(world, Claim.Nobody with { Ticket = signed });
     }
 }

@@ -173,8 +173,8 @@ public static class Operations
         Open("version", (_, h) => new AskVersion(h)),
     ];
 
-    private static Administer Admin(Head head, string noun, string verb, params string[] words) =>
-        new(head, noun, verb, [.. words], NoOptions);
+    private static Administer Admin(Head head, string noun, string verb, params string[] args) =>
+        new(head, noun, verb, [.. args], NoOptions);
 
     private static Administer Admin(
         Head head,

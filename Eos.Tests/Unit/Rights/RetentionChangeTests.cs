@@ -21,7 +21,7 @@ public sealed class RetentionChangeTests
         var file = Assert.IsType<FileInformation>(eos.Do(h => new Inform(h, "/eos/dev/f"))).File;
         var retained = file with { Attributes = file.Attributes.Add(ObjectAttributes.Retention, "COMPLIANCE,2000") };
 
-        var refusal = RetentionRules.AgainstChange(
+        var refusal = RetentionRules.ValidateChange(
             retained,
             until is { } end ? new Retention(isCompliance, end) : null
         );

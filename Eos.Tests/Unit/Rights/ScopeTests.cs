@@ -158,7 +158,7 @@ public sealed class ScopeTests
         Assert.Equal((Owner, "password"), (Identify(claim).Who.Uid, Identify(claim).Who.Protocol));
         foreach (var wrong in new[] { $"{Stranger}:{password}", claim.Login + "0", password })
             Assert.Equal(Errno.AccessDenied, Identify(claim with { Login = wrong }).Refusal?.Why);
-        var byPassword = new Administer(Logins.AtDoor(_world, claim), "password", "ls", [], NoOptions);
+        var byPassword = new Administer(Logins.AtEndpoint(_world, claim), "password", "ls", [], NoOptions);
         Assert.Equal(Errno.NotPermitted, Why(byPassword));
         Assert.Equal(Errno.NoEntry, Why(Removal(Stranger)));
         Assert.IsType<Report>(_world.Eos.Do(Removal(Owner)));
@@ -196,7 +196,7 @@ public sealed class ScopeTests
     }
 
     private static Head Bearer(RightsWorld world, string text) =>
-        Logins.AtDoor(world, Claim.Nobody with { Token = text });
+        Logins.AtEndpoint(world, Claim.Nobody with { Token = text });
 
     private Errno Why(IRequest request) => Assert.IsType<Refused>(_world.Eos.Do(request)).Why;
 

@@ -68,11 +68,11 @@ public sealed class EndpointTests
     }
 
     /// <param name="answer">Null: none.</param>
-    private static async Task<EndpointStanding> AskAsync(string? answer, TimeSpan patience)
+    private static async Task<EndpointStanding> AskAsync(string? answer, TimeSpan timeout)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        using var probe = new EndpointProbe(patience);
+        using var probe = new EndpointProbe(timeout);
         var asked = probe.AskAsync(new Endpoint("127.0.0.1", 1094, ((IPEndPoint)listener.LocalEndpoint).Port));
         if (answer is null)
             return await asked;

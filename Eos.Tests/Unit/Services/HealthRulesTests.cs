@@ -35,7 +35,7 @@ public sealed class HealthRulesTests
 
     [Fact]
     public void One_of_three_healthy_voters_may_fail() =>
-        Assert.Equal(("", 1), Judge(Roster(Card(1) with { Voters = Voters }, Card(2), Card(3))));
+        Assert.Equal(("", 1), Judge(Roster(Info(1) with { Voters = Voters }, Info(2), Info(3))));
 
     [Theory]
     [InlineData(Voters)]
@@ -43,24 +43,24 @@ public sealed class HealthRulesTests
     public void A_dead_voter_is_a_warning_also_if_its_node_is_forgotten(string namedByLeader) =>
         Assert.Equal(
             ("voter h3:1 is missing from the metadata store", 0),
-            Judge(Roster(Card(1) with { Voters = namedByLeader }, Card(2)))
+            Judge(Roster(Info(1) with { Voters = namedByLeader }, Info(2)))
         );
 
     [Fact]
     public void A_running_voter_that_the_leader_does_not_reach_is_a_warning() =>
         Assert.Equal(
             ("voter node2 is missing from the metadata store", 0),
-            Judge(Roster(Card(1) with { Voters = Voters, UnreachedVoters = "h2:1" }, Card(2), Card(3)))
+            Judge(Roster(Info(1) with { Voters = Voters, UnreachedVoters = "h2:1" }, Info(2), Info(3)))
         );
 
     [Fact]
-    public void The_trouble_of_a_member_travels_on_its_card()
+    public void The_trouble_of_a_member_travels_on_its_node_info()
     {
-        var card = NodeCard.Parse($"{Card(2) with { MemberTrouble = "its disk is full" }}")!;
+        var info = NodeInfo.Parse($"{Info(2) with { MemberTrouble = "its disk is full" }}")!;
 
         Assert.Equal(
             ("the metadata member on node2 is not well: its disk is full", 0),
-            Judge(Roster(Card(1), card, Card(3)))
+            Judge(Roster(Info(1), info, Info(3)))
         );
     }
 
@@ -112,22 +112,22 @@ public sealed class HealthRulesTests
     [Fact]
     public void An_offline_node_with_the_name_of_a_running_one_is_named_by_its_address()
     {
-        var roster = Roster(Card(1), Card(2), Card(3));
+        var roster = Roster(Info(1), Info(2), Info(3));
 
         Assert.Equal(
             "node h4:1 is away",
-            Judge(roster with { Cards = roster.Cards.Add(Card(4) with { Name = "node1" }) }).Problems
+            Judge(roster with { NodeInfos = roster.NodeInfos.Add(Info(4) with { Name = "node1" }) }).Problems
         );
     }
 
-    private static NodeCard Card(int n) =>
+    private static NodeInfo Info(int n) =>
         new(new($"h{n}:1", n), $"node{n}", "1", Levels.OfThisBuild) { DataPlace = $"node{n}:8001" };
 
-    private static RosterState Roster(params NodeCard[] cards) =>
-        new(1, [.. cards], [.. cards.Select(card => card.Node)])
+    private static RosterState Roster(params NodeInfo[] infos) =>
+        new(1, [.. infos], [.. infos.Select(info => info.Node)])
         {
             Members = [.. Voters.Split(' ')],
-            Gateways = [.. cards.Select(card => card.Place)],
+            Gateways = [.. infos.Select(info => info.Place)],
         };
 
     private static (string Problems, int Nodes) Judge(RosterState roster) =>
@@ -136,12 +136,12 @@ public sealed class HealthRulesTests
             MemberHealthRules.NodeTolerance(roster)
         );
 
-    private IFinal CheckStop() => _eos.Do(new StopCheckOperation(Card(1), _eos.Head(), _eos.Facts).RunAsync);
+    private IFinal CheckStop() => _eos.Do(new StopCheckOperation(Info(1), _eos.Head(), _eos.Facts).RunAsync);
 
     private string Health() => string.Join('\n', Administer("health", "").Lines);
 
-    private Report Administer(string noun, string verb, params string[] words) =>
-        Assert.IsType<Report>(_eos.Do(h => new Administer(h, noun, verb, [.. words], NoOptions)));
+    private Report Administer(string noun, string verb, params string[] args) =>
+        Assert.IsType<Report>(_eos.Do(h => new Administer(h, noun, verb, [.. args], NoOptions)));
 
     private void ChangeReport(uint fs, Func<FstProtocol.FsReport, FstProtocol.FsReport> change)
     {

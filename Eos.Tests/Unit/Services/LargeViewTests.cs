@@ -16,7 +16,7 @@ public sealed class LargeViewTests(ITestOutputHelper output)
 {
     private const int Filesystems = 10_000,
         GroupSize = 20,
-        MostTries = 50;
+        MaxTries = 50;
 
     private static readonly TimeSpan LongestStep = TimeSpan.FromMilliseconds(100);
 
@@ -50,7 +50,7 @@ public sealed class LargeViewTests(ITestOutputHelper output)
         {
             // the best try counts: the first is compiled, and other tests run meanwhile
             var step = Measure(service, facts);
-            for (var tries = 1; tries < MostTries && (tries < 3 || step.Time >= LongestStep); tries++)
+            for (var tries = 1; tries < MaxTries && (tries < 3 || step.Time >= LongestStep); tries++)
                 step = new[] { step, Measure(Services()[index], facts) }.MinBy(one => one.Time);
 
             output.WriteLine($"{service.Name}: {step.Time.TotalMilliseconds:F0} ms, {step.Bytes >> 20} MiB");

@@ -22,9 +22,9 @@ public sealed class ManualPagesTests
     [InlineData("eos backup --fo", "--folder")]
     [InlineData("eos server --d", "--data --disk")]
     [InlineData("eos cp /et", "")]
-    public void A_line_is_completed(string line, string words) =>
+    public void A_line_is_completed(string line, string args) =>
         Assert.Equal(
-            words,
+            args,
             string.Join(
                 ' ',
                 Completion.Of(

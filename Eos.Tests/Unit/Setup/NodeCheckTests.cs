@@ -23,8 +23,8 @@ public sealed class NodeCheckTests : IDisposable
                 "eos.resp.port",
                 NodeSetup.PortKey,
             ]
-        from word in (string[])["--set", $"{key}=0"]
-        select word,
+        from arg in (string[])["--set", $"{key}=0"]
+        select arg,
     ];
 
     private readonly TemporaryFolder _folder = new();

@@ -20,10 +20,10 @@ public sealed class LongTransferTests : IDisposable
     public async Task A_writer_may_pause_for_longer_than_all_limits()
     {
         var second = TimeSpan.FromSeconds(1);
-        var impatient = DataPort.Settings with { ClientTimeout = second, PeerTimeout = second, MinRate = 240 };
+        var shortTimeout = DataPort.Settings with { ClientTimeout = second, PeerTimeout = second, MinRate = 240 };
         var root = DataPort.Root with { IdleTimeout = 7 * second }; // the rate counts after 5 s
         await using var head = await DataPort.StartAsync(_folder.Of("head"), root: root);
-        await using var behind = await DataPort.StartAsync(_folder.Of("behind"), impatient, id: 2);
+        await using var behind = await DataPort.StartAsync(_folder.Of("behind"), shortTimeout, id: 2);
         using var writer = await RootClient.OpenedAsync(head.RootPort);
         Assert.Equal(
             RootAnswer.Ok,

@@ -91,7 +91,7 @@ public sealed class StripeTests
         using var files = new StripedFiles("raid6");
         var bytes = HttpFiles.Bytes(6, 2_000_000);
         var capability = await files.StoreAsync(bytes);
-        files.Patience = TimeSpan.FromMilliseconds(1);
+        files.Timeout = TimeSpan.FromMilliseconds(1);
         files.Peers.Silent.UnionWith([new FsId(5), new FsId(6)]);
         Assert.Equal(bytes, (await files.ReadAsync(capability, 0, 0, bytes.Length)).Value);
     }

@@ -36,7 +36,7 @@ internal sealed class StripedFiles : IDisposable
     public LayoutId Layout => _layout;
 
     /// <summary>How long a reader waits for a stripe before it takes another.</summary>
-    public TimeSpan Patience { get; set; } = DataPort.Settings.StripePatience;
+    public TimeSpan Timeout { get; set; } = DataPort.Settings.StripePatience;
 
     /// <summary>These filesystems do not serve; all others do.</summary>
     public void Stop(params IEnumerable<int> stripes)
@@ -162,7 +162,7 @@ internal sealed class StripedFiles : IDisposable
             new DataServerParts(id => id == gate.Id ? gate : null, () => Keys, Peers, SystemClock.Instance, _ => { }),
             DataPort.Settings.Transfers with
             {
-                StripePatience = Patience,
+                StripePatience = Timeout,
             }
         );
 }

@@ -147,9 +147,9 @@ public sealed class CommandFileTests : IDisposable
     [Fact]
     public async Task Answers_of_one_client_are_bounded()
     {
-        CommandRunner run = (_, words, _, output, _, _) =>
+        CommandRunner run = (_, args, _, output, _, _) =>
         {
-            for (var i = 0; words[0] == "motd" && i < 65; i++)
+            for (var i = 0; args[0] == "motd" && i < 65; i++)
                 output.Write(new string('x', 1 << 20));
             return Task.FromResult(0);
         };
@@ -199,7 +199,7 @@ public sealed class CommandFileTests : IDisposable
             Assert.Equal(1, runs);
             await client.AskAsync(Open, ForReading, "/proc/user/?mgm.cmd=whoami");
         }
-        await ended.Task.WaitAsync(Eventually.Patience);
+        await ended.Task.WaitAsync(Eventually.Timeout);
     }
 
     [Fact]

@@ -25,28 +25,33 @@ public sealed class CommandTests
         IsExact = true,
     };
 
-    private static readonly (string Query, string Words)[] Rows = [.. CommandRows.Keyed, .. CommandRows.Messages];
+    private static readonly (string Query, string Arguments)[] Rows = [.. CommandRows.Keyed, .. CommandRows.Messages];
 
     [Fact]
     public void Each_command_becomes_the_words_that_do_the_same()
     {
         foreach (var (query, expected) in Rows)
-            Assert.Equal(expected, string.Join(' ', new ClientCommand(query).Words().Select(Words.Quote)));
+            Assert.Equal(
+                expected,
+                string.Join(' ', new ClientCommand(query).Arguments().Select(ArgumentSplitter.Quote))
+            );
     }
 
     [Fact]
     public void The_command_line_knows_all_these_words()
     {
-        var problems = Rows.Select(row => (row.Words, Line.Parse(new ClientCommand(row.Query).Words(), true).Problem))
+        var problems = Rows.Select(row =>
+                (row.Arguments, Line.Parse(new ClientCommand(row.Query).Arguments(), true).Problem)
+            )
             .Where(row => row.Problem is { Why: not Errno.NotSupported })
-            .Select(row => $"{row.Words}: {row.Problem!.Text}");
+            .Select(row => $"{row.Arguments}: {row.Problem!.Text}");
         Assert.Empty(problems);
     }
 
     [Fact]
     public void Each_command_is_run_for_clients_or_has_a_reason_why_not()
     {
-        var served = Rows.Select(row => Line.Parse(new ClientCommand(row.Query).Words(), true).Parsed)
+        var served = Rows.Select(row => Line.Parse(new ClientCommand(row.Query).Arguments(), true).Parsed)
             .Select(parsed => VerbOf(parsed.CommandResult))
             .ToHashSet(StringComparer.Ordinal);
         var all = VerbsOf(Line.Root, "").ToList();
@@ -68,15 +73,15 @@ public sealed class CommandTests
     [InlineData("mgm.cmd.proto=KgH/", Errno.Invalid)]
     [InlineData("", Errno.NotSupported)]
     public void What_is_no_command_is_refused(string query, Errno why) =>
-        Assert.Equal(why, Assert.Throws<EosException>(() => new ClientCommand(query).Words()).Why);
+        Assert.Equal(why, Assert.Throws<EosException>(() => new ClientCommand(query).Arguments()).Why);
 
     [Fact]
     public void Files_of_the_machine_that_runs_it_can_not_be_named()
     {
         foreach (var path in new[] { "file:/etc/passwd", "/etc/passwd\0", "etc" })
-            Assert.Throws<EosException>(() => new ClientCommand(Query((5, Write((43, path + "\0x"))))).Words());
+            Assert.Throws<EosException>(() => new ClientCommand(Query((5, Write((43, path + "\0x"))))).Arguments());
         Assert.Throws<EosException>(() =>
-            new ClientCommand(Query((17, Write((4, Write((1, "/etc/passwd"))))))).Words()
+            new ClientCommand(Query((17, Write((4, Write((1, "/etc/passwd"))))))).Arguments()
         );
     }
 
@@ -88,26 +93,29 @@ public sealed class CommandTests
     [InlineData(Errno.NotSupported, "find", "--", "file:/etc/hostname")]
     [InlineData(Errno.Invalid, "source", "--", "/etc/hostname")]
     [InlineData(Errno.Invalid, "reconnect")]
-    public async Task Commands_in_a_node_use_nothing_of_it(Errno why, params string[] words)
+    public async Task Commands_in_a_node_use_nothing_of_it(Errno why, params string[] args)
     {
         var gateway = new FakeGateway();
         var caller = new EosClient(gateway, GatewayProtocol.Claim.Nobody);
         var output = new StringWriter();
-        var code = await CommandService.RunAsync(caller, words, "host:1094", output, output, CancellationToken.None);
+        var code = await CommandService.RunAsync(caller, args, "host:1094", output, output, CancellationToken.None);
         Assert.Equal(why, (Errno)code);
         Assert.Empty(gateway.Asked);
     }
 
     [Fact]
     public void Unknown_fields_are_ignored() =>
-        Assert.Equal(["df"], new ClientCommand(Query((99, "new"), (51, Write((2, true), (3, true), (77, 1))))).Words());
+        Assert.Equal(
+            ["df"],
+            new ClientCommand(Query((99, "new"), (51, Write((2, true), (3, true), (77, 1))))).Arguments()
+        );
 
     [Fact]
     public void Days_come_as_a_time()
     {
         var then = (int)(SystemClock.Instance.Now.Seconds - (3 * 24 * 3600) - 7);
-        var words = new ClientCommand(Query((5, Write((17, true), (37, then), (43, "/eos"))))).Words();
-        Assert.Equal(["find", "--mtime", "--mtime-days=+3", "--", "/eos"], words);
+        var args = new ClientCommand(Query((5, Write((17, true), (37, then), (43, "/eos"))))).Arguments();
+        Assert.Equal(["find", "--mtime", "--mtime-days=+3", "--", "/eos"], args);
     }
 
     private static string VerbOf(CommandResult command) =>

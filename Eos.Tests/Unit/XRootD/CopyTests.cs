@@ -101,7 +101,7 @@ public sealed class CopyTests : IAsyncLifetime
     public async Task By_TLS_everything_is_as_without()
     {
         var certificate = OwnCertificate.Write(_folder);
-        var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Word, "");
+        var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");
         await using var port = await DataPort.StartAsync(_folder.Of("secure"), DataPort.Settings with { Tls = tls });
         using var client = await RootClient.OpenedAsync(port.RootPort, isSecure: true);
         Assert.Equal("", client.Ways); // the capability says what the client may do

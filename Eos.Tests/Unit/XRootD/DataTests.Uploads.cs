@@ -69,7 +69,7 @@ public sealed partial class DataTests
 
     /// <summary>Clients take any error for the end of the copy.</summary>
     [Fact]
-    public async Task A_client_begins_anew_elsewhere_when_a_further_server_of_its_file_is_lost()
+    public async Task A_client_begins_again_elsewhere_when_a_further_server_of_its_file_is_lost()
     {
         await using var behind = await DataPort.StartAsync(_folder.Of("behind"), id: 2);
         var path = PathOf(_port.ToWrite(19, behind)) + "&oss.asize=5&mgm.at=10.0.0.1:1094&mgm.for=8&mgm.refused=7";
@@ -86,7 +86,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_client_that_comes_back_to_a_server_which_was_started_again_begins_anew()
+    public async Task A_client_that_comes_back_to_a_server_which_was_started_again_begins_again()
     {
         const string keys = "&mgm.at=10.0.0.1:1094&mgm.for=8";
         var written = _port.ToWrite(20);

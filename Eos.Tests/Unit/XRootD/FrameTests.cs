@@ -152,7 +152,10 @@ public class FrameTests
 
     [Fact]
     public void Words_without_a_value_are_answered_by_themselves() =>
-        Assert.Equal(Hex("0:adler32,1:crc32c,2:md5\ntpcdlg\n"), Bytes(ServerWords.Answer("chksum tpcdlg", "server")));
+        Assert.Equal(
+            Hex("0:adler32,1:crc32c,2:md5\ntpcdlg\n"),
+            Bytes(ServerResponses.Answer("chksum tpcdlg", "server"))
+        );
 
     private static string Listed(bool withStat, params string[] names)
     {

@@ -103,16 +103,16 @@ public sealed class GsiTests : IDisposable
         ProxyChain.FindUser(chain[0].Certificate, [.. chain.Select(one => one.Certificate)], SystemClock.Instance.Now);
 
     private static void Refuses(string why, params GridCertificate[] chain) =>
-        Assert.Contains(why, Assert.Throws<ProofException>(() => Find(chain)).Message, StringComparison.Ordinal);
+        Assert.Contains(why, Assert.Throws<CredentialException>(() => Find(chain)).Message, StringComparison.Ordinal);
 
     private async Task MakeProxyAsync()
     {
         await File.WriteAllTextAsync(_folder.Of("ann.pem"), _ann.Certificate.ExportCertificatePem());
         var key = _folder.Of("ann.key");
         SssClient.WriteKeytab(key, _ann.Key.ExportPkcs8PrivateKeyPem(), mode: UnixFileMode.UserRead);
-        string[] words = ["init", "-cert", _folder.Of("ann.pem"), "-key", key, "-valid", "0:30"];
+        string[] args = ["init", "-cert", _folder.Of("ann.pem"), "-key", key, "-valid", "0:30"];
         string[] places = ["-certdir", _folder.Of("authorities"), "-out", _folder.Of("proxy")];
-        var outcome = await Child.RunAsync("xrdgsiproxy", [.. words, .. places]);
+        var outcome = await Child.RunAsync("xrdgsiproxy", [.. args, .. places]);
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
     }
 
@@ -142,7 +142,7 @@ public sealed class GsiTests : IDisposable
         var start = Instant.Epoch + (proxy.NotBefore.ToUniversalTime() - DateTime.UnixEpoch);
 
         ProxyChain.FindUser(proxy, [_ann.Certificate], start + TimeSpan.FromMinutes(-9));
-        Assert.Throws<ProofException>(() =>
+        Assert.Throws<CredentialException>(() =>
             ProxyChain.FindUser(proxy, [_ann.Certificate], start + TimeSpan.FromMinutes(-11))
         );
     }

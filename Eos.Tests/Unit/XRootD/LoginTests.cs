@@ -34,8 +34,8 @@ public sealed class LoginTests : IDisposable
         var unproved = await ClaimAsync(port, client);
         Assert.Equal(("root", 99u, ""), (unproved.Name, unproved.Uid, unproved.Ticket));
 
-        var proof = Key.Prove(SystemClock.Instance.Now, (1, "daemon"), SssClient.At(client.Here));
-        Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", proof)).Status);
+        var credentials = Key.Prove(SystemClock.Instance.Now, (1, "daemon"), SssClient.At(client.Here));
+        Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", credentials)).Status);
         var claim = await ClaimAsync(port, client);
         var ticket = SignedTicket.Open(claim.Ticket, NamespacePort.TicketKey, SystemClock.Instance.Now).Ticket!;
         Assert.Equal((Proof.SharedKey, "daemon", "127.0.0.1"), (ticket.Proof, ticket.Name, ticket.Host));
@@ -43,7 +43,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_unix_and_host_nobody_is_served_who_has_no_proof()
+    public async Task Without_unix_and_host_nobody_is_served_who_has_no_credential()
     {
         await using var port = await StartAsync("ztn", "sss");
         using var client = await RootClient.OpenedAsync(port.RootPort);
@@ -68,7 +68,7 @@ public sealed class LoginTests : IDisposable
     public async Task Tokens_are_taken_by_TLS()
     {
         var certificate = OwnCertificate.Write(_folder);
-        var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Word, "");
+        var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");
         await using var port = await NamespacePort.StartAsync(_folder.Of("disk"), DataPort.Settings with { Tls = tls });
         using (var plain = await RootClient.OpenedAsync(port.RootPort))
             Assert.Equal("&P=unix&P=host", plain.Ways);

@@ -92,7 +92,7 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_upload_that_begins_anew_is_one_of_a_whole_file_and_goes_elsewhere()
+    public async Task An_upload_that_begins_again_is_one_of_a_whole_file_and_goes_elsewhere()
     {
         const string recovering = "01a4 0460";
         var sent = await _client.AskAsync(

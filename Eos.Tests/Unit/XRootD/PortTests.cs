@@ -31,10 +31,10 @@ public sealed class PortTests : IDisposable
     {
         const int open = 3010,
             read = 3013;
-        var impatient = DataPort.Settings with { ClientTimeout = TimeSpan.FromSeconds(4) };
+        var shortTimeout = DataPort.Settings with { ClientTimeout = TimeSpan.FromSeconds(4) };
         await using var port = await DataPort.StartAsync(
             _folder.Path,
-            impatient,
+            shortTimeout,
             root: DataPort.Root with
             {
                 MaxConnections = 1,
@@ -54,9 +54,9 @@ public sealed class PortTests : IDisposable
     [Fact]
     public async Task Nodes_that_choose_no_port_serve_beside_each_other()
     {
-        var usual = RootSettings.From(new Settings(Settings.Reference, "eos.root"));
-        await using var first = await DataPort.StartAsync(_folder.Of("first"), root: usual);
-        await using var second = await DataPort.StartAsync(_folder.Of("second"), root: usual);
+        var defaults = RootSettings.From(new Settings(Settings.Reference, "eos.root"));
+        await using var first = await DataPort.StartAsync(_folder.Of("first"), root: defaults);
+        await using var second = await DataPort.StartAsync(_folder.Of("second"), root: defaults);
         Assert.NotEqual(first.RootPort, second.RootPort);
         (await RootClient.OpenedAsync(first.RootPort)).Dispose();
         (await RootClient.OpenedAsync(second.RootPort)).Dispose();

@@ -39,25 +39,25 @@ public sealed class SssTests : IDisposable
     [InlineData("ann", "ann")]
     public async Task A_real_client_is_who_its_key_says(string user, string name)
     {
-        var proof = Convert.FromHexString(string.Concat(Recorded.Where(char.IsAsciiHexDigit)));
-        var identity = await With(Client.Line("eostest", user)).CheckAsync(proof, Login, default);
-        Assert.Equal((Proof.SharedKey, name, ""), (identity!.Proof, identity.Name, identity.Token));
+        var credentials = Convert.FromHexString(string.Concat(Recorded.Where(char.IsAsciiHexDigit)));
+        var identity = await With(Client.Line("eostest", user)).CheckAsync(credentials, Login, default);
+        Assert.Equal((Proof.SharedKey, name, ""), (identity!.Credentials, identity.Name, identity.Token));
     }
 
     [Fact]
-    public async Task A_proof_counts_once()
+    public async Task A_credential_counts_once()
     {
         var sss = With(Client.Line("eostest", "ann"));
-        var proof = Client.Prove(_clock.Now, SssClient.At(Here));
-        await sss.CheckAsync(proof, Login, default);
-        await Refused(sss, proof, "used before");
+        var credentials = Client.Prove(_clock.Now, SssClient.At(Here));
+        await sss.CheckAsync(credentials, Login, default);
+        await Refused(sss, credentials, "used before");
         _clock.Advance(TimeSpan.FromSeconds(12));
-        await Refused(sss, proof, "used before");
+        await Refused(sss, credentials, "used before");
         await sss.CheckAsync(Client.Prove(_clock.Now, SssClient.At(Here)), Login, default);
     }
 
     [Fact]
-    public async Task A_proof_counts_for_some_seconds()
+    public async Task A_credential_counts_for_some_seconds()
     {
         var sss = With(Client.Line("eostest", "ann"));
         foreach (var seconds in new[] { -12, 12 })
@@ -90,7 +90,7 @@ public sealed class SssTests : IDisposable
     }
 
     [Fact]
-    public async Task A_proof_belongs_to_a_connection_unless_the_name_of_the_key_ends_with_a_plus()
+    public async Task A_credential_belongs_to_a_connection_unless_the_name_of_the_key_ends_with_a_plus()
     {
         var elsewhere = new IPEndPoint(IPAddress.Loopback, 1);
         var bound = With(Client.Line("eostest", "ann"));
@@ -108,8 +108,8 @@ public sealed class SssTests : IDisposable
     public async Task A_token_may_come_with_the_key()
     {
         var sss = With(Client.Line("eostest", "anybody"));
-        var proof = Client.Prove(_clock.Now, (1, "ann"), (5, "zteos64:abc"), SssClient.At(Here));
-        var identity = await sss.CheckAsync(proof, Login, default);
+        var credentials = Client.Prove(_clock.Now, (1, "ann"), (5, "zteos64:abc"), SssClient.At(Here));
+        var identity = await sss.CheckAsync(credentials, Login, default);
         Assert.Equal(("ann", "zteos64:abc"), (identity!.Name, identity.Token));
     }
 
@@ -132,10 +132,10 @@ public sealed class SssTests : IDisposable
         return new SssAuthentication(path, _clock, new LogLines());
     }
 
-    private static async Task Refused(SssAuthentication sss, byte[] proof, string why) =>
+    private static async Task Refused(SssAuthentication sss, byte[] credentials, string why) =>
         Assert.Contains(
             why,
-            (await Assert.ThrowsAsync<ProofException>(() => sss.CheckAsync(proof, Login, default))).Message,
+            (await Assert.ThrowsAsync<CredentialException>(() => sss.CheckAsync(credentials, Login, default))).Message,
             StringComparison.Ordinal
         );
 }

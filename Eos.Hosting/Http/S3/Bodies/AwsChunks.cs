@@ -12,8 +12,8 @@ namespace Eos.Host.Http;
 /// <param name="signer">Null: the chunks are not signed.</param>
 internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStream
 {
-    private const int MostLineBytes = 1024,
-        MostTrailerLines = 16;
+    private const int MaxLineBytes = 1024,
+        MaxTrailerLines = 16;
 
     private const string SignatureField = ";chunk-signature=";
 
@@ -77,7 +77,7 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
     {
         for (var lines = 0; await ReadLineAsync(cancel) is { } line; lines++)
         {
-            if (lines == MostTrailerLines || (line.Length > 0 && !line.Contains(':')))
+            if (lines == MaxTrailerLines || (line.Length > 0 && !line.Contains(':')))
                 throw new S3Error(400, "MalformedTrailerError", "what follows the last chunk is no trailer");
             if (line.Split(':', 2) is [var name, var value])
                 Trailers[name.ToLowerInvariant()] = value.Trim();
@@ -93,9 +93,9 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
         while (true)
         {
             var read = await body.ReadAsync(cancel);
-            var bytes = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, MostLineBytes));
+            var bytes = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, MaxLineBytes));
             var (end, length) = (bytes.PositionOf((byte)'\n'), bytes.Length);
-            if (end is null && !read.IsCompleted && length < MostLineBytes)
+            if (end is null && !read.IsCompleted && length < MaxLineBytes)
             {
                 body.AdvanceTo(bytes.Start, bytes.End);
                 continue;
@@ -103,8 +103,8 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
 
             var line = Encoding.Latin1.GetString(bytes.Slice(0, end ?? bytes.End)).TrimEnd('\r');
             body.AdvanceTo(end is { } at ? bytes.GetPosition(1, at) : bytes.End);
-            if (end is null && length == MostLineBytes)
-                throw S3Error.Incomplete($"a line of the body has more than {MostLineBytes} bytes");
+            if (end is null && length == MaxLineBytes)
+                throw S3Error.Incomplete($"a line of the body has more than {MaxLineBytes} bytes");
             return length == 0 ? null : line;
         }
     }

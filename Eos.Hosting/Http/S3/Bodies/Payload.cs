@@ -10,7 +10,7 @@ internal sealed record PayloadTerms
 
     public long LeastBytes { get; init; }
 
-    public long MostBytes { get; init; } = long.MaxValue;
+    public long MaxBytes { get; init; } = long.MaxValue;
 
     public byte[]? Md5 { get; init; }
 
@@ -116,10 +116,10 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
 
     private async ValueTask<int> ReadCheckedAsync(Memory<byte> buffer, CancellationToken cancel)
     {
-        var read = terms.Length > terms.MostBytes ? 0 : await source.ReadAsync(buffer, cancel);
+        var read = terms.Length > terms.MaxBytes ? 0 : await source.ReadAsync(buffer, cancel);
         _count += read;
-        if (_count > terms.MostBytes || terms.Length > terms.MostBytes)
-            throw new S3Error(400, "EntityTooLarge", $"the body has more than {terms.MostBytes} bytes");
+        if (_count > terms.MaxBytes || terms.Length > terms.MaxBytes)
+            throw new S3Error(400, "EntityTooLarge", $"the body has more than {terms.MaxBytes} bytes");
         if (
             _count > terms.Length
             || (read > 0 && _count == terms.Length && await source.ReadAsync(new byte[1], cancel) > 0)

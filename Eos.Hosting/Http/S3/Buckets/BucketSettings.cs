@@ -31,7 +31,7 @@ internal static class BucketSettings
             Show = status => new XElement("Status", status),
         },
         ["tagging"] = new(ObjectAttributes.Tags, "Tagging", "NoSuchTagSet", (_, body) =>
-            Task.FromResult(TagList.Of(body.Element("TagSet"), TagList.MostOfBucket))
+            Task.FromResult(TagList.Of(body.Element("TagSet"), TagList.MaxPerBucket))
         )
         {
             Show = TagList.Xml,

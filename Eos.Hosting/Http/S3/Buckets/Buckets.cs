@@ -16,7 +16,7 @@ internal static class Buckets
     private const uint OwnersAlone = 0x1c0,
         SharedAndSticky = 0x3ff;
 
-    private const int MostListed = 10_000;
+    private const int MaxListed = 10_000;
 
     public static bool IsName(string name) =>
         name.Length is >= 3 and <= 63
@@ -31,7 +31,7 @@ internal static class Buckets
     public static async Task ListAsync(S3Call call)
     {
         var (prefix, after) = (call.Request.Query("prefix") ?? "", call.Request.Query("continuation-token") ?? "");
-        var most = Math.Max(1, call.Request.Limit("max-buckets", MostListed));
+        var max = Math.Max(1, call.Request.Limit("max-buckets", MaxListed));
         var found = new List<Entry>();
         try
         {
@@ -48,7 +48,7 @@ internal static class Buckets
                     && NameOrder.Instance.Compare(entry.Name, after) > 0
                 )
                     found.Add(entry);
-                if (found.Count > most)
+                if (found.Count > max)
                     break;
             }
         }
@@ -58,7 +58,7 @@ internal static class Buckets
         }
 
         var rows = found
-            .Take(most)
+            .Take(max)
             .Select(entry => new XElement(
                 "Bucket",
                 new XElement("Name", entry.Name),
@@ -68,7 +68,7 @@ internal static class Buckets
             "ListAllMyBucketsResult",
             call.UserXml("Owner", call.Uid ?? VirtualIdentity.NobodyId),
             new XElement("Buckets", rows),
-            S3Xml.Optional("ContinuationToken", found.Count > most ? found[most - 1].Name : null),
+            S3Xml.Optional("ContinuationToken", found.Count > max ? found[max - 1].Name : null),
             S3Xml.Optional("Prefix", call.Request.Query("prefix"))
         );
     }
@@ -182,7 +182,7 @@ internal static class Buckets
         {
             [BucketSettings.RegionKey] = body.Text("LocationConstraint") ?? "",
             [BucketSettings.GrantsKey] = GrantList.In(call.Request.Headers, uid, uid)?.TextFor(uid) ?? "",
-            [ObjectAttributes.Tags] = TagList.Of(body?.Element("Tags"), TagList.MostOfBucket),
+            [ObjectAttributes.Tags] = TagList.Of(body?.Element("Tags"), TagList.MaxPerBucket),
             [ObjectAttributes.Versioning] = isLocked ? nameof(BucketVersioning.Enabled) : "",
             [ObjectLock.Key] = isLocked ? ObjectLock.Enabled : "",
         };

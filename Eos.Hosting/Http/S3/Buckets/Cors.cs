@@ -10,7 +10,7 @@ internal static class Cors
     public const string Key = ObjectAttributes.User + "cors",
         Root = "CORSConfiguration";
 
-    private const int MostRules = 100;
+    private const int MaxRules = 100;
 
     public static bool IsHeader(string name) =>
         name == "Vary" || name.StartsWith("Access-Control-", StringComparison.Ordinal);
@@ -20,10 +20,10 @@ internal static class Cors
     {
         var rules = body.Elements("CORSRule").ToList();
         if (
-            rules.Count is 0 or > MostRules
+            rules.Count is 0 or > MaxRules
             || rules.Exists(rule => !All(rule, "AllowedMethod").Any() || !All(rule, "AllowedOrigin").Any())
         )
-            throw S3Error.Malformed($"each of 1 to {MostRules} rules has an AllowedMethod and an AllowedOrigin");
+            throw S3Error.Malformed($"each of 1 to {MaxRules} rules has an AllowedMethod and an AllowedOrigin");
         if (
             rules
                 .SelectMany(rule => All(rule, "AllowedMethod"))

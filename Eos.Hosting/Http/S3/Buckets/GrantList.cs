@@ -21,7 +21,7 @@ internal enum S3Right
 /// <param name="Grants">A grantee is a uid, or a group of AWS.</param>
 internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)> Grants)
 {
-    private const int MostGrants = 100;
+    private const int MaxGrants = 100;
 
     private const string Groups = "http://acs.amazonaws.com/groups/global/",
         Everybody = "AllUsers",
@@ -128,9 +128,9 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
             : new("Grantee", new XAttribute("type", "Group"), new XElement("URI", Groups + grantee));
 
     private static GrantList Create(IEnumerable<(string, S3Right)> grants) =>
-        grants.Distinct().ToImmutableArray() is { Length: <= MostGrants } all
+        grants.Distinct().ToImmutableArray() is { Length: <= MaxGrants } all
             ? new(all)
-            : throw new S3Error(400, "MalformedACLError", $"a list has at most {MostGrants} grants");
+            : throw new S3Error(400, "MalformedACLError", $"a list has at most {MaxGrants} grants");
 
     private static bool IsUid(string text) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var uid) && text == $"{uid}";

@@ -10,7 +10,7 @@ namespace Eos.Host.Http;
 /// <summary>What all listings of a bucket are asked, and say again.</summary>
 internal sealed class ListingTerms(S3Request request, string limit)
 {
-    public const int MostRows = 1000;
+    public const int MaxRows = 1000;
 
     private readonly bool _encodes = request.Query("encoding-type") switch
     {
@@ -23,7 +23,7 @@ internal sealed class ListingTerms(S3Request request, string limit)
 
     public string Delimiter { get; } = request.Query("delimiter") ?? "";
 
-    public int Most { get; } = request.Limit(limit, MostRows);
+    public int Max { get; } = request.Limit(limit, MaxRows);
 
     /// <param name="encodesPrefix">False in the first version, whose clients do not decode it.</param>
     public XElement?[] Xml(bool isTruncated, bool encodesPrefix = true) =>
@@ -90,7 +90,7 @@ internal static class KeyListings
         await call.AnswerAsync(
             "ListBucketResult",
             new XElement("Name", call.Bucket.Name),
-            new XElement("MaxKeys", terms.Most),
+            new XElement("MaxKeys", terms.Max),
             terms.Xml(next is not null, encodesPrefix: isSecond),
             places,
             rows.Where(row => row.File is not null)
@@ -110,7 +110,7 @@ internal static class KeyListings
         await call.AnswerAsync(
             "ListVersionsResult",
             new XElement("Name", call.Bucket.Name),
-            new XElement("MaxKeys", terms.Most),
+            new XElement("MaxKeys", terms.Max),
             terms.Xml(next is not null),
             terms.Key("KeyMarker", marker),
             new XElement("VersionIdMarker", version),
@@ -137,10 +137,10 @@ internal static class KeyListings
     {
         var at = call.Bucket.At(terms.Prefix);
         var rows = await call.ClientFor(S3Right.READ)
-            .ListKeysAsync(at, terms.Delimiter, range with { Limit = terms.Most + 1 }, call.Cancel);
-        if (rows.Count <= terms.Most)
+            .ListKeysAsync(at, terms.Delimiter, range with { Limit = terms.Max + 1 }, call.Cancel);
+        if (rows.Count <= terms.Max)
             return (rows, null);
-        rows.RemoveAt(terms.Most);
+        rows.RemoveAt(terms.Max);
         return (rows, rows.LastOrDefault());
     }
 

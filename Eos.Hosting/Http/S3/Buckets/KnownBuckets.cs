@@ -12,7 +12,7 @@ internal sealed class StaleBucketException : Exception;
 /// </summary>
 internal sealed class KnownBuckets(S3Parts parts)
 {
-    private const int MostKnown = 4096;
+    private const int MaxKnown = 4096;
 
     private readonly ConcurrentDictionary<string, Bucket> _known = new();
 
@@ -38,7 +38,7 @@ internal sealed class KnownBuckets(S3Parts parts)
             return bucket;
         }
 
-        if (!_known.ContainsKey(name) && _known.Count >= MostKnown)
+        if (!_known.ContainsKey(name) && _known.Count >= MaxKnown)
             _known.Clear();
         _known[name] = bucket with { IsGuess = true };
         return bucket;

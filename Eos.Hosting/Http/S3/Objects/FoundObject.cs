@@ -11,7 +11,7 @@ namespace Eos.Host.Http;
 internal sealed record FoundObject(EosClient Client, string Path, FileRecord File)
 {
     /// <summary>How often a request begins again whose object others replace meanwhile.</summary>
-    public const int MostTries = 16;
+    public const int MaxTries = 16;
 
     public long Size => (long)File.Content.Size;
 

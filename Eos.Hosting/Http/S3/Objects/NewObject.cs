@@ -162,11 +162,11 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
     {
         if (PartsFolder is not null)
             return await upload($"{PartsFolder}/{name}");
-        for (var left = FoundObject.MostTries; ; left--)
+        for (var left = FoundObject.MaxTries; ; left--)
         {
             try
             {
-                var isAtTop = left == FoundObject.MostTries && name == At.Key && !Call.Bucket.IsLink;
+                var isAtTop = left == FoundObject.MaxTries && name == At.Key && !Call.Bucket.IsLink;
                 return await upload($"{(isAtTop ? At.Bucket : await Client.PrepareKeyAsync(At, Call.Cancel))}/{name}");
             }
             catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.NotADirectory && left > 0)
@@ -179,7 +179,7 @@ internal sealed record NewObject(S3Call Call, EosClient Client, KeyAddress At)
 
     private async Task PublishAsync(KeyChange change)
     {
-        for (var left = FoundObject.MostTries; ; left--)
+        for (var left = FoundObject.MaxTries; ; left--)
         {
             try
             {

@@ -15,7 +15,7 @@ internal static class ObjectHeaders
         MarkerHeader = "x-amz-delete-marker";
 
     /// <summary>Of the names and values of all headers that are kept, in bytes of UTF-8.</summary>
-    private const int MostBytes = 24 << 10;
+    private const int MaxBytes = 24 << 10;
 
     private const string Metadata = "x-amz-meta-";
 
@@ -160,8 +160,8 @@ internal static class ObjectHeaders
             kept["content-encoding"] = string.Join(',', others).Trim();
         if (kept.Keys.FirstOrDefault(name => !IsName(name)) is { } wrong)
             throw S3Error.Argument($"'{wrong}' is no name for a header");
-        if (kept.Sum(one => Encoding.UTF8.GetByteCount(one.Key + one.Value)) > MostBytes)
-            throw new S3Error(400, "MetadataTooLarge", $"the metadata have more than {MostBytes} bytes");
+        if (kept.Sum(one => Encoding.UTF8.GetByteCount(one.Key + one.Value)) > MaxBytes)
+            throw new S3Error(400, "MetadataTooLarge", $"the metadata have more than {MaxBytes} bytes");
         return [.. kept.Select(one => KeyValuePair.Create(ObjectAttributes.Header + one.Key, one.Value))];
     }
 

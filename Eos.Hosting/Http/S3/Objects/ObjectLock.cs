@@ -15,7 +15,7 @@ internal static class ObjectLock
         Enabled = "Enabled",
         HeaderPrefix = "x-amz-object-lock-";
 
-    private const int MostYears = 100;
+    private const int MaxYears = 100;
 
     /// <summary>The attribute for a configuration.</summary>
     public static string Check(Bucket bucket, XElement body)
@@ -24,17 +24,17 @@ internal static class ObjectLock
             throw S3Error.Malformed("ObjectLockEnabled is Enabled");
         if (bucket.Versioning != BucketVersioning.Enabled)
             throw new S3Error(409, "InvalidBucketState", "object lock needs a bucket that keeps versions");
-        if (body.Element("Rule")?.Element("DefaultRetention") is not { } usual)
+        if (body.Element("Rule")?.Element("DefaultRetention") is not { } defaultRetention)
             return Enabled;
         if (
-            usual.Elements().Where(part => part.Name != "Mode").ToList()
+            defaultRetention.Elements().Where(part => part.Name != "Mode").ToList()
                 is not [{ Name.LocalName: "Days" or "Years" } time]
-            || !IsMode(usual.Text("Mode"))
+            || !IsMode(defaultRetention.Text("Mode"))
         )
             throw S3Error.Malformed("a default has a Mode, and Days or Years");
-        var text = $"{usual.Text("Mode")},{time.Name},{time.Value.Trim()}";
+        var text = $"{defaultRetention.Text("Mode")},{time.Name},{time.Value.Trim()}";
         return DefaultOf(text) is null
-            ? throw new S3Error(400, "InvalidRetentionPeriod", $"a retention is 1 day to {MostYears} years")
+            ? throw new S3Error(400, "InvalidRetentionPeriod", $"a retention is 1 day to {MaxYears} years")
             : text;
     }
 
@@ -120,7 +120,7 @@ internal static class ObjectLock
         && IsMode(mode)
         && int.TryParse(number, CultureInfo.InvariantCulture, out var count)
         && count > 0
-        && count <= (unit == "Days" ? 365 * MostYears : MostYears)
+        && count <= (unit == "Days" ? 365 * MaxYears : MaxYears)
             ? (mode, unit, count)
             : null;
 }

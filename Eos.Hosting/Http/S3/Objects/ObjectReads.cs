@@ -12,8 +12,8 @@ internal static class ObjectReads
 {
     public static async Task GetAsync(S3Call call)
     {
-        var usual = call.Response.Headers.ToList();
-        for (var left = FoundObject.MostTries; ; left--)
+        var originalHeaders = call.Response.Headers.ToList();
+        for (var left = FoundObject.MaxTries; ; left--)
         {
             try
             {
@@ -23,7 +23,7 @@ internal static class ObjectReads
             catch (EosException replaced) when (left > 0 && !call.Response.HasStarted && IsPassing(replaced.Why, left))
             {
                 call.Response.Clear();
-                usual.ForEach(call.Response.Headers.Add);
+                originalHeaders.ForEach(call.Response.Headers.Add);
             }
         }
     }
@@ -64,7 +64,7 @@ internal static class ObjectReads
 
     /// <summary>The replica of an object that was just replaced may be gone. A real fault of a disk stays.</summary>
     private static bool IsPassing(Errno why, int left) =>
-        why == Errno.Stale || (why == Errno.InputOutput && left == FoundObject.MostTries);
+        why == Errno.Stale || (why == Errno.InputOutput && left == FoundObject.MaxTries);
 
     private static async Task AnswerAsync(S3Call call, FoundObject found)
     {
@@ -148,17 +148,17 @@ internal static class ObjectReads
         var sizes = PartSizes.Of(file);
         if (sizes.Count == 0)
             return null;
-        var (after, most) = (
+        var (after, max) = (
             Limit("x-amz-part-number-marker", 0, sizes.Count),
-            Limit("x-amz-max-parts", ListingTerms.MostRows, ListingTerms.MostRows)
+            Limit("x-amz-max-parts", ListingTerms.MaxRows, ListingTerms.MaxRows)
         );
-        var end = Math.Min(sizes.Count, after + most);
+        var end = Math.Min(sizes.Count, after + max);
         return new XElement(
             "ObjectParts",
             new XElement("PartsCount", sizes.Count),
             new XElement("PartNumberMarker", after),
             new XElement("NextPartNumberMarker", end),
-            new XElement("MaxParts", most),
+            new XElement("MaxParts", max),
             new XElement("IsTruncated", end < sizes.Count),
             Enumerable
                 .Range(after, end - after)
@@ -170,7 +170,7 @@ internal static class ObjectReads
                 ))
         );
 
-        int Limit(string header, int usual, int top) =>
-            (int)Math.Min(S3Request.Number(request.Header(header), header) ?? usual, top);
+        int Limit(string header, int defaultValue, int top) =>
+            (int)Math.Min(S3Request.Number(request.Header(header), header) ?? defaultValue, top);
     }
 }

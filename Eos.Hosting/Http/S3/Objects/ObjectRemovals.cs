@@ -8,7 +8,7 @@ namespace Eos.Host.Http;
 /// <summary>DeleteObject and DeleteObjects. A key that is not there counts as removed.</summary>
 internal static class ObjectRemovals
 {
-    private const int MostKeys = 1000,
+    private const int MaxKeys = 1000,
         AtOnce = 16;
 
     public static async Task RemoveAsync(S3Call call)
@@ -26,10 +26,10 @@ internal static class ObjectRemovals
     public static async Task RemoveManyAsync(S3Call call)
     {
         await call.RequireEntryAsync();
-        var body = await S3Xml.ReadAsync(call, "Delete", S3Xml.MostListBytes);
+        var body = await S3Xml.ReadAsync(call, "Delete", S3Xml.MaxListBytes);
         var wanted = body.Elements("Object").ToList();
-        if (wanted.Count is 0 or > MostKeys || wanted.Exists(one => string.IsNullOrEmpty(one.Text("Key"))))
-            throw S3Error.Malformed($"a request names 1 to {MostKeys} keys");
+        if (wanted.Count is 0 or > MaxKeys || wanted.Exists(one => string.IsNullOrEmpty(one.Text("Key"))))
+            throw S3Error.Malformed($"a request names 1 to {MaxKeys} keys");
         var results = new XElement[wanted.Count];
         var limits = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = call.Cancel };
         await Parallel.ForAsync(0, wanted.Count, limits, async (index, _) =>
@@ -89,7 +89,7 @@ internal static class ObjectRemovals
             Version = version,
             BypassesGovernance = call.Request.IsSet("x-amz-bypass-governance-retention"),
         };
-        for (var left = FoundObject.MostTries; ; left--)
+        for (var left = FoundObject.MaxTries; ; left--)
         {
             var seen = conditions.IsEmpty
                 ? null

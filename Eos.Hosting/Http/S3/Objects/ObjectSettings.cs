@@ -37,7 +37,7 @@ internal static class ObjectSettings
             ? null
             : (await S3Xml.ReadAsync(call, "Tagging")).Element("TagSet")
                 ?? throw S3Error.Malformed("TagSet is missing");
-        await SetAsync(call, found, ObjectAttributes.Tags, TagList.Of(set, TagList.MostOfObject));
+        await SetAsync(call, found, ObjectAttributes.Tags, TagList.Of(set, TagList.MaxPerObject));
         if (isRemoval)
             call.AnswerNoContent();
     }

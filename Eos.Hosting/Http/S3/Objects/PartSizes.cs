@@ -6,7 +6,7 @@ namespace Eos.Host.Http;
 /// <summary>The sizes of an object's parts as an attribute: `SIZE*COUNT` for each run of equal ones. Pure.</summary>
 internal static class PartSizes
 {
-    public const int MostParts = 10_000;
+    public const int MaxParts = 10_000;
 
     public static string Text(IEnumerable<long> sizes)
     {
@@ -36,7 +36,7 @@ internal static class PartSizes
             if (
                 !long.TryParse(run[0], NumberStyles.None, CultureInfo.InvariantCulture, out var size)
                 || !ushort.TryParse(run is [_, var times] ? times : "1", CultureInfo.InvariantCulture, out var count)
-                || sizes.Count + count > MostParts
+                || sizes.Count + count > MaxParts
             )
                 return [];
             sizes.AddRange(Enumerable.Repeat(size, count));

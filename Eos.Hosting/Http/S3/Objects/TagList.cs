@@ -6,14 +6,14 @@ namespace Eos.Host.Http;
 /// <summary>Checks tags, and gives the attribute for them. Pure.</summary>
 internal static class TagList
 {
-    public const int MostOfObject = 10,
-        MostOfBucket = 50;
+    public const int MaxPerObject = 10,
+        MaxPerBucket = 50;
 
     /// <param name="header">As `x-amz-tagging` has them.</param>
-    public static string Of(string header) => Of([.. ObjectAttributes.ParseTags(header)], MostOfObject);
+    public static string Of(string header) => Of([.. ObjectAttributes.ParseTags(header)], MaxPerObject);
 
-    public static string Of(XElement? set, int most) =>
-        Of([.. set?.Elements("Tag").Select(tag => (tag.Text("Key") ?? "", tag.Text("Value") ?? "")) ?? []], most);
+    public static string Of(XElement? set, int max) =>
+        Of([.. set?.Elements("Tag").Select(tag => (tag.Text("Key") ?? "", tag.Text("Value") ?? "")) ?? []], max);
 
     public static XElement Xml(string text) =>
         new(
@@ -23,10 +23,10 @@ internal static class TagList
                 .Select(tag => new XElement("Tag", new XElement("Key", tag.Key), new XElement("Value", tag.Value)))
         );
 
-    private static string Of(List<(string Key, string Value)> tags, int most)
+    private static string Of(List<(string Key, string Value)> tags, int max)
     {
-        if (tags.Count > most || tags.DistinctBy(tag => tag.Key).Count() < tags.Count)
-            throw new S3Error(400, "InvalidTag", $"there are at most {most} tags, each with a key of its own");
+        if (tags.Count > max || tags.DistinctBy(tag => tag.Key).Count() < tags.Count)
+            throw new S3Error(400, "InvalidTag", $"there are at most {max} tags, each with a key of its own");
         if (tags.Exists(tag => tag.Key.Length is 0 or > 128 || tag.Value.Length > 256))
             throw new S3Error(400, "InvalidTag", "the key of a tag has 1 to 128 characters, its value at most 256");
         return string.Join(

@@ -27,8 +27,8 @@ internal sealed record AccessKey(string Secret, Owner User, uint Uid)
 /// <summary>Finds keys by their ids. One that was removed counts for a second more.</summary>
 internal sealed class AccessKeys(S3Parts parts)
 {
-    private const int MostKnown = 4096,
-        MostIdLength = 128;
+    private const int MaxKnown = 4096,
+        MaxIdLength = 128;
 
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(1);
 
@@ -40,12 +40,12 @@ internal sealed class AccessKeys(S3Parts parts)
         var now = parts.Clock.Now;
         if (_known.TryGetValue(id, out var known) && now < known.Until)
             return known.Key;
-        var stored = (id.Length is > 0 and <= MostIdLength ? await ReadAsync(id, http.RequestAborted) : null)
+        var stored = (id.Length is > 0 and <= MaxIdLength ? await ReadAsync(id, http.RequestAborted) : null)
             ?? throw new S3Error(403, "InvalidAccessKeyId", "there is no such key; see 'eos s3 key ls'");
         var user = new Owner(Number(stored, "uid"), Number(stored, "gid"));
         var who = await parts.ClientFor(http, user).AdministerAsync("whoami", "", [], cancel: http.RequestAborted);
         var key = new AccessKey(Text(stored, "secret"), user, Number(who.Records[0], "uid"));
-        if (_known.Count >= MostKnown)
+        if (_known.Count >= MaxKnown)
             _known.Clear();
         _known[id] = (key, now + Life);
         return key;

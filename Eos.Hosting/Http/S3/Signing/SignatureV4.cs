@@ -13,7 +13,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
         Unsigned = "UNSIGNED-PAYLOAD",
         DateForm = "yyyyMMdd'T'HHmmss'Z'";
 
-    private const int MostSeconds = 7 * 86_400;
+    private const int MaxSeconds = 7 * 86_400;
     private const string PayloadHeader = "x-amz-content-sha256";
 
     /// <summary>The names of the headers that it covers, with semicolons between.</summary>
@@ -48,8 +48,8 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
                 "AuthorizationQueryParametersError",
                 "X-Amz-Algorithm, -Date or -Expires is not valid"
             );
-        if (seconds is < 0 or > MostSeconds)
-            throw S3Error.Denied($"X-Amz-Expires is at most {MostSeconds} seconds");
+        if (seconds is < 0 or > MaxSeconds)
+            throw S3Error.Denied($"X-Amz-Expires is at most {MaxSeconds} seconds");
         if (now - time >= TimeSpan.FromSeconds(seconds) || time - now > Signer.Skew)
             throw S3Error.Denied(time > now ? "the request is not valid yet" : "Request has expired");
         return Create(Field("Credential"), time, Field("Signature")) with { Covered = Field("SignedHeaders") };

@@ -15,7 +15,7 @@ internal static class Completion
     public const int LeastPartBytes = 5 << 20;
 
     /// <summary>Parts whose own checksums are kept with the object.</summary>
-    private const int MostPartChecksums = 1000;
+    private const int MaxPartChecksums = 1000;
 
     private const int OpensAtOnce = 16;
 
@@ -23,11 +23,11 @@ internal static class Completion
     {
         var target = NewObject.Of(call, call.Request.Key);
         await call.RequireEntryAsync();
-        var named = (await S3Xml.ReadAsync(call, "CompleteMultipartUpload", S3Xml.MostListBytes))
+        var named = (await S3Xml.ReadAsync(call, "CompleteMultipartUpload", S3Xml.MaxListBytes))
             .Elements("Part")
             .ToList();
-        if (named.Count is 0 or > PartSizes.MostParts)
-            throw S3Error.Malformed($"an upload has 1 to {PartSizes.MostParts} parts");
+        if (named.Count is 0 or > PartSizes.MaxParts)
+            throw S3Error.Malformed($"an upload has 1 to {PartSizes.MaxParts} parts");
 
         // a repeated request finds what the first has made
         var upload = await OpenUpload.FindAsync(call);
@@ -69,7 +69,7 @@ internal static class Completion
         );
         if (numbers.Zip(numbers.Skip(1)).Any(pair => pair.First > pair.Second))
             throw new S3Error(400, "InvalidPartOrder", "the parts are not in the order of their numbers");
-        var stored = (await upload.ListPartsAsync(0, PartSizes.MostParts, cancel)).ToDictionary(
+        var stored = (await upload.ListPartsAsync(0, PartSizes.MaxParts, cancel)).ToDictionary(
             part => (long)part.Number,
             part => part.File
         );
@@ -136,7 +136,7 @@ internal static class Completion
         if (said is not null && (said.Kind != sum.Kind || said.Value.Split('-')[0] != sum.Value.Split('-')[0]))
             throw new S3Error(400, "BadDigest", $"the parts do not have the {said.Kind} that was said");
         all = all.SetItem(ObjectAttributes.Checksum, sum.Text);
-        return parts.Count <= MostPartChecksums && sum.Value.Length < 50
+        return parts.Count <= MaxPartChecksums && sum.Value.Length < 50
             ? all.SetItem(ObjectAttributes.PartChecksums, string.Join(',', values))
             : all;
     }

@@ -13,16 +13,16 @@ internal static class FormPolicy
 
     /// <param name="fields">By names in lower case, with the bucket.</param>
     /// <returns>The sizes that the file may have.</returns>
-    public static (long Least, long Most) Check(
+    public static (long Least, long Max) Check(
         string policy,
         IReadOnlyDictionary<string, string> fields,
         DateTimeOffset now
     )
     {
         var (expiration, conditions) = Parse(policy);
-        var (least, most) = (0L, long.MaxValue);
+        var (least, max) = (0L, long.MaxValue);
         foreach (var range in conditions.Where(condition => condition[0] == "content-length-range"))
-            (least, most) = (Math.Max(least, Size(range[1])), Math.Min(most, Size(range[2])));
+            (least, max) = (Math.Max(least, Size(range[1])), Math.Min(max, Size(range[2])));
         if (expiration <= now)
             throw S3Error.Denied("the policy has expired");
 
@@ -40,7 +40,7 @@ internal static class FormPolicy
         var unnamed = fields.Keys.Except([.. Free, .. ofFields.Select(condition => condition[1][1..])]);
         return unnamed.FirstOrDefault(name => !IsHarmless(name)) is { } extra
             ? throw S3Error.Denied($"the policy says nothing of the field {extra}")
-            : (least, most);
+            : (least, max);
     }
 
     private static bool IsHarmless(string field) =>
@@ -78,7 +78,7 @@ internal static class FormPolicy
 
     private static string[] ConditionOf(JsonElement condition)
     {
-        string[] words =
+        string[] parts =
             condition.ValueKind == JsonValueKind.Object
                 ?
                 [
@@ -86,8 +86,8 @@ internal static class FormPolicy
                         .EnumerateObject()
                         .SelectMany(pair => new[] { "eq", $"${pair.Name}", pair.Value.ToString() }),
                 ]
-                : [.. condition.EnumerateArray().Select(word => word.ToString())];
-        string[] read = words is [var how, var name, var value]
+                : [.. condition.EnumerateArray().Select(text => text.ToString())];
+        string[] read = parts is [var how, var name, var value]
             ? [how.ToLowerInvariant(), name.ToLowerInvariant(), value]
             : [];
         return read is ["content-length-range", _, _] or ["eq" or "starts-with", ['$', ..], _]

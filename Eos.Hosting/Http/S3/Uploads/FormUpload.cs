@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 internal static class FormUpload
 {
     /// <summary>Of the names and values before the file.</summary>
-    private const int MostFieldBytes = 64 << 10;
+    private const int MaxFieldBytes = 64 << 10;
 
     private const int BufferSize = 16 << 10;
 
@@ -26,7 +26,7 @@ internal static class FormUpload
             throw S3Error.Argument("the form has no key");
         (fields["key"], fields["bucket"]) = (key, bucket.Name);
         var call = unsigned with { Signer = await CheckSignatureAsync(unsigned, fields, keys) };
-        var (least, most) = call.Signer is null
+        var (least, max) = call.Signer is null
             ? (0, long.MaxValue)
             : FormPolicy.Check(fields["policy"], fields, call.Now);
 
@@ -37,7 +37,7 @@ internal static class FormUpload
         if (fields.TryGetValue("tagging", out var tags))
             fields["x-amz-tagging"] = TagList.Of(
                 S3Schema.Check(S3Xml.Parse(tags, "Tagging")).Element("TagSet"),
-                TagList.MostOfObject
+                TagList.MaxPerObject
             );
         var target = NewObject.Of(call, key);
         await using var body = new Payload(
@@ -45,7 +45,7 @@ internal static class FormUpload
             PayloadTerms.Of(fields) with
             {
                 LeastBytes = least,
-                MostBytes = most,
+                MaxBytes = max,
             }
         );
         var stored = await target.StoreAsync(body, ObjectHeaders.Read(call, fields));
@@ -54,7 +54,7 @@ internal static class FormUpload
     }
 
     private static S3Error FieldsTooLarge() =>
-        new(400, "MaxPostPreDataLengthExceeded", $"the fields have more than {MostFieldBytes} bytes");
+        new(400, "MaxPostPreDataLengthExceeded", $"the fields have more than {MaxFieldBytes} bytes");
 
     private static S3Error Malformed(string why) => new(400, "MalformedPOSTRequest", why);
 
@@ -75,7 +75,7 @@ internal static class FormUpload
         var fields = new Dictionary<string, string>();
         try
         {
-            for (var room = MostFieldBytes; await reader.ReadNextSectionAsync(call.Cancel) is { } section; )
+            for (var room = MaxFieldBytes; await reader.ReadNextSectionAsync(call.Cancel) is { } section; )
             {
                 var head = section.GetContentDispositionHeader();
                 var name = HeaderUtilities.RemoveQuotes(head?.Name ?? "").ToString().ToLowerInvariant();

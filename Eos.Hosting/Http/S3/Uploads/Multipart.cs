@@ -12,9 +12,9 @@ namespace Eos.Host.Http;
 internal static class Multipart
 {
     public static int PartNumberOf(S3Request request) =>
-        S3Request.Number(request.Query("partNumber"), "partNumber") is >= 1 and <= PartSizes.MostParts and var number
+        S3Request.Number(request.Query("partNumber"), "partNumber") is >= 1 and <= PartSizes.MaxParts and var number
             ? (int)number
-            : throw S3Error.Argument($"partNumber is 1 to {PartSizes.MostParts}");
+            : throw S3Error.Argument($"partNumber is 1 to {PartSizes.MaxParts}");
 
     public static async Task BeginAsync(S3Call call)
     {

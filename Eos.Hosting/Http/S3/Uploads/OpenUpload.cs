@@ -68,11 +68,11 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
     /// <summary>By their numbers, in order.</summary>
     public async Task<List<(int Number, FileRecord File)>> ListPartsAsync(
         int after,
-        int most,
+        int max,
         CancellationToken cancel
     ) =>
         [
-            .. from row in await Client.ListKeysAsync(At, "", new KeyRange(NameOf(after + 1), "", most, false), cancel)
+            .. from row in await Client.ListKeysAsync(At, "", new KeyRange(NameOf(after + 1), "", max, false), cancel)
             where row is { File: not null, Key.Length: 5 } && row.Key.All(char.IsAsciiDigit)
             select (int.Parse(row.Key, CultureInfo.InvariantCulture), row.File!),
         ];

@@ -26,11 +26,11 @@ internal static class UploadListings
             )
             .Distinct()
             .ToList();
-        var rows = all.Take(terms.Most).ToList();
+        var rows = all.Take(terms.Max).ToList();
         await call.AnswerAsync(
             "ListMultipartUploadsResult",
             new XElement("Bucket", call.Bucket.Name),
-            new XElement("MaxUploads", terms.Most),
+            new XElement("MaxUploads", terms.Max),
             terms.Xml(all.Count > rows.Count && rows.Count > 0),
             terms.Key("KeyMarker", marker),
             new XElement("UploadIdMarker", id),
@@ -52,12 +52,12 @@ internal static class UploadListings
     {
         var request = call.Request;
         var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
-        var most = request.Limit("max-parts", ListingTerms.MostRows);
+        var max = request.Limit("max-parts", ListingTerms.MaxRows);
         var after = request.Query("part-number-marker") is null or ""
             ? 0
-            : request.Limit("part-number-marker", PartSizes.MostParts);
-        var all = await upload.ListPartsAsync(after, most + 1, call.Cancel);
-        var parts = all.Take(most).ToList();
+            : request.Limit("part-number-marker", PartSizes.MaxParts);
+        var all = await upload.ListPartsAsync(after, max + 1, call.Cancel);
+        var parts = all.Take(max).ToList();
         await call.AnswerAsync(
             "ListPartsResult",
             new XElement("Bucket", request.Bucket),
@@ -68,8 +68,8 @@ internal static class UploadListings
             S3Xml.Optional("ChecksumType", upload.Checksum?.Type),
             new XElement("PartNumberMarker", after),
             new XElement("NextPartNumberMarker", parts.LastOrDefault().Number),
-            new XElement("MaxParts", most),
-            new XElement("IsTruncated", all.Count > most && most > 0),
+            new XElement("MaxParts", max),
+            new XElement("IsTruncated", all.Count > max && max > 0),
             parts.Select(part => new XElement(
                 "Part",
                 new XElement("PartNumber", part.Number),

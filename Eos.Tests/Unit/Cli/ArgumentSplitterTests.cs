@@ -2,7 +2,7 @@ using Eos.Cli.Shell;
 
 namespace Eos.Tests.Unit.Cli;
 
-public class WordsTests
+public class ArgumentSplitterTests
 {
     [Theory]
     [InlineData("ls  -l /eos", new[] { "ls", "-l", "/eos" })]
@@ -11,14 +11,14 @@ public class WordsTests
     [InlineData("   ", new string[0])]
     public void A_line_is_split_as_a_shell_splits_it(string line, string[] expected)
     {
-        Assert.True(Words.TrySplit(line, out var words, out _));
-        Assert.Equal(expected, words);
+        Assert.True(ArgumentSplitter.TrySplit(line, out var args, out _));
+        Assert.Equal(expected, args);
     }
 
     [Fact]
     public void An_open_quote_is_named()
     {
-        Assert.False(Words.TrySplit("ls 'abc", out _, out var problem));
+        Assert.False(ArgumentSplitter.TrySplit("ls 'abc", out _, out var problem));
         Assert.Contains("'", problem);
     }
 
@@ -27,13 +27,13 @@ public class WordsTests
     [InlineData("it's")]
     [InlineData("q\"uote")]
     [InlineData("back\\slash")]
-    public void A_quoted_word_is_read_back_as_it_was(string word)
+    public void A_quoted_word_is_read_back_as_it_was(string arg)
     {
-        Assert.True(Words.TrySplit(Words.Quote(word), out var words, out _));
-        Assert.Equal(word, Assert.Single(words));
+        Assert.True(ArgumentSplitter.TrySplit(ArgumentSplitter.Quote(arg), out var args, out _));
+        Assert.Equal(arg, Assert.Single(args));
     }
 
     [Fact]
     public void The_last_word_is_found_behind_escaped_blanks() =>
-        Assert.Equal((4, "/a b/c"), Words.Last("cat /a\\ b/c"));
+        Assert.Equal((4, "/a b/c"), ArgumentSplitter.Last("cat /a\\ b/c"));
 }

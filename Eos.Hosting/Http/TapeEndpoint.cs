@@ -9,14 +9,14 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>The tape REST API of WLCG, version 1. Who knows the id of a request may read and delete it.</summary>
-internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, HttpLogins logins, HttpMeter meter)
+internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver callers, HttpLogins logins, HttpMeter meter)
 {
     private const string Discovery = "/.well-known/wlcg-tape-rest-api";
     private const string Api = "/api/v1/";
     private const string Switch = "taperestapi.status";
     private const int LargestBody = 4 << 20;
-    private const int MostPaths = 10_000;
-    private const int MaxTokens = 25 * MostPaths;
+    private const int MaxPaths = 10_000;
+    private const int MaxTokens = 25 * MaxPaths;
     private const int LongestPath = 4096;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -67,9 +67,9 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
             callers.ClientFor(client(), await logins.ReadAsync(http)),
             new StageRequests(root, instance)
         );
-        var words = path == Discovery ? [] : path[Api.Length..].TrimEnd('/').Split('/');
+        var parts = path == Discovery ? [] : path[Api.Length..].TrimEnd('/').Split('/');
         await (
-            (http.Request.Method, words) switch
+            (http.Request.Method, parts) switch
             {
                 ("GET", []) => DiscoverAsync(http, instance),
                 ("POST", ["stage"]) => call.StageAsync(),
@@ -217,10 +217,10 @@ internal sealed class TapeDoor(Func<EosClient> client, CallerResolver callers, H
                 var body = BufferedBody.ParseJson<Body>(bytes, MaxTokens, Json);
                 var paths = (body is null ? null : pathsOf(body))?.Distinct().ToArray() ?? [];
                 return
-                    paths.Length is > 0 and <= MostPaths
+                    paths.Length is > 0 and <= MaxPaths
                     && paths.All(path => path is ['/', ..] and { Length: <= LongestPath })
                     ? [.. paths.OfType<string>()]
-                    : throw new EosException(Errno.Invalid, $"a request has 1 to {MostPaths} absolute paths");
+                    : throw new EosException(Errno.Invalid, $"a request has 1 to {MaxPaths} absolute paths");
             }
             catch (Exception wrong)
                 when (wrong is JsonException or BadHttpRequestException or EosException { Why: Errno.FileTooLarge })

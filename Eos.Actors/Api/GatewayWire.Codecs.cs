@@ -7,7 +7,7 @@ namespace Eos.Api;
 /// <summary>What requests and replies are made of.</summary>
 public static partial class GatewayWire
 {
-    private static readonly Shape<Claim> ClaimShape = new(
+    private static readonly Shape<Claim> ClaimCodec = new(
         "claim",
         (v, w) =>
         {
@@ -40,22 +40,22 @@ public static partial class GatewayWire
         }
     );
 
-    private static readonly Shape<Head> HeadShape = new(
+    private static readonly Shape<Head> HeadCodec = new(
         "head",
         (v, w) =>
         {
             w.Value(1, KernelShapes.Op, v.Op);
             w.UInt(2, v.AnsweredBelow);
-            w.Part(3, ClaimShape, v.Claim);
-            w.Parts(4, Anchor.Shape, v.Anchors);
+            w.Part(3, ClaimCodec, v.Claim);
+            w.Parts(4, Anchor.Codec, v.Anchors);
         },
-        r => new Head(r.Part(1, KernelShapes.Op), r.UInt(2), r.Part(3, ClaimShape))
+        r => new Head(r.Part(1, KernelShapes.Op), r.UInt(2), r.Part(3, ClaimCodec))
         {
-            Anchors = r.Parts(4, Anchor.Shape),
+            Anchors = r.Parts(4, Anchor.Codec),
         }
     );
 
-    internal static readonly Shape<Entry> EntryShape = new(
+    internal static readonly Shape<Entry> EntryCodec = new(
         "listed",
         (v, w) =>
         {
@@ -102,7 +102,7 @@ public static partial class GatewayWire
         }
     );
 
-    private static readonly Shape<NamespaceCounts> NamespaceShape = new(
+    private static readonly Shape<NamespaceCounts> NamespaceCodec = new(
         "namespace-counts",
         (v, w) =>
         {
@@ -114,7 +114,7 @@ public static partial class GatewayWire
         r => new NamespaceCounts(r.UInt(1), r.UInt(2), new FileId(r.UInt(3)), new DirectoryId(r.UInt(4)))
     );
 
-    private static readonly Shape<ProcessCounts> ProcessShape = new(
+    private static readonly Shape<ProcessCounts> ProcessCodec = new(
         "process-counts",
         (v, w) =>
         {
@@ -128,7 +128,7 @@ public static partial class GatewayWire
         r => new ProcessCounts(r.Span(1), r.Span(2), r.UInt(3), r.UInt(4), r.UInt32(5), r.UInt32(6))
     );
 
-    private static readonly Shape<CommandCounts> CommandShape = new(
+    private static readonly Shape<CommandCounts> CommandCodec = new(
         "command-counts",
         (v, w) =>
         {
@@ -143,22 +143,22 @@ public static partial class GatewayWire
         r => new CommandCounts(r.Text(1), r.UInt(2), r.UInts(3), r.Real(4), r.Real(5), r.Real(6), r.Real(7))
     );
 
-    internal static readonly Shape<string> LineShape = new("line", (v, w) => w.Text(1, v), r => r.Text(1));
+    internal static readonly Shape<string> LineCodec = new("line", (v, w) => w.Text(1, v), r => r.Text(1));
 
-    private static readonly Shape<Leadership> LeadershipShape = new(
+    private static readonly Shape<Leadership> LeadershipCodec = new(
         "leadership",
         (v, w) =>
         {
             w.Text(1, v.Local);
             w.Text(2, v.Master);
-            w.Parts(3, LineShape, v.Followers);
+            w.Parts(3, LineCodec, v.Followers);
             w.Text(4, v.QdbLeader);
-            w.Parts(5, LineShape, v.QdbFollowers);
+            w.Parts(5, LineCodec, v.QdbFollowers);
         },
-        r => new Leadership(r.Text(1), r.Text(2), r.Parts(3, LineShape), r.Text(4), r.Parts(5, LineShape))
+        r => new Leadership(r.Text(1), r.Text(2), r.Parts(3, LineCodec), r.Text(4), r.Parts(5, LineCodec))
     );
 
-    private static readonly Shape<ReplicaWork> WorkShape = new(
+    private static readonly Shape<ReplicaWork> WorkCodec = new(
         "replica-work",
         (v, w) =>
         {

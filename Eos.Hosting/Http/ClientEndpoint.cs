@@ -14,7 +14,7 @@ namespace Eos.Host.Http;
 /// certificate or its ticket of Kerberos names, else nobody. Tokens travel in the requests.
 /// </summary>
 /// <param name="conversations">Null while the node starts.</param>
-internal sealed class ClientDoor(
+internal sealed class ClientEndpoint(
     Func<ClientConversations?> conversations,
     HttpLogins logins,
     ILogger log,
@@ -38,14 +38,14 @@ internal sealed class ClientDoor(
         {
             await ConverseAsync(http, clients, await logins.WithTicketAsync(http, HttpCaller.Read(http)));
         }
-        catch (ProofException refused)
+        catch (CredentialException refused)
         {
             http.Response.Headers[SocketFrames.RefusalHeader] = Uri.EscapeDataString(refused.Message);
             await HttpFailure.AnswerForPeopleAsync(http, Errno.AccessDenied, refused.Message);
         }
     }
 
-    private async Task ConverseAsync(HttpContext http, ClientConversations clients, CallerProof caller)
+    private async Task ConverseAsync(HttpContext http, ClientConversations clients, CallerCredentials caller)
     {
         var lease = http.Features.GetRequiredFeature<ConnectionBudget.Lease>();
         lease.MoveTo(caller.Identity);

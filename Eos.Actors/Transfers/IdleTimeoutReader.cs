@@ -7,7 +7,7 @@ namespace Eos.Transfers;
 /// Bytes of a client that may be slow, but not silent: each single wait for them is limited. A limit of the average
 /// rate leaves a client that dies after many bytes connected for hours.
 /// </summary>
-internal sealed class PatientReader(PipeReader bytes, TimeSpan patience, CancellationToken cancel) : IDisposable
+internal sealed class IdleTimeoutReader(PipeReader bytes, TimeSpan timeout, CancellationToken cancel) : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
 
@@ -16,14 +16,14 @@ internal sealed class PatientReader(PipeReader bytes, TimeSpan patience, Cancell
     {
         try
         {
-            _limit.CancelAfter(patience);
+            _limit.CancelAfter(timeout);
             var read = await bytes.ReadAsync(_limit.Token);
             _limit.CancelAfter(Timeout.InfiniteTimeSpan);
             return read;
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new EosException(Errno.TimedOut, $"the client has sent nothing for {patience.TotalSeconds:0} s");
+            throw new EosException(Errno.TimedOut, $"the client has sent nothing for {timeout.TotalSeconds:0} s");
         }
     }
 

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>`/console`: the pages, and below `api/` the routes that they call.</summary>
-internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
+internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
 {
     public const string Path = "/console",
         Api = $"{Path}/api/";
@@ -29,8 +29,8 @@ internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
             var url = status
                 .Records.Skip(1)
                 .Select(ConsoleCall.JsonOf)
-                .Where(card => (string?)card["state"] == "up")
-                .Select(card => (string?)card["console"])
+                .Where(info => (string?)info["state"] == "up")
+                .Select(info => (string?)info["console"])
                 .FirstOrDefault(url => url?.Length > 0);
             http.Response.Redirect(url ?? throw new EosException(Errno.TryAgain, "no node serves the console now"));
         }
@@ -85,8 +85,8 @@ internal sealed class ConsoleDoor(ConsoleParts parts, HttpMeter meter)
             throw new EosException(Errno.AccessDenied, "pages of other sites may not call the console");
 
         var shown = await parts.Logins.ReadAsync(http) with { App = ConsoleLogins.App };
-        var proof = ConsoleLogins.WithCookie(shown, http, parts.Settings.ConsoleNeedsTls);
-        var client = parts.Callers.ClientFor(parts.Node(), proof);
+        var credentials = ConsoleLogins.WithCookie(shown, http, parts.Settings.ConsoleNeedsTls);
+        var client = parts.Callers.ClientFor(parts.Node(), credentials);
         var values =
             route.Method == ConsoleRoutes.Post ? await ReadBodyAsync(http.Request, client) : ReadQuery(http.Request);
         route.Check(values);

@@ -7,10 +7,11 @@ namespace Eos.Host.Callers;
 
 /// <summary>Where a port of `root://` or WebDAV listens.</summary>
 /// <param name="setting">The key that chooses the port.</param>
-/// <param name="usual">
+/// <param name="defaultPort">
 /// The port of nodes that do not choose. Several may run on one machine: it is given up for any free one.
 /// </param>
-internal sealed class UsualEndPoint(IPAddress address, int port, string setting, int usual) : IPEndPoint(address, port)
+internal sealed class DefaultEndPoint(IPAddress address, int port, string setting, int defaultPort)
+    : IPEndPoint(address, port)
 {
     /// <exception cref="EosException">EBUSY: another process has the port that was chosen.</exception>
     public Socket Listen()
@@ -21,7 +22,7 @@ internal sealed class UsualEndPoint(IPAddress address, int port, string setting,
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
-            return Port == usual
+            return Port == defaultPort
                 ? Listen(new IPEndPoint(Address, 0))
                 : throw new EosException(Errno.Busy, $"port {Port} is in use by another process ({setting})");
         }

@@ -6,7 +6,7 @@ using MakeDirectory = Eos.Gateway.GatewayProtocol.MakeDirectory;
 namespace Eos.Tests.Unit.Cli;
 
 /// <summary>The shell's own words, files of commands, and what stands for all commands alike.</summary>
-public sealed class ShellWordTests : IDisposable
+public sealed class ShellBuiltinTests : IDisposable
 {
     private readonly FakeGateway _gateway = new FakeGateway().Directory("/eos/dev/a").File("/eos/dev/f", 5);
     private readonly TemporaryFolder _folder = new();
@@ -105,9 +105,9 @@ public sealed class ShellWordTests : IDisposable
     [InlineData("--comment", "why not", "mkdir", "/eos/dev/x")]
     [InlineData("mkdir", "/eos/dev/x", "--comment", "why not")]
     [InlineData("-b", "mkdir", "--comment", "why not", "-p", "/eos/dev/x")]
-    public async Task A_comment_goes_with_whatever_is_asked(params string[] words)
+    public async Task A_comment_goes_with_whatever_is_asked(params string[] args)
     {
-        Assert.Equal(0, await new Run(_gateway).Line(words));
+        Assert.Equal(0, await new Run(_gateway).Line(args));
         Assert.Equal("why not", _gateway.Asked.OfType<MakeDirectory>().Single().Head.Claim.Comment);
     }
 

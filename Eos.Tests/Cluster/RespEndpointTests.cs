@@ -4,7 +4,7 @@ namespace Eos.Tests.Cluster;
 
 /// <summary>Redis doors before a real group: what clients see of leaders, followers and members.</summary>
 [Collection(ClustersCollection.Name)]
-public class RespDoorTests
+public class RespEndpointTests
 {
     [Fact]
     public async Task A_node_alone_answers_writes_reads_and_what_it_is()
@@ -135,20 +135,20 @@ public class RespDoorTests
             "the old leader knows the new one"
         );
 
-        static string Place(RespMember member) => $"$127.0.0.1 :{member.Door.Port}";
+        static string Place(RespMember member) => $"$127.0.0.1 :{member.Endpoint.Port}";
     }
 
     private static ulong Read(string page, HashSet<string> seen)
     {
-        var words = page.Split(['[', ']', ' '], StringSplitOptions.RemoveEmptyEntries);
-        seen.UnionWith(words.Skip(1).Select(w => w[1..]));
-        return ulong.Parse(words[0][1..]);
+        var args = page.Split(['[', ']', ' '], StringSplitOptions.RemoveEmptyEntries);
+        seen.UnionWith(args.Skip(1).Select(w => w[1..]));
+        return ulong.Parse(args[0][1..]);
     }
 
     [Fact]
     public async Task Members_come_and_go_one_at_a_time()
     {
-        await using var group = await RespGroup.StartAsync(1, PatientGroup.Of(2));
+        await using var group = await RespGroup.StartAsync(1, RelaxedRaftTimeouts.Of(2));
         var first = group.Members[0];
         Assert.Equal("+OK", await first.AskAsync("set a 1"));
         var second = await group.StartOutsiderAsync();

@@ -4,7 +4,7 @@ namespace Eos.Tests.Support;
 /// Groups of several members keep their leader however busy the machine is: a follower waits three seconds for a
 /// heartbeat, and not one. A leader that is gone is replaced all the same.
 /// </summary>
-internal static class PatientGroup
+internal static class RelaxedRaftTimeouts
 {
     /// <summary>The same as settings of nodes, key=value.</summary>
     public static readonly IReadOnlyList<string> Settings =

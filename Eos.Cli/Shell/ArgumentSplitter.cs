@@ -3,15 +3,15 @@ using System.Text;
 namespace Eos.Cli.Shell;
 
 /// <summary>Splits a typed line into words, with the quotes and backslashes that a shell user expects.</summary>
-internal static class Words
+internal static class ArgumentSplitter
 {
     /// <summary>The words of <paramref name="line"/>; false with a reason when a quote is not closed.</summary>
-    public static bool TrySplit(string line, out List<string> words, out string problem)
+    public static bool TrySplit(string line, out List<string> args, out string problem)
     {
-        words = [];
+        args = [];
         problem = "";
-        var word = new StringBuilder();
-        var inWord = false;
+        var arg = new StringBuilder();
+        var inArgument = false;
         var quote = '\0';
         for (var i = 0; i < line.Length; i++)
         {
@@ -21,28 +21,28 @@ internal static class Words
             else if (quote == '\0' && c is '\'' or '"' && quote == '\0')
             {
                 quote = c;
-                inWord = true;
+                inArgument = true;
             }
             else if (c == '\\' && quote != '\'' && i + 1 < line.Length)
             {
-                word.Append(line[++i]);
-                inWord = true;
+                arg.Append(line[++i]);
+                inArgument = true;
             }
             else if (quote == '\0' && char.IsWhiteSpace(c))
             {
-                if (inWord)
-                    words.Add(word.ToString());
-                word.Clear();
-                inWord = false;
+                if (inArgument)
+                    args.Add(arg.ToString());
+                arg.Clear();
+                inArgument = false;
             }
             else
             {
-                word.Append(c);
-                inWord = true;
+                arg.Append(c);
+                inArgument = true;
             }
         }
-        if (inWord)
-            words.Add(word.ToString());
+        if (inArgument)
+            args.Add(arg.ToString());
         if (quote != '\0')
             problem = $"missing closing {quote}";
         return quote == '\0';
@@ -51,7 +51,7 @@ internal static class Words
     /// <summary>
     /// Where the word that ends at the end of <paramref name="line"/> begins, and that word without its quoting.
     /// </summary>
-    public static (int Start, string Word) Last(string line)
+    public static (int Start, string Argument) Last(string line)
     {
         var start = 0;
         for (var i = 0; i < line.Length; i++)
@@ -63,14 +63,14 @@ internal static class Words
         }
         start = Math.Min(start, line.Length);
         var raw = line[start..];
-        return (start, TrySplit(raw, out var words, out _) && words.Count == 1 ? words[0] : raw);
+        return (start, TrySplit(raw, out var args, out _) && args.Count == 1 ? args[0] : raw);
     }
 
     /// <summary>The word as it must be typed so that <see cref="TrySplit"/> gives it back.</summary>
-    public static string Quote(string word)
+    public static string Quote(string arg)
     {
         var text = new StringBuilder();
-        foreach (var c in word)
+        foreach (var c in arg)
         {
             if (char.IsWhiteSpace(c) || c is '\'' or '"' or '\\')
                 text.Append('\\');

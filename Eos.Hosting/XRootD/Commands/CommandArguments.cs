@@ -7,7 +7,7 @@ namespace Eos.Host.XRootD.Commands;
 /// A command of `eos` in words. What a client says stands in one word with its option, or behind `--`, so that no text
 /// of a client can be taken for an option.
 /// </summary>
-internal sealed class CommandWords(params string[] verb)
+internal sealed class CommandArguments(params string[] verb)
 {
     private readonly List<string> _options = [];
     private readonly List<string> _texts = [];
@@ -18,7 +18,7 @@ internal sealed class CommandWords(params string[] verb)
     /// <summary>All words, as a command line has them.</summary>
     public IReadOnlyList<string> All => [.. verb, .. _options, .. _texts.Count > 0 ? ["--", .. _texts] : _texts];
 
-    public CommandWords Flag(string name, bool isSet = true)
+    public CommandArguments Flag(string name, bool isSet = true)
     {
         if (isSet)
             _options.Add(name);
@@ -26,7 +26,7 @@ internal sealed class CommandWords(params string[] verb)
     }
 
     /// <summary>An option with its value; an empty value was not given.</summary>
-    public CommandWords Option(string name, string value)
+    public CommandArguments Option(string name, string value)
     {
         if (value.Length > 0)
             _options.Add($"{name}={value}");
@@ -34,7 +34,7 @@ internal sealed class CommandWords(params string[] verb)
     }
 
     /// <exception cref="EosException">EINVAL: it is empty.</exception>
-    public CommandWords Text(string text, string name)
+    public CommandArguments Text(string text, string name)
     {
         if (text.Length == 0)
             throw new EosException(Errno.Invalid, $"{Verb}: {name} is missing");
@@ -42,7 +42,7 @@ internal sealed class CommandWords(params string[] verb)
         return this;
     }
 
-    public CommandWords OptionalText(string text)
+    public CommandArguments OptionalText(string text)
     {
         if (text.Length > 0)
             _texts.Add(text);
@@ -50,10 +50,10 @@ internal sealed class CommandWords(params string[] verb)
     }
 
     /// <inheritdoc cref="PathOf"/>
-    public CommandWords Path(string path) => Text(PathOf(path), "the path");
+    public CommandArguments Path(string path) => Text(PathOf(path), "the path");
 
     /// <inheritdoc cref="PathOf"/>
-    public CommandWords OptionalPath(string path) => path.Length == 0 ? this : Path(path);
+    public CommandArguments OptionalPath(string path) => path.Length == 0 ? this : Path(path);
 
     /// <summary>
     /// A path of Eos, or the number of a file or directory. Commands take others for files of the machine that they run

@@ -6,7 +6,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>The shapes of the values within entries, questions and answers.</summary>
-internal static class KvShapes
+internal static class KvCodecs
 {
     public static readonly Shape<Fence> Fence = new(
         "kv-fence",
@@ -78,19 +78,19 @@ internal static class KvShapes
     );
 
     /// <summary>Requests as two fields: how many words each has, and all words.</summary>
-    public static void Requests(this FieldWriter w, int counts, int words, ImmutableArray<Request> requests)
+    public static void Requests(this FieldWriter w, int counts, int args, ImmutableArray<Request> requests)
     {
         var sizes = new ulong[requests.Length];
         for (var i = 0; i < sizes.Length; i++)
             sizes[i] = (ulong)requests[i].Count;
         w.UInts(counts, sizes);
-        w.ByteStrings(words, requests.Length == 1 ? requests[0].Words : [.. requests.SelectMany(r => r.Words)]);
+        w.ByteStrings(args, requests.Length == 1 ? requests[0].Words : [.. requests.SelectMany(r => r.Words)]);
     }
 
-    public static ImmutableArray<Request> Requests(this FieldReader r, int counts, int words)
+    public static ImmutableArray<Request> Requests(this FieldReader r, int counts, int args)
     {
         var sizes = r.UInts(counts);
-        var all = r.ByteStrings(words);
+        var all = r.ByteStrings(args);
         if (sizes.Length == 1 && sizes[0] == (ulong)all.Length)
             return [new Request(all)];
         var requests = new Request[sizes.Length];

@@ -6,7 +6,7 @@ namespace Eos.Tests.Support;
 /// Compares what lies below a filesystem with what a listing says: for each file an item, or its bytes, its record and
 /// perhaps the checksums of its pages, and nothing else.
 /// </summary>
-internal static class DiskAgainstNamespace
+internal static class DiskConsistency
 {
     /// <summary>The differences; none is an empty text.</summary>
     public static string Differences(string filesystem, IEnumerable<ListedFile> listed)

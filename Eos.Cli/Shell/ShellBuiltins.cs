@@ -5,7 +5,7 @@ using EntryKind = Eos.Gateway.GatewayProtocol.EntryKind;
 namespace Eos.Cli.Shell;
 
 /// <summary>Commands that are about the shell itself: where it is, how it prints, as whom it acts.</summary>
-internal static class ShellWords
+internal static class ShellBuiltins
 {
     /// <summary>Files of commands may call others so deep.</summary>
     private const int DeepestScript = 16;
@@ -15,23 +15,25 @@ internal static class ShellWords
     public static IEnumerable<Command> All(Session session, CommandLine commands) =>
         [
             ChangeDirectory(session),
-            Word("pwd", "Print the working directory in Eos.", () => session.Out.WriteLine(Shown(session.Directory))),
-            Word("clear", "Clear the screen.", () => session.Out.Write("\e[H\e[2J")),
-            Word("json", "Toggle JSON output.", () =>
+            Builtin("pwd", "Print the working directory in Eos.", () =>
+                session.Out.WriteLine(Shown(session.Directory))
+            ),
+            Builtin("clear", "Clear the screen.", () => session.Out.Write("\e[H\e[2J")),
+            Builtin("json", "Toggle JSON output.", () =>
                 session.Standing = session.Standing with
                 {
                     Form = session.Standing.Form == Form.Json ? Form.Human : Form.Json,
                 }
             ),
-            Word("silent", "Toggle progress output and summaries.", () =>
+            Builtin("silent", "Toggle progress output and summaries.", () =>
                 session.Standing = session.Standing with { Silent = !session.Standing.Silent }
             ),
-            Word("timing", "Toggle the display of each command's execution time.", () =>
+            Builtin("timing", "Toggle the display of each command's execution time.", () =>
                 session.ShowsTiming = !session.ShowsTiming
             ),
             Quit(session),
-            Word("history", "Print the command history.", () => PrintHistory(session)),
-            Word("license", "Print the license.", () => session.Out.Write(License())),
+            Builtin("history", "Print the command history.", () => PrintHistory(session)),
+            Builtin("license", "Print the license.", () => session.Out.Write(License())),
             Role(session),
             Reconnect(session),
             Help(commands),
@@ -83,7 +85,7 @@ internal static class ShellWords
 
     private static Command Quit(Session session)
     {
-        var command = Word("quit", "Exit the shell.", () => session.HasEnded = true);
+        var command = Builtin("quit", "Exit the shell.", () => session.HasEnded = true);
         command.Aliases.Add("exit");
         command.Aliases.Add(".q");
         return command;
@@ -131,11 +133,11 @@ internal static class ShellWords
 
     private static Command Help(CommandLine commands)
     {
-        var words = new Argument<string[]>("command") { Arity = ArgumentArity.ZeroOrMore };
-        var command = new Command("help", "Show help for a command, or list all commands.") { words };
+        var arguments = new Argument<string[]>("command") { Arity = ArgumentArity.ZeroOrMore };
+        var command = new Command("help", "Show help for a command, or list all commands.") { arguments };
         command.Aliases.Add("?");
         command.SetAction(
-            (parsed, cancel) => commands.RunAsync([.. parsed.GetValue(words)!, "--help"], inShell: true, cancel)
+            (parsed, cancel) => commands.RunAsync([.. parsed.GetValue(arguments)!, "--help"], inShell: true, cancel)
         );
         return command;
     }
@@ -175,13 +177,13 @@ internal static class ShellWords
 
     private static string License()
     {
-        using var text = new StreamReader(typeof(ShellWords).Assembly.GetManifestResourceStream("LICENSE")!);
+        using var text = new StreamReader(typeof(ShellBuiltins).Assembly.GetManifestResourceStream("LICENSE")!);
         return text.ReadToEnd();
     }
 
-    private static Command Word(string word, string description, Action act)
+    private static Command Builtin(string name, string description, Action act)
     {
-        var command = new Command(word, description);
+        var command = new Command(name, description);
         command.SetAction(_ =>
         {
             act();

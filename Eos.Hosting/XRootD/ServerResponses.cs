@@ -19,14 +19,13 @@ internal enum QueryType
 }
 
 /// <summary>Answers `query config`: what a server can do, word by word.</summary>
-internal static class ServerWords
+internal static class ServerResponses
 {
     /// <summary>One line for each word; a word that has no value is its own.</summary>
-    public static Reply Answer(string words, string role)
+    public static Reply Answer(string text, string role)
     {
-        var lines = words
-            .Split([' ', '\n', '\t'], StringSplitOptions.RemoveEmptyEntries)
-            .Select(word => ValueOf(word, role) + "\n");
+        var lines = text.Split([' ', '\n', '\t'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(text => ValueOf(text, role) + "\n");
         return Reply.Ok(System.Text.Encoding.UTF8.GetBytes(string.Concat(lines)));
     }
 
@@ -39,24 +38,24 @@ internal static class ServerWords
                 + $"src=\"{RootHost.Write(here)}\" pgm=\"eos\" pid=\"{Environment.ProcessId}\"></statistics>"
         );
 
-    private static string ValueOf(string word, string role) =>
-        word switch
+    private static string ValueOf(string text, string role) =>
+        text switch
         {
             "bind_max" => "15",
-            "chksum" => ChecksumWords.Offered,
+            "chksum" => RootChecksumNames.Offered,
             "fattr" => "248 65536",
             "pio_max" => "5",
-            "readv_ior_max" => $"{FileRange.MostBytes}",
-            "readv_iov_max" => $"{FileRange.Most}",
+            "readv_ior_max" => $"{FileRange.MaxBytes}",
+            "readv_iov_max" => $"{FileRange.Max}",
             "role" => role,
             "tpc" => "1",
             "version" => $"eos-{NodeVersion.Server}",
-            _ => word,
+            _ => text,
         };
 }
 
 /// <summary>XRootD's names of checksums, where EOS has others.</summary>
-internal static class ChecksumWords
+internal static class RootChecksumNames
 {
     /// <summary>What both Eos and XRootD's clients compute, the preferred type first.</summary>
     public const string Offered = "0:adler32,1:crc32c,2:md5";

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Http;
 
 /// <summary>The ports of S3: finds out who asks about which bucket, and answers refusals.</summary>
-internal sealed class S3Door(S3Parts parts, HttpMeter meter, ILogger log)
+internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
 {
     private const string RequestId = "x-amz-request-id";
 

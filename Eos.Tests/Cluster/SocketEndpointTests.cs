@@ -14,7 +14,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Cluster;
 
 /// <summary>The Unix socket of a node: whoever comes by it is who runs the process, whatever it says.</summary>
-public sealed class SocketDoorTests : IAsyncLifetime
+public sealed class SocketEndpointTests : IAsyncLifetime
 {
     private static readonly SocketSettings Reference = SocketSettings.From(
         new Settings(Settings.Reference, "eos.socket")
@@ -22,7 +22,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private ActorSystem _system = null!;
     private EosInProcess _eos = null!;
-    private SocketDoor _door = null!;
+    private SocketDoor _endpoint = null!;
 
     private byte[] Key => SignedTicket.KeyOf(_eos.Parts.Keys());
 
@@ -36,13 +36,13 @@ public sealed class SocketDoorTests : IAsyncLifetime
                 .WithFallback(EosSerializer.Bindings)
         );
         _eos = new EosInProcess(_system, SystemClock.Instance, ActorRefs.Nobody);
-        _door = Open(Reference)!;
+        _endpoint = Open(Reference)!;
         return Task.CompletedTask;
     }
 
     public async Task DisposeAsync()
     {
-        await _door.DisposeAsync();
+        await _endpoint.DisposeAsync();
         await _system.Terminate();
         _folder.Dispose();
     }
@@ -50,7 +50,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
     private SocketDoor? Open(SocketSettings settings, string name = "socket") =>
         SocketDoor.Open(_system, _eos.Gateway, settings, _folder.Of(name), () => Key, SystemClock.Instance);
 
-    private EosClient Connect(Claim claim) => new(SocketLink.To(_door.Path), claim, TimeSpan.FromSeconds(60));
+    private EosClient Connect(Claim claim) => new(SocketLink.To(_endpoint.Path), claim, TimeSpan.FromSeconds(60));
 
     [Fact]
     public async Task The_user_who_runs_the_node_is_root_at_its_socket_whatever_he_claims()
@@ -70,8 +70,8 @@ public sealed class SocketDoorTests : IAsyncLifetime
         await using var client = Connect(Claim.Nobody);
         for (var i = 0; i < 20; i++)
             await client.MakeDirectoryAsync($"/eos/dev/all/d{i}");
-        await _door.DisposeAsync();
-        _door = Open(Reference)!;
+        await _endpoint.DisposeAsync();
+        _endpoint = Open(Reference)!;
         var names = new List<string>();
         await foreach (var entry in client.ListAsync("/eos/dev/all"))
             names.Add(entry.Name);
@@ -102,7 +102,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
             await _eos.Client.TouchAsync($"/eos/dev/all/f{i}")
         );
         var transport = new SocketTransport(
-            [_folder.Of("silent"), _folder.Of("missing"), _door.Path, second.Path],
+            [_folder.Of("silent"), _folder.Of("missing"), _endpoint.Path, second.Path],
             TimeSpan.FromSeconds(2),
             null
         );
@@ -115,7 +115,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
         await client.FindAsync("/eos/dev/all", FindQuery.Everything, async part =>
         {
             if (found.Count == 0)
-                await _door.DisposeAsync();
+                await _endpoint.DisposeAsync();
             Assert.All(part.Rows, row => Assert.True(found.Add(row.Path)));
         });
         Assert.Equal(3001, found.Count);
@@ -125,7 +125,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
     public async Task When_no_socket_answers_any_more_the_network_is_used()
     {
         var opened = 0;
-        var transport = new FallbackTransport([_door.Path], TimeSpan.FromSeconds(10), () =>
+        var transport = new FallbackTransport([_endpoint.Path], TimeSpan.FromSeconds(10), () =>
         {
             opened++;
             return ActorTransport.To(_system, _eos.Gateway);
@@ -136,7 +136,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
         );
         await client.VersionAsync();
         Assert.Equal(0, opened);
-        await _door.DisposeAsync();
+        await _endpoint.DisposeAsync();
         await client.VersionAsync();
         await client.VersionAsync();
         Assert.Equal(1, opened);
@@ -147,13 +147,13 @@ public sealed class SocketDoorTests : IAsyncLifetime
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await socket.ConnectAsync(new UnixDomainSocketEndPoint(_door.Path), limit.Token);
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint(_endpoint.Path), limit.Token);
         await using var stream = new NetworkStream(socket);
         var own = Assert.IsType<string>(await SocketFrames.ReadAsync(stream, limit.Token));
         var root = new Claim(0, 0, "root", "localhost", "test");
         await _eos.Client.VersionAsync(); // from here on the gateway answers
         var soon = SystemClock.Instance.Now + TimeSpan.FromMinutes(1);
-        Ticket Seen(Proof proof, uint uid) => new(proof, uid, 0, "", "localhost", soon);
+        Ticket Seen(Proof credentials, uint uid) => new(credentials, uid, 0, "", "localhost", soon);
 
         Assert.Equal(Errno.NotPermitted, (await RefusalAsync(root)).Why); // as a holder of the client key would say it
         Assert.Equal(Errno.NotPermitted, (await RefusalAsync(root with { Door = "http" })).Why);
@@ -191,7 +191,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
     /// Lengths below and above what goes, names that nobody has, bodies that are no messages, frames that break off.
     /// </summary>
     [Fact]
-    public async Task Whoever_sends_garbage_is_let_go_and_the_door_stays_open()
+    public async Task Whoever_sends_garbage_is_let_go_and_the_endpoint_stays_open()
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var random = new Random(7);
@@ -227,7 +227,7 @@ public sealed class SocketDoorTests : IAsyncLifetime
         foreach (var bytes in garbage)
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_door.Path), limit.Token);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_endpoint.Path), limit.Token);
             await using var stream = new NetworkStream(socket);
             Assert.IsType<string>(await SocketFrames.ReadAsync(stream, limit.Token));
             await stream.WriteAsync(bytes, limit.Token);
@@ -252,8 +252,8 @@ public sealed class SocketDoorTests : IAsyncLifetime
     {
         var budget = new ConnectionBudget(2);
         using var other = budget.Admit("uid 0");
-        await using var door = Open(Reference with { Connections = budget }, "full")!;
-        await using var client = new EosClient(SocketLink.To(door.Path), Claim.Nobody, TimeSpan.FromSeconds(60));
+        await using var endpoint = Open(Reference with { Connections = budget }, "full")!;
+        await using var client = new EosClient(SocketLink.To(endpoint.Path), Claim.Nobody, TimeSpan.FromSeconds(60));
 
         var refused = await Assert.ThrowsAsync<EosException>(() => client.StatAsync("/eos"));
 

@@ -15,7 +15,7 @@ internal enum CommandNeeds
 /// <param name="RunsInTransaction">Not queued between MULTI and EXEC but done.</param>
 /// <param name="IsAlone">A command of the machine that is not gathered with others outside of a transaction:
 /// <paramref name="Run"/> does it.</param>
-internal sealed record DoorCommand(
+internal sealed record EndpointCommand(
     string Name,
     Arity Arity,
     string Group,
@@ -49,29 +49,35 @@ internal sealed record DoorCommand(
 }
 
 /// <summary>Every command, by name.</summary>
-internal static class DoorCommands
+internal static class EndpointCommands
 {
-    private static readonly Dictionary<string, DoorCommand> ByName = Table();
-    private static readonly Dictionary<string, DoorCommand>.AlternateLookup<ReadOnlySpan<byte>> ByBytes =
+    private static readonly Dictionary<string, EndpointCommand> ByName = Table();
+    private static readonly Dictionary<string, EndpointCommand>.AlternateLookup<ReadOnlySpan<byte>> ByBytes =
         ByName.GetAlternateLookup<ReadOnlySpan<byte>>();
 
-    public static IReadOnlyCollection<DoorCommand> All => ByName.Values;
+    public static IReadOnlyCollection<EndpointCommand> All => ByName.Values;
 
-    public static DoorCommand? Find(Request request) => Find(request[0]);
+    public static EndpointCommand? Find(Request request) => Find(request[0]);
 
-    public static DoorCommand? Find(ReadOnlySpan<byte> name) =>
+    public static EndpointCommand? Find(ReadOnlySpan<byte> name) =>
         ByBytes.TryGetValue(name, out var command) ? command : null;
 
-    private static Dictionary<string, DoorCommand> Table()
+    private static Dictionary<string, EndpointCommand> Table()
     {
-        var table = new Dictionary<string, DoorCommand>(CommandName.Comparer);
+        var table = new Dictionary<string, EndpointCommand>(CommandName.Comparer);
         foreach (var data in CommandTable.All)
             table.Add(
                 data.Name,
-                new DoorCommand(data.Name, data.Arity, "generic", (_, r) => Session.Error(RespErrors.Arity(r)), data)
+                new EndpointCommand(
+                    data.Name,
+                    data.Arity,
+                    "generic",
+                    (_, r) => Session.Error(RespErrors.Arity(r)),
+                    data
+                )
             );
         table["flushall"] = table["flushall"] with { Run = FlushTurn.Begin, IsAlone = true };
-        DoorCommand[][] own =
+        EndpointCommand[][] own =
         [
             ConnectionCommands.All,
             Authentication.All,

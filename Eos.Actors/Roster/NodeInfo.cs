@@ -8,7 +8,7 @@ namespace Eos.Roster;
 /// <summary>What a node tells the others of itself. It stays in the group while the node is away.</summary>
 /// <param name="Node">The run that has written it.</param>
 /// <param name="Version">Of its program, for people.</param>
-internal sealed record NodeCard(Incarnation Node, string Name, string Version, Levels Levels)
+internal sealed record NodeInfo(Incarnation Node, string Name, string Version, Levels Levels)
 {
     /// <summary>The name of the node in `eos node ls`: its data port. Empty: it has no filesystems.</summary>
     public string DataPlace { get; init; } = "";
@@ -55,11 +55,11 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
     public string Place => Node.Place;
 
     /// <summary>Whether a word is the node's name, one of its addresses, or its host.</summary>
-    public bool IsMeantBy(string word) =>
-        word.Length > 0
-        && (word == Name || word == Place || word == DataPlace || word == Place[..Place.LastIndexOf(':')]);
+    public bool IsMeantBy(string text) =>
+        text.Length > 0
+        && (text == Name || text == Place || text == DataPlace || text == Place[..Place.LastIndexOf(':')]);
 
-    public NodeCard WithMember(MemberStatus member)
+    public NodeInfo WithMember(MemberStatus member)
     {
         var voters = member.Leadership.Serves ? member.Membership.Voters : [];
         var unreached = member
@@ -101,12 +101,12 @@ internal sealed record NodeCard(Incarnation Node, string Name, string Version, L
     }
 
     /// <summary>Null: the text is no card.</summary>
-    public static NodeCard? Parse(string text)
+    public static NodeInfo? Parse(string text)
     {
         var fields = text.Split(' ').Select(field => field.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
         if (Incarnation.Parse(Text("node")) is not { } node || Levels.Parse(Text("levels")) is not { } levels)
             return null;
-        return new NodeCard(node, Text("name"), Text("version"), levels)
+        return new NodeInfo(node, Text("name"), Text("version"), levels)
         {
             DataPlace = Text("data"),
             ConsoleUrl = Text("console"),

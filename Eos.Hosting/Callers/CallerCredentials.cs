@@ -7,7 +7,7 @@ namespace Eos.Host.Callers;
 /// <param name="Protocol">As rules name a caller without proof: `unix`, `http`, `https`.</param>
 /// <param name="Host">The caller's address.</param>
 /// <param name="Identity">What the login or the handshake of TLS has proved.</param>
-internal sealed record CallerProof(string Protocol, string Host, ClientIdentity Identity)
+internal sealed record CallerCredentials(string Protocol, string Host, ClientIdentity Identity)
 {
     /// <summary>The token of this request, which counts instead of the login's. Empty: none.</summary>
     public string Token { get; init; } = "";

@@ -3,24 +3,24 @@ using Eos.Kernel;
 namespace Eos.Host.Authentication;
 
 /// <summary>Remembers proofs for as long as they would count, so that each counts once.</summary>
-internal sealed class SeenProofs(TimeSpan life)
+internal sealed class ReplayCache(TimeSpan life)
 {
     private readonly Lock _changing = new();
     private readonly HashSet<string> _seen = [];
-    private readonly Queue<(string Proof, Instant Until)> _order = [];
+    private readonly Queue<(string Credentials, Instant Until)> _order = [];
 
     /// <summary>False: it has come before.</summary>
     /// <param name="nonce">What is another in each proof.</param>
     public bool Add(ReadOnlySpan<byte> nonce, Instant now)
     {
-        var proof = Convert.ToBase64String(nonce);
+        var credentials = Convert.ToBase64String(nonce);
         lock (_changing)
         {
             while (_order.TryPeek(out var oldest) && oldest.Until <= now)
-                _seen.Remove(_order.Dequeue().Proof);
-            if (!_seen.Add(proof))
+                _seen.Remove(_order.Dequeue().Credentials);
+            if (!_seen.Add(credentials))
                 return false;
-            _order.Enqueue((proof, now + life));
+            _order.Enqueue((credentials, now + life));
             return true;
         }
     }

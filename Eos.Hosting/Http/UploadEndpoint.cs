@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>PUT and PATCH at the data port: each request opens a file, writes its body, and closes it.</summary>
-internal sealed class UploadDoor(HandleServer handles)
+internal sealed class UploadEndpoint(HandleServer handles)
 {
     /// <summary>Null: it is answered.</summary>
     public async Task<TransferRefusal?> RunAsync(HttpContext http, ChainGrant to)

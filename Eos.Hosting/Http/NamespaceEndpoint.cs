@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Http;
 
 /// <summary>`/eos/…` by HTTP and WebDAV: finds out who asks for which path, and who answers that method.</summary>
-internal sealed class NamespaceDoor(
+internal sealed class NamespaceEndpoint(
     Func<EosClient> client,
     CallerResolver callers,
     HttpLogins logins,
@@ -60,9 +60,14 @@ internal sealed class NamespaceDoor(
     {
         CheckQuery(http.Request);
         var conditions = IfHeader.Parse(http.Request.Headers["If"].ToString());
-        var proof = await logins.ReadAsync(http) with { LockIds = conditions.LockIds };
+        var credentials = await logins.ReadAsync(http) with { LockIds = conditions.LockIds };
         var meant = http.Request.Query[LogicalName].ToString();
-        var call = new NamespaceCall(http, callers.ClientFor(client(), proof), meant.Length > 0 ? meant : path, isDav);
+        var call = new NamespaceCall(
+            http,
+            callers.ClientFor(client(), credentials),
+            meant.Length > 0 ? meant : path,
+            isDav
+        );
         call = call with { Path = await UnicodeNames.ResolveAsync(call, call.Path) };
         await DavLocks.CheckAsync(call, conditions);
         return call;

@@ -11,7 +11,7 @@ namespace Eos.Journal;
 /// Beside a member of the group: takes requests of other nodes' clients to it, and takes its answers back. Answers that
 /// come in together go out together.
 /// </summary>
-internal sealed class KvDoorActor : UntypedActor
+internal sealed class KvEndpointActor : UntypedActor
 {
     public const string Name = "kv-door";
 
@@ -19,7 +19,7 @@ internal sealed class KvDoorActor : UntypedActor
     private readonly long _batchBytes;
     private readonly Inlet<(IActorRef Client, bool IsEntry, ulong Number, KvFate Fate)> _fates;
 
-    public KvDoorActor(IActorRef member, long batchBytes)
+    public KvEndpointActor(IActorRef member, long batchBytes)
     {
         _member = member;
         _batchBytes = batchBytes;
@@ -27,7 +27,7 @@ internal sealed class KvDoorActor : UntypedActor
     }
 
     public static Props Props(IActorRef member, KvClientSettings settings) =>
-        Akka.Actor.Props.Create(() => new KvDoorActor(member, settings.BatchBytes));
+        Akka.Actor.Props.Create(() => new KvEndpointActor(member, settings.BatchBytes));
 
     /// <summary>Where the door of a member is.</summary>
     public static string PathAt(ActorSystem system, MemberId member) =>

@@ -14,7 +14,7 @@ namespace Eos.Host.Http;
 /// The data port: who holds a valid capability moves the bytes that it names; everybody else is answered 403.
 /// </summary>
 /// <param name="buffers">Bytes that a transfer keeps in memory at most.</param>
-internal sealed class DataDoor(
+internal sealed class DataEndpoint(
     DataServer server,
     HandleServer handles,
     long buffers,
@@ -23,8 +23,8 @@ internal sealed class DataDoor(
     ILogger log
 )
 {
-    private readonly UploadDoor _uploads = new(handles);
-    private readonly DownloadDoor _downloads = new(server, clock);
+    private readonly UploadEndpoint _uploads = new(handles);
+    private readonly DownloadEndpoint _downloads = new(server, clock);
 
     public async Task RunAsync(HttpContext http)
     {
@@ -59,7 +59,7 @@ internal sealed class DataDoor(
         if (!isRead && (grant.Position > 0 || capability.Handle is null))
             return null;
         var length = isRead ? (long?)capability.Content.Size : http.Request.ContentLength;
-        var client = CallerProof.HostOf(http.Connection.RemoteIpAddress!);
+        var client = CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);
         try
         {
             return OpenFileBudget.OfProcess.Take(capability, client, Math.Min(length ?? buffers, buffers));
@@ -84,14 +84,14 @@ internal sealed class DataDoor(
         var admitted = server.Admit(request.Query[FstProtocol.CapabilityQuery].ToString(), operation, place);
         if (admitted.Value is not { } admission)
             return admitted.Refusal;
-        if (BatchDoor.Serves(request))
+        if (BatchEndpoint.Serves(request))
         {
-            await BatchDoor.RunAsync(http, server);
+            await BatchEndpoint.RunAsync(http, server);
             return null;
         }
         if (request.Query.ContainsKey(FstProtocol.SettleQuery) && operation == CapabilityOperation.Write)
         {
-            UploadDoor.Settle(http, admission);
+            UploadEndpoint.Settle(http, admission);
             return null;
         }
         if (request.Query.ContainsKey(FstProtocol.AnsweredQuery) && operation == CapabilityOperation.Read)

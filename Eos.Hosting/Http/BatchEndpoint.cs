@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>POST of a <see cref="ReplicaBatch"/> at the data port.</summary>
-internal static class BatchDoor
+internal static class BatchEndpoint
 {
     public static bool Serves(HttpRequest request) =>
         HttpMethods.IsPost(request.Method) && request.ContentType == ReplicaBatch.MediaType;
@@ -13,8 +13,8 @@ internal static class BatchDoor
     /// <exception cref="EosException">EINVAL: the body is no batch.</exception>
     public static async Task RunAsync(HttpContext http, DataServer server)
     {
-        if (http.Request.ContentLength is not (> 0 and <= ReplicaBatch.MostBytes and var length))
-            throw new EosException(Errno.Invalid, $"a batch says its length, at most {ReplicaBatch.MostBytes} bytes");
+        if (http.Request.ContentLength is not (> 0 and <= ReplicaBatch.MaxBytes and var length))
+            throw new EosException(Errno.Invalid, $"a batch says its length, at most {ReplicaBatch.MaxBytes} bytes");
         var body = GC.AllocateUninitializedArray<byte>((int)length);
         await http.Request.Body.ReadExactlyAsync(body, http.RequestAborted);
         var outcomes = await ReplicaBatch.RunAsync(server, ReplicaBatch.Read(body), http.RequestAborted);

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Http;
 
-public sealed class NamespaceDoorTests : IAsyncLifetime
+public sealed class NamespaceEndpointTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();
     private readonly TemporaryFolder _files = new();
@@ -64,7 +64,7 @@ public sealed class NamespaceDoorTests : IAsyncLifetime
     public async Task A_redirect_keeps_the_connection_unless_that_costs_a_body(int size, bool waits, int connections)
     {
         var made = 0;
-        using var handler = Kernel.DirectHttp.Handler(Eventually.Patience);
+        using var handler = Kernel.DirectHttp.Handler(Eventually.Timeout);
         handler.PlaintextStreamFilter = (context, _) =>
         {
             made++;

@@ -5,13 +5,13 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Cli.Render;
 
 /// <summary>EOS's words for the states of filesystems.</summary>
-internal static class FsWords
+internal static class FsStatusNames
 {
-    public static string ToWord(BootStatus status) => FsConfiguration.WordOf(status);
+    public static string NameOf(BootStatus status) => FsConfiguration.WordOf(status);
 
-    public static string ToWord(ConfigStatus status) => FsConfiguration.WordOf(status);
+    public static string NameOf(ConfigStatus status) => FsConfiguration.WordOf(status);
 
-    public static string ToWord(Activity activity) =>
+    public static string NameOf(Activity activity) =>
         activity switch
         {
             Activity.Online => "online",

@@ -4,11 +4,11 @@ using System.Globalization;
 namespace Eos.Program;
 
 /// <summary>The command line of another process, on Linux.</summary>
-internal static class ProcessWords
+internal static class ProcessArguments
 {
     private const uint KernelThread = 0x0020_0000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// None: it has ended. Linux also shows none while a process becomes another program, and while its last threads
@@ -20,7 +20,7 @@ internal static class ProcessWords
         {
             if (TextFile.Read($"/proc/{pid}/cmdline") is { } text)
                 return text.Split('\0');
-            if (!IsProgram(pid) || watch.Elapsed > Patience)
+            if (!IsProgram(pid) || watch.Elapsed > Timeout)
                 return [];
         }
     }

@@ -14,7 +14,7 @@ namespace Eos.Host.Http;
 /// Whatever fails after the first byte has left breaks the connection, so the client sees a body shorter than
 /// announced.
 /// </remarks>
-internal sealed class DownloadDoor(DataServer server, IClock clock)
+internal sealed class DownloadEndpoint(DataServer server, IClock clock)
 {
     /// <summary>Null: it is answered.</summary>
     /// <param name="alone">The asker named this place: no other replica is asked when it fails.</param>
@@ -57,7 +57,7 @@ internal sealed class DownloadDoor(DataServer server, IClock clock)
         var range = isCurrent ? request.Headers.Range.ToString() : null;
         var parts = ByteRanges.Parse(range, file.Length);
         if (ByteRanges.AreTooMany(range))
-            await RefuseRangeAsync(response, file, $"at most {ByteRanges.MostParts} ranges are sent at once");
+            await RefuseRangeAsync(response, file, $"at most {ByteRanges.MaxParts} ranges are sent at once");
         else if (parts is { Count: 0 })
             await RefuseRangeAsync(response, file, ""); // its length is in Content-Range
         else
