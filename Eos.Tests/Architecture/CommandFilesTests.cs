@@ -13,21 +13,21 @@ public class CommandFilesTests
     /// <summary>Other commands that send it.</summary>
     private static readonly string[] Users =
     [
-        "Eos.Actors/Admin/FsBulkOperations.cs",
-        "Eos.Cli/Commands/ReplicaCommands.cs",
+        "Eos.Actors/Admin/Filesystems/FsBulkOperations.cs",
+        "Eos.Cli/Commands/Files/ReplicaCommands.cs",
     ];
 
     [Fact]
     public void A_command_from_the_command_line_to_the_directory_stands_in_seven_files() =>
         Assert.Equal(
             [
-                "Eos.Actors/Api/GatewayProtocol.Entries.cs", // the request: its fields, its names, its bytes
+                "Eos.Actors/Api/Gateway/GatewayProtocol.Entries.cs", // the request: its fields, its names, its bytes
                 "Eos.Actors/Client/EosClient.Entries.cs", // the method of the client
-                "Eos.Actors/Namespace/DirectoryProtocol.Entries.cs", // command and event: fields, needs, bytes
-                "Eos.Actors/Namespace/DirectoryState.Entries.cs", // what the event changes
-                "Eos.Actors/Namespace/EntryRules.cs", // when the command is allowed
+                "Eos.Actors/Namespace/Protocol/DirectoryProtocol.Entries.cs", // command and event: fields, needs, bytes
+                "Eos.Actors/Namespace/State/DirectoryState.Entries.cs", // what the event changes
+                "Eos.Actors/Namespace/Entries/EntryRules.cs", // when the command is allowed
                 "Eos.Actors/Operations/EntryOperations.cs", // how the gateway carries the request out
-                "Eos.Cli/Commands/EntryCommands.cs", // the words and options of `eos`
+                "Eos.Cli/Commands/Files/EntryCommands.cs", // the words and options of `eos`
             ],
             SourceTree
                 .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli")

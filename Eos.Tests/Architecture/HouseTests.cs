@@ -121,7 +121,7 @@ public class HouseTests
                     [.. Product, "Eos.Tests"]
                 )
                 .Where(l =>
-                    !l.StartsWith("Eos.Actors/Kernel/DirectHttp.cs", StringComparison.Ordinal)
+                    !l.StartsWith("Eos.Actors/Kernel/Network/DirectHttp.cs", StringComparison.Ordinal)
                     && !l.StartsWith("Eos.Tests/Architecture/", StringComparison.Ordinal)
                 )
                 .ToList()
