@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Eos.Remoting;
@@ -8,6 +9,7 @@ namespace Eos;
 /// The serializer of events, snapshots and all messages but <see cref="AdminMessages"/>: looks the type or the
 /// manifest up in <see cref="Manifests"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EosSerializer(ExtendedActorSystem system) : MessageSerializer(system, Manifests.Table)
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Admin;
 using Eos.Api;
 using Eos.Fst;
@@ -18,6 +19,7 @@ namespace Eos;
 /// <summary>
 /// The table of all messages that leave a process or are stored. The one place that knows every room.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Manifests
 {
     public static readonly IReadOnlyList<Manifest> All =

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Journal;
 using Eos.Kernel;
@@ -12,6 +13,7 @@ namespace Eos;
 /// <summary>
 /// Starts the member of the replicated group that a node with the role <see cref="EosNode.Qdb"/> has.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QdbMember
 {
     /// <summary>A member that runs.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Akka.Configuration;
 using Eos.Kernel;
@@ -6,6 +7,7 @@ using Eos.Roster;
 namespace Eos.Host;
 
 /// <summary>The folder that holds everything that a node owns; one process at a time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DataFolder : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Net;
 using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
@@ -16,6 +17,7 @@ namespace Eos.Host;
 /// <param name="RestartPause">Wait before an actor system that ended by itself is started anew.</param>
 /// <param name="PortPatience">How long to wait at start for the port by which others know this node.</param>
 /// <param name="KeysInterval">Between two looks at the keys and the format of the instance.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HostSettings(
     string Host,
     int Filesystem,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Admin;
 /// <summary>
 /// Carries out what the table of administrators' commands says: answers, refuses, or changes the configuration.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AdminOperation(Administer request, AdminVerdict verdict, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

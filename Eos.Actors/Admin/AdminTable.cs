@@ -1,10 +1,12 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 
 namespace Eos.Admin;
 
 /// <summary>Every administrator's command that the gateway knows.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AdminTable
 {
     public static readonly FrozenDictionary<(string Noun, string Verb), AdminVerb> All = new[]

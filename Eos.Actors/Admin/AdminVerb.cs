@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>Who may run an administrator's command, as in EOS.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AdminRight
 {
     /// <summary>Anybody; what it says or does is decided further on.</summary>
@@ -23,6 +25,7 @@ public enum AdminRight
 }
 
 /// <summary>What an administrator's command is decided by.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdminFacts(
     Administer Request,
     VirtualIdentity Who,
@@ -50,6 +53,7 @@ public sealed record AdminFacts(
 }
 
 /// <summary>What an administrator's command comes to.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record AdminVerdict
 {
     public static AdminVerdict Say(params IEnumerable<string> lines) => new Tell([], [.. lines]);
@@ -125,4 +129,5 @@ public abstract record AdminVerdict
 
 /// <summary>One row of the table: what may be asked, by whom, and the pure rule that decides it.</summary>
 /// <param name="Verb">Empty: the noun alone.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdminVerb(string Noun, string Verb, AdminRight Right, Func<AdminFacts, AdminVerdict> Decide);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Admin;
@@ -7,6 +8,7 @@ namespace Eos.Admin;
 /// <param name="Interval">Zero: once.</param>
 /// <param name="Ratio">Bytes before by bytes after, of the last run.</param>
 /// <param name="Trouble">Why the last run failed; empty: it did not.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CompactionState(
     bool IsMaster,
     bool IsRunning,

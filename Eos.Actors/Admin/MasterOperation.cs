@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Master;
@@ -9,6 +10,7 @@ namespace Eos.Admin;
 /// <summary>
 /// `ns master`: hands an order, or the question for the log, to this node's master actor. Orders are root's.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MasterOperation(IMasterRequest request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

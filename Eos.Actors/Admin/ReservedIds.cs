@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Identity;
 using Eos.Instance;
@@ -11,6 +12,7 @@ namespace Eos.Admin;
 /// `ns reserve-ids`: numbers up to the given ones are never given again. First it stands in the configuration, which
 /// every gateway follows and so passes over what it has in stock; then the allocator goes on behind them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReservedIds(
     Administer request,
     ulong file,

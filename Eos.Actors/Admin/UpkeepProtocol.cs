@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Admin;
@@ -6,6 +7,7 @@ namespace Eos.Admin;
 /// What keeps a node small: compaction, which the master leads, and forgetting what is remembered. A gateway tells all
 /// nodes, and each answers; nothing is repeated. The master asks nodes one after the other to compact what they have.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpkeepProtocol
 {
     /// <summary>The actor's name below `/user` on every node.</summary>

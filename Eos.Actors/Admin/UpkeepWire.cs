@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Admin.UpkeepProtocol;
@@ -5,6 +6,7 @@ using static Eos.Admin.UpkeepProtocol;
 namespace Eos.Admin;
 
 /// <summary>The bytes of what nodes are told about compaction and forgetting.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpkeepWire
 {
     public static IEnumerable<Manifest> Manifests =>

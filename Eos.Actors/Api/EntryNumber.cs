@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Api;
 /// A file or directory named by its number in place of a path: `fid:` and `fxid:` a file, `cid:` `cxid:` `pid:` `pxid:`
 /// a directory, decimal and hexadecimal; `inode:` either, decimal, as `fileinfo` shows it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EntryNumber(FileId? File, DirectoryId? Directory)
 {
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
@@ -17,6 +18,7 @@ namespace Eos.Api;
 /// <param name="Tree">Everything below too.</param>
 /// <param name="Origins">`host#name#protocol`, regular expressions each; none: from anywhere.</param>
 /// <param name="Voucher">Its own number. <paramref name="Requester"/>: who asked for it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EosToken(
     string Permission,
     Instant Expires,
@@ -38,6 +40,7 @@ public sealed record EosToken(
 }
 
 /// <summary>A token that was opened, genuine in every respect, or why it counts for nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TokenCheck(EosToken? Token, Refusal? Refusal);
 
 /// <summary>
@@ -45,6 +48,7 @@ public readonly record struct TokenCheck(EosToken? Token, Refusal? Refusal);
 /// that. Answers to what is none: EINVAL not readable, EPERM a bad signature, EACCES another generation or none
 /// allowed, EKEYEXPIRED.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedToken
 {
     public const string Prefix = "zteos64:";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -8,6 +9,7 @@ namespace Eos.Api;
 /// `.sys.a#.NAME.UUID` what an unfinished atomic upload of other programs of EOS leaves. Ours leave none: a file has no
 /// name before its commit.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HiddenNames
 {
     /// <summary>How many versions stay where as many stay as come.</summary>

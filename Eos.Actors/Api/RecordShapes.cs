@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 
 namespace Eos.Api;
 
 /// <summary>The shapes of records of files and directories, used by messages, events and snapshots.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RecordShapes
 {
     public static readonly Shape<Owner> Owner = new(

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Fst;
 
 namespace Eos.Api;
 
 /// <summary>EOS's keys of what a process takes of its machine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SystemFields
 {
     /// <summary>None of a node that has not told.</summary>

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Api;
 
 /// <summary>What the attributes of a file say of its copy on tape, and of requests to bring it back.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TapeCopy
 {
     /// <summary>The version that is on tape.</summary>

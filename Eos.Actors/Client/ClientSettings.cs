@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Client;
 
 /// <summary>Knobs of a client: `eos.client` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientSettings
 {
     public ClientSettings(TimeSpan firstRetry, TimeSpan lastRetry, TransferSettings transfer)

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Api;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
 /// <summary>Passwords for HTTPS.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PasswordRequests
 {
     /// <summary>Makes a password here, and gives the instance its digest.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Kernel;
 using Eos.Traffic;
@@ -10,6 +11,7 @@ namespace Eos.Fst;
 /// </summary>
 /// <param name="answerTimeout">For what the actor answers by itself.</param>
 /// <param name="commitTimeout">For what it answers when the directory has spoken.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ActorGate(
     FsId id,
     IDisk disk,

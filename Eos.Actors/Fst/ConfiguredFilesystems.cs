@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Instance;
@@ -7,6 +8,7 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>What the configuration of the instance says of filesystems.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfiguredFilesystems
 {
     /// <summary>The configuration of one filesystem.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
@@ -16,6 +17,7 @@ namespace Eos.Fst;
 /// <see cref="FilesystemRules"/> what to do and does it; disk work runs outside of its turns and comes back as a
 /// message.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 {
     private readonly FilesystemParts _parts;

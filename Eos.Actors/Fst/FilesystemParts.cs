@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Fst;
 /// <param name="Directories">Where messages for directories go: the shard region.</param>
 /// <param name="Views">Who gets the reports.</param>
 /// <param name="Sessions">Gives a fresh id for each start of the actor: it names the actor in operation ids.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemParts(
     FstProtocol.FsIdentity Identity,
     FstProtocol.ConfigStatus Status,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 
@@ -27,6 +28,7 @@ public static class FilesystemProtocol
 {
     // signals: from data doors
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Begin(Capability Capability);
 
     public sealed record Finish(TransferId Transfer, ReplicaRecord Record)
@@ -44,14 +46,18 @@ public static class FilesystemProtocol
         public ImmutableArray<FsId> Lost { get; init; } = [];
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record End(TransferId Transfer);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Hold(TransferId Transfer, ReplicaRecord Record);
 
     /// <summary>What became of an open whose bytes are held here.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Settle(FileId File, OpenId Open, Settlement Settlement);
 
     /// <summary>A replica of this filesystem was wanted, and is not there or not what the directory recorded.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record FoundBad(ChainGrant Replica, ReplicaFault Fault)
     {
         /// <summary>A writer or an administrator waits for the repair.</summary>
@@ -64,9 +70,11 @@ public static class FilesystemProtocol
     internal sealed record RepairEnded;
 
     /// <summary>The bytes of a replica were read and the directory is to take what they are.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Correct(FstProtocol.CorrectFile Correction);
 
     /// <summary>A replica that was found bad is made good.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MadeGood(FileId File);
 
     /// <summary>
@@ -80,8 +88,10 @@ public static class FilesystemProtocol
     // signals: from the node
 
     /// <summary>The node is being stopped. Answered <see cref="Left"/> when nobody moves bytes here any more.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Leave;
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Left;
 
     /// <summary>Answered with whether the instance does not count this filesystem.</summary>
@@ -110,28 +120,36 @@ public static class FilesystemProtocol
     // signals: from the configuration
 
     /// <summary>What administrators want of this filesystem, the newest.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Configure(FsConfiguration Configuration);
 
     // signals: to data doors
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Begun(TransferId Transfer);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record NotBegun(Refusal Refusal);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Stored(TransferId Transfer);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record NotStored(TransferId Transfer, Refusal Refusal);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Holding(TransferId Transfer);
 
     // signals: what a disk job came to. Refusal null: done.
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Attached(DiskSpace Space, Refusal? Refusal)
     {
         /// <inheritdoc cref="IDisk.TakeCleanStop"/>
         internal ulong? Replicas { get; init; }
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Measured(DiskSpace Space, Refusal? Refusal)
     {
         public FstProtocol.FsSystem System { get; init; } = FstProtocol.FsSystem.None;
@@ -140,14 +158,17 @@ public static class FilesystemProtocol
         internal ulong? Replicas { get; init; }
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Kept(TransferId Transfer, Refusal? Refusal);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Discarded(Refusal? Refusal)
     {
         internal FilesystemEffect.Discard? Order { get; init; }
     }
 
     /// <param name="Replicas">Kept replicas among them.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Deleted(DirectoryId Directory, ImmutableArray<FileId> Files, int Replicas, Refusal? Refusal);
 
     // signals: from the index
@@ -155,13 +176,16 @@ public static class FilesystemProtocol
     /// <summary>Where a file is that a directory did not know, which was asked under that number.</summary>
     /// <param name="Directory">Null: nowhere.</param>
     /// <param name="IsKnown">False: the index did not answer.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Located(OpId Asked, DirectoryId? Directory, bool IsKnown);
 
     // signals: from the sweep, a child
 
     /// <summary>Which of these does no transfer of now use? Answered <see cref="Idle"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AskIdle(ImmutableArray<FstProtocol.Held> Opens);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Idle(ImmutableArray<FstProtocol.Held> Opens);
 
     /// <summary>Uploads that were cut off, and updates that were given up.</summary>
@@ -169,11 +193,13 @@ public static class FilesystemProtocol
 
     /// <summary>A directory does not want what was found.</summary>
     /// <param name="Uncounted">Those of the files that are replicas: the sweep leaves them out of its count.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Unwanted(FstProtocol.DropReplicas Order, ImmutableArray<FileId> Uncounted);
 
     /// <summary>
     /// The sweep has seen everything. What an open that may still be committed left is looked at again later.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Swept(SweepCounts Counts)
     {
         /// <summary>Some opens are looked at again, so the counts may be too low.</summary>
@@ -186,6 +212,7 @@ public static class FilesystemProtocol
     /// <param name="Partial">Uploads cut off, removed.</param>
     /// <param name="Strange">Files without a record, put aside.</param>
     /// <param name="Unclaimed">Replicas of which their directories know nothing, left as they are.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record SweepCounts(
         ulong Replicas,
         ulong Finished,
@@ -202,30 +229,38 @@ public static class FilesystemProtocol
     // signals: from the pass that gives blocks their checksums, a child
 
     /// <summary>So many more replicas have them.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record BlocksSummed(ulong Replicas);
 
     // signals: time
 
     /// <summary>Time to measure and report.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReportTick;
 
     /// <summary>Time to repeat what was not answered.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RetryTick;
 
     // events
 
     /// <summary>Happened; stored for ever. Append fields, never change their meaning.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IEvent;
 
     /// <summary>The mount carries the label: from now on a mount without it is not this filesystem.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Labelled(FsId Fs, string Uuid) : IEvent;
 
     /// <summary>A master with this token has given an order; masters with lower ones are over.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MasterObeyed(ulong Token) : IEvent;
 
     /// <summary>A directory wants these replicas deleted.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropsOrdered(DirectoryId Directory, ImmutableArray<FileId> Files) : IEvent;
 
     /// <summary>They are deleted and the directory knows.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropsEnded(ImmutableArray<FileId> Files) : IEvent;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
 
@@ -7,6 +8,7 @@ namespace Eos.Fst;
 /// <summary>What the rules of a filesystem need of the world.</summary>
 /// <param name="Status">Where the configuration says nothing.</param>
 /// <param name="Session">Names this run of the actor in operation ids.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemFacts(
     Instant Now,
     Guid Session,
@@ -23,6 +25,7 @@ public sealed record FilesystemFacts(
 }
 
 /// <summary>Something for the shell to do, after the events of the step are stored.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FilesystemEffect
 {
     /// <summary>Answer whoever sent the input.</summary>
@@ -68,6 +71,7 @@ public abstract record FilesystemEffect
 }
 
 /// <summary>The state that follows, what to store, what to do then.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemStep(
     FilesystemState State,
     ImmutableArray<IEvent> Events,
@@ -86,6 +90,7 @@ public sealed record FilesystemStep(
 }
 
 /// <summary>What a filesystem does with whatever it is told. Pure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilesystemRules
 {
     /// <summary>What views are told of a filesystem whose node is being stopped.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Fst;
 
 /// <summary>Knobs of a node's filesystems and of the actor of each: `eos.fst`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemSettings
 {
     public FilesystemSettings(
@@ -89,6 +91,7 @@ public sealed record FilesystemSettings
 }
 
 /// <summary>Knobs of comparing replicas and making them anew: `eos.fst.restore`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RestoreSettings
 {
     public RestoreSettings(int inFlight, int waiting, int tries, TimeSpan retryInterval)
@@ -120,6 +123,7 @@ public sealed record RestoreSettings
 }
 
 /// <summary>Knobs of the sweep at start: `eos.fst.sweep`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SweepSettings
 {
     public SweepSettings(int batch, int questionsInFlight, TimeSpan retryInterval)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
@@ -8,6 +9,7 @@ namespace Eos.Fst;
 /// <summary>What a filesystem remembers over restarts.</summary>
 /// <param name="Uuid">Its label; empty until the mount was labelled.</param>
 /// <param name="Drops">Replicas to delete, and the directory to tell.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemMemory(string Uuid, ImmutableSortedDictionary<FileId, DirectoryId> Drops)
 {
     public static readonly FilesystemMemory Empty = new("", ImmutableSortedDictionary<FileId, DirectoryId>.Empty);
@@ -33,6 +35,7 @@ public sealed record FilesystemMemory(string Uuid, ImmutableSortedDictionary<Fil
 /// <param name="Commit">What was sent to the directory, and under which operation, when the bytes were complete;
 ///     null until then.</param>
 /// <param name="Awaiting">The bytes are complete and wait for the head's word; null if they do not.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Transfer(Capability Capability, IForDirectory? Commit, Awaiting? Awaiting = null)
 {
     public bool Writes => Capability.Operation is CapabilityOperation.Write or CapabilityOperation.Restore;
@@ -47,6 +50,7 @@ public sealed record Transfer(Capability Capability, IForDirectory? Commit, Awai
 
 /// <summary>How long bytes have waited, and the question about them that is open.</summary>
 /// <param name="At">When they were complete, or the directory was last asked.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Awaiting(Instant At, OpId? Asked)
 {
     /// <summary>
@@ -59,11 +63,13 @@ public sealed record Awaiting(Instant At, OpId? Asked)
 }
 
 /// <summary>Deleted replicas that the directory has not yet noted.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Notice(FstProtocol.ReplicaDropped Message, Instant Sent);
 
 /// <summary>Everything that a filesystem's actor knows.</summary>
 /// <param name="Deleting">Replicas whose deletion runs, or is done and waits to be noted.</param>
 /// <param name="Sent">When each commit was last sent, and whether that was not the first time.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemState(
     FilesystemMemory Memory,
     FstProtocol.FsHealth Health,

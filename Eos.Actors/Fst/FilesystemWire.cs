@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Fst.FilesystemProtocol;
@@ -6,6 +7,7 @@ using static Eos.Fst.FilesystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>The bytes of what a filesystem's actor stores.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilesystemWire
 {
     private static readonly Shape<KeyValuePair<DirectoryId, ImmutableArray<FileId>>> Drops = new(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -24,6 +25,7 @@ public static partial class FstProtocol
     // commands to a directory
 
     /// <summary>The bytes of an open are complete. Accepted once, for the open that is current for its name.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CommitFile(
         DirectoryId Directory,
         OpId Op,
@@ -46,6 +48,7 @@ public static partial class FstProtocol
     }
 
     /// <summary>The upload ended without its bytes: the open is over, the name is as it was.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AbandonOpen(DirectoryId Directory, OpId Op, OpenId Open, FileId File) : IForDirectory;
 
     /// <summary>
@@ -54,6 +57,7 @@ public static partial class FstProtocol
     /// </summary>
     /// <param name="Name">The file's name as it was last known, to find it quickly.</param>
     /// <param name="Replaces">A place that is lost: the file has it no more.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AttachReplica(
         DirectoryId Directory,
         OpId Op,
@@ -78,6 +82,7 @@ public static partial class FstProtocol
     /// </summary>
     /// <param name="Size">Null: as it is.</param>
     /// <param name="Checksum">Null: as it is.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CorrectFile(
         DirectoryId Directory,
         OpId Op,
@@ -89,12 +94,14 @@ public static partial class FstProtocol
     ) : IForDirectory;
 
     /// <summary>These files have no bytes on the filesystem any more: the directory may forget them.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReplicaDropped(DirectoryId Directory, OpId Op, FsId Fs, ImmutableArray<FileId> Files)
         : IForDirectory;
 
     // queries to a directory
 
     /// <summary>May these replicas stay? At most 1 000 in a message. <see cref="Asked"/> names the question.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record WhoOwns(DirectoryId Directory, OpId Asked, FsId Fs, ImmutableArray<Held> Replicas)
         : IForDirectory;
 
@@ -109,10 +116,13 @@ public static partial class FstProtocol
 
     // replies of a directory
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Committed(OpId Op, FileId File);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CommitRefused(OpId Op, Errno Why, string Text);
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CommitUnknown(OpId Op)
     {
         /// <summary>Of an attachment: a filesystem that still has the bytes repeats it with this count.</summary>
@@ -120,9 +130,11 @@ public static partial class FstProtocol
     }
 
     /// <summary>Answers <see cref="AbandonOpen"/> and <see cref="ReplicaDropped"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Noted(OpId Op);
 
     /// <summary>Answers <see cref="WhoOwns"/>, in the order of the question.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Owned(OpId Asked, DirectoryId Directory, ImmutableArray<Ownership> Verdicts)
     {
         /// <summary>The directory may be older than the disk: a sweep deletes nothing, and asks again.</summary>
@@ -130,6 +142,7 @@ public static partial class FstProtocol
     }
 
     /// <summary>What becomes of a replica. Append only.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public enum Ownership
     {
         /// <summary>The file's record names this filesystem.</summary>
@@ -156,6 +169,7 @@ public static partial class FstProtocol
 
     // orders to a filesystem
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IOrder
     {
         FsId Fs { get; }
@@ -165,9 +179,11 @@ public static partial class FstProtocol
     /// Look for what earlier runs left, once in each run. <paramref name="Token"/> is that of the master's lease: a
     /// filesystem obeys the highest that it has seen.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OrderSweep(FsId Fs, ulong Token) : IOrder;
 
     /// <summary>Look at the mount and its label anew.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OrderBoot(FsId Fs) : IOrder
     {
         /// <summary>And at everything that lies there, as after a start.</summary>
@@ -181,6 +197,7 @@ public static partial class FstProtocol
     /// Make a replica from those that the capability for reading names, and tell <see cref="AttachReplica"/>. Lost
     /// orders are given again by whoever wants it.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RestoreReplica(FsId Fs, string Capability, FsId? Replaces) : IOrder
     {
         /// <summary>Of several stripes that are ordered at once: which of the missing ones, from 0.</summary>
@@ -191,6 +208,7 @@ public static partial class FstProtocol
     /// Store a file in another layout: read it with the one capability, write it as the head of the other. Lost orders
     /// are given again by whoever wants it.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ConvertFile(FsId Fs, string Source, string Target) : IOrder;
 
     /// <summary>
@@ -198,6 +216,7 @@ public static partial class FstProtocol
     /// names.
     /// </summary>
     /// <param name="Whole">Read all bytes; else see only whether they are there.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record VerifyReplica(FsId Fs, string Capability, bool Whole) : IOrder
     {
         /// <summary>What of the bytes that are found counts from now on. With any, nothing is mended.</summary>
@@ -210,5 +229,6 @@ public static partial class FstProtocol
     /// <summary>
     /// Delete these replicas and answer <see cref="ReplicaDropped"/>. Unknown files count as dropped.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropReplicas(FsId Fs, DirectoryId Directory, ImmutableArray<FileId> Files) : IOrder;
 }

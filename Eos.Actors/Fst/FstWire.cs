@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -6,6 +7,7 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Fst;
 
 /// <summary>The bytes of what directories, filesystems and views say to each other.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FstWire
 {
     private static readonly Shape<Held> HeldCodec = new(

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
 /// <summary>Which transfers may begin, and how an upload becomes a replica.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TransferRules
 {
     /// <summary>

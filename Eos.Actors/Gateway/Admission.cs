@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Gateway;
@@ -6,6 +7,7 @@ namespace Eos.Gateway;
 /// How much runs at once. A request over a limit waits; one over the limit of waiting is not heard, and its client, who
 /// repeats it ever more slowly, is slowed down. Nothing is lost by that. Mutable; belongs to one gateway.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaiting)
 {
     private readonly Dictionary<object, int> _perClient = [];

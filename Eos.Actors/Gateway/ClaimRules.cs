@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
@@ -9,6 +10,7 @@ namespace Eos.Gateway;
 /// What is proved of a claim. By remoting only holders of the client key reach a gateway; who comes by another door of
 /// a node has that door's ticket, or is nobody.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClaimRules
 {
     internal const string WrongPassword = "the user or the password is wrong";

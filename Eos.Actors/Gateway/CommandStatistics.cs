@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 
 namespace Eos.Gateway;
 
 /// <summary>How often each command ran and how long it took. Mutable; belongs to one gateway.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CommandStatistics
 {
     private static readonly int[] WindowSeconds = [5, 60, 300, 3600];

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Admin;
@@ -17,6 +18,7 @@ namespace Eos.Gateway;
 /// <summary>
 /// The door of one node: admits requests, runs each in a worker of its own, answers by itself what needs no directory.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class GatewayActor : ReceiveActor, IWithTimers
 {
     private const int MaxSessions = 100_000;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Fst;
 using Eos.Journal;
@@ -15,6 +16,7 @@ namespace Eos.Gateway;
 /// <param name="Numbers">The allocator.</param>
 /// <param name="Master">This node's master actor; nobody where the instance has none.</param>
 /// <param name="Keys">The key that signs capabilities; asked each time, because keys change.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatewayParts(
     IActorRef Directories,
     IActorRef Numbers,

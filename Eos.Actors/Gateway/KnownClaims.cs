@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 
 namespace Eos.Gateway;
@@ -6,6 +7,7 @@ namespace Eos.Gateway;
 /// Who callers are that have come before. Holds while the rules and the users are the same ones. Mutable; belongs to
 /// one gateway.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KnownClaims(int size)
 {
     private readonly Dictionary<GatewayProtocol.Claim, Mapped> _known = [];

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
 
 /// <summary>How a request is written into the logbook: its name and what it is about.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogbookRules
 {
     private const int Longest = 1024;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Namespace;
 
@@ -8,6 +9,7 @@ namespace Eos.Gateway;
 /// time: what a gateway has and has asked for is at most one and a half blocks, and that is what its end loses.
 /// Mutable; belongs to one gateway.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumberStock(uint blockSize)
 {
     private readonly Queue<IdProtocol.BlockTaken> _reserve = new();

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -8,6 +9,7 @@ namespace Eos.Gateway;
 /// How often each user, group and application ran each command. Counted in steps of five seconds. Mutable; belongs to
 /// one gateway.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnerStatistics
 {
     private const int Grain = 5,

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using Eos.Fst;
@@ -15,6 +16,7 @@ namespace Eos.Gateway;
 /// <param name="patience">
 /// A port that is silent for so long may be slow, or hidden from this node only: it is not taken to refuse.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PortProbe(TimeSpan patience) : IDisposable
 {
     private static readonly TimeSpan LengthTimeout = TimeSpan.FromSeconds(3);

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Gateway;
 
 /// <summary>
 /// How often users and groups asked each command over the last five seconds. Mutable; belongs to one gateway, which
 /// counts only while there are limits.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RateWatch
 {
     private const int Seconds = 5;

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 using System.Reflection;
 using Eos.Admin;
 using Eos.Identity;
@@ -11,6 +12,7 @@ namespace Eos.Gateway;
 /// <summary>
 /// Which operation carries out which request: the one whose constructor takes that request, the caller and the facts.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Routes
 {
     private static readonly FrozenDictionary<Type, ConstructorInvoker> Operations = FindOperations()

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Operations;
@@ -8,6 +9,7 @@ namespace Eos.Gateway;
 /// <summary>
 /// Who has asked something lately. Mutable; belongs to one gateway. Bounded: the longest idle are forgotten first.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Sessions(int most)
 {
     /// <summary>Whoever is silent for so long has no session any more, as in EOS.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Gateway;
@@ -7,6 +8,7 @@ namespace Eos.Gateway;
 /// Which users were held up by limits and rules of access, how often and for how long. Mutable; belongs to one gateway.
 /// Bounded: the oldest are forgotten first.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StallBook(int most)
 {
     /// <summary>So many requests of a user may run at once where no rule says otherwise, as EOS lists it.</summary>

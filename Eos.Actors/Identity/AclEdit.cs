@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Identity;
@@ -9,6 +10,7 @@ namespace Eos.Identity;
 /// </summary>
 /// <param name="Sets">Replaces the rule; else <paramref name="Added"/> and <paramref name="Removed"/> change
 /// it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Removed)
 {
     /// <summary>EINVAL for what is no edit, as a name in place of a number.</summary>

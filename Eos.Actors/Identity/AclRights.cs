@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Eos.Identity;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Eos.Identity;
 /// <param name="Denied">Left after what is allowed again.</param>
 /// <param name="Reallowed">Beats `!` and write-once.</param>
 /// <param name="TakesOwnership">Has `c` from `user.acl`: may become the owner.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AclRights(AclFlags Granted, AclFlags Denied, AclFlags Reallowed, bool TakesOwnership)
 {
     /// <summary>

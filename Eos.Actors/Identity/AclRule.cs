@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Eos.Identity;
 
 /// <summary>What a rule can say about. `d` and `u` can be denied and re-allowed only.</summary>
 [Flags]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AclFlags
 {
     None = 0,
@@ -23,6 +26,7 @@ public enum AclFlags
 }
 
 /// <summary>Whom a rule is about.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AclSubject
 {
     User,
@@ -35,6 +39,7 @@ public enum AclSubject
 /// <summary>One rule: whom it is about, and what it grants, denies and allows again.</summary>
 /// <param name="Id">Of a user or group.</param>
 /// <param name="Name">Of an egroup or key.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AclRule(
     AclSubject Subject,
     uint Id,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using Eos.Kernel;
@@ -9,6 +10,7 @@ namespace Eos.Identity;
 /// The grammar of `sys.acl` and `user.acl`: rules `u:id:flags`, `g:id:flags`, `egroup:name:flags`, `k:key:flags`,
 /// `z:flags` with commas between. `!` before a flag denies it, `+d` and `+u` allow again what other rules deny.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AclText
 {
     private static readonly (string Letter, AclFlags Flag)[] Letters =

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Identity;
 
 /// <summary>
 /// Who asks, as far as permission depends on it: what a gateway hands to directories with every question.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Caller(uint Uid, uint Gid)
 {
     /// <summary>Users with this id, and members of <see cref="AdminGroup"/>, administrate.</summary>
@@ -77,6 +79,7 @@ public sealed record Caller(uint Uid, uint Gid)
 /// A file or directory each. Gateways compare them with all that a request touches: directories don't know their paths.
 /// </param>
 /// <param name="Tree">Everything below too.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenGrant(string Permission, ImmutableArray<string> Paths, bool Tree)
 {
     /// <summary>The user who issued it, and who can't give more than he may do himself. Null: root did.</summary>
@@ -99,4 +102,5 @@ public sealed record TokenGrant(string Permission, ImmutableArray<string> Paths,
 }
 
 /// <summary>Who issued a token: a user with his group and further groups, as <see cref="Caller"/> has them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenIssuer(uint Uid, uint Gid, ImmutableArray<uint> Gids, ImmutableArray<string> Groups);

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Wire;
 
 namespace Eos.Identity;
 
 /// <summary>The bytes of a caller. One with nothing but its two numbers costs two fields.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CallerWire
 {
     public static readonly Shape<string> NameShape = new("name", (v, w) => w.Text(1, v), r => r.Text(1));

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Eos.Identity;
 
 /// <summary>What a caller says of itself, and how much of that is proved.</summary>
 /// <param name="Host">Where it says to be.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, string Host, string App)
 {
     /// <summary>The role that is wanted; null: the caller's own.</summary>

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Identity;
 
 /// <summary>Who a caller is, or why it is nobody here at all.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Mapped(VirtualIdentity Who, Refusal? Refusal);
 
 /// <summary>
@@ -12,6 +14,7 @@ public readonly record struct Mapped(VirtualIdentity Who, Refusal? Refusal);
 /// by name, if that way of proof is allowed; a gateway's word for its users; root is a sudoer; a key; a token; what the
 /// rules say of the name; the role that it wants.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Mapping
 {
     /// <param name="open">Opens the text of a token.</param>

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Eos.Identity;
 
 /// <summary>The permission bits of one class of callers.</summary>
 [Flags]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Need
 {
     None = 0,
@@ -11,6 +14,7 @@ public enum Need
 }
 
 /// <summary>Permission by mode bits: owner, group, others, as in POSIX.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Permission
 {
     /// <summary>Only owners of a file or of the directory may remove or rename there.</summary>

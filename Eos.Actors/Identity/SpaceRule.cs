@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Eos.Identity;
 
 /// <summary>
@@ -5,4 +7,5 @@ namespace Eos.Identity;
 /// sign.
 /// </summary>
 /// <param name="Space">Empty: the space of directories that name none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpaceRule(string Space, string Key, string Value);

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using Eos.Fst;
@@ -13,6 +14,7 @@ namespace Eos.Identity;
 /// <param name="Name">The subject of a certificate; empty: the user's name is looked up by its number.</param>
 /// <param name="Host">Where the caller is.</param>
 /// <param name="Expires">From when on it counts for nothing.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string Host, Instant Expires)
 {
     /// <summary>What VOMS or the issuer of a token says of the caller; null: nothing.</summary>
@@ -20,10 +22,12 @@ public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string
 }
 
 /// <summary>A ticket that was opened and counts, or why it does not.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TicketCheck(Ticket? Ticket, Refusal? Refusal);
 
 /// <summary>Signs tickets for callers whose proof a port of this node has seen, for one request each.</summary>
 /// <param name="life">From then on they count for nothing.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 {
     public string Sign(Proof proof, (uint Uid, uint Gid) user, string name, string host) =>
@@ -37,6 +41,7 @@ public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 /// Tickets as text: base64url of the ticket and HMAC-SHA256 of it. Only nodes of the instance can sign one. Answers to
 /// what is none: EINVAL not readable, EPERM a bad signature, EKEYEXPIRED.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedTicket
 {
     private const int MaxText = 16 * 1024;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Identity;
 
@@ -7,6 +8,7 @@ namespace Eos.Identity;
 /// names in it, with the tree for all below too. It never counts for the name of that directory itself, which is in the
 /// directory above.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenScope(ImmutableArray<string> Paths, bool Tree)
 {
     /// <summary>Entries of this directory may be made, changed and removed, as far as the token's flags go.</summary>

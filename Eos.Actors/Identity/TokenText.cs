@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Eos.Api;
@@ -5,6 +6,7 @@ using Eos.Api;
 namespace Eos.Identity;
 
 /// <summary>A token as people and programs read it: EOS's JSON.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TokenText
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Identity;
 /// <summary>
 /// Users and groups of a node: names, numbers, members, as the files `passwd` and `group` have them. Immutable.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UserBook
 {
     public static readonly UserBook Empty = Parse("", "");

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Eos.Identity;
 
 /// <summary>
 /// Where a node finds its users: `/etc/passwd` and `/etc/group`. A file that can't be read counts as empty.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserFiles
 {
     public static async Task<UserBook> ReadAsync() =>

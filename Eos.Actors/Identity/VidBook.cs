@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Identity;
@@ -7,6 +8,7 @@ namespace Eos.Identity;
 /// Whether the bearer of a token acts as the user that the token names: EOS's `tokensudo`, by how the connection was
 /// proved. Append only.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TokenSudo
 {
     Always = 0,
@@ -16,9 +18,11 @@ public enum TokenSudo
 }
 
 /// <summary>The ids that one pattern of one protocol stands for; null: that half is not said.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MappedIds(uint? Uid, uint? Gid);
 
 /// <summary>A rule is named by how callers prove themselves and by a pattern of what they prove.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MapRule(string Protocol, string Pattern) : IComparable<MapRule>
 {
     /// <summary>Stands for the id that the user's name has in the password file.</summary>
@@ -35,6 +39,7 @@ public readonly record struct MapRule(string Protocol, string Pattern) : ICompar
 /// `prot:"pattern":uid` and `:gid`, `uid:uids`, `uid:gids`, `uid:root`, `geotag:prefix`, `publicaccesslevel`,
 /// `tokensudo`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VidBook
 {
     /// <summary>The section of the configuration.</summary>

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 
 namespace Eos.Identity;
 
 /// <summary>How an identity was proved. Append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Proof
 {
     /// <summary>Not at all: nobody.</summary>
@@ -48,6 +50,7 @@ public enum Proof
 }
 
 /// <summary>Who a request is run as: what permission depends on, and what is shown and logged of it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Proof Proof)
 {
     /// <summary>Uid and gid of those who prove nothing.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text.Json;
 
 namespace Eos.Instance;
@@ -6,6 +7,7 @@ namespace Eos.Instance;
 /// <summary>
 /// A whole configuration as one text: what is kept of a saved one, and the lines that people read and write. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigText
 {
     private const string Arrow = " => ";

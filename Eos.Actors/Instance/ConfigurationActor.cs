@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
@@ -13,6 +14,7 @@ namespace Eos.Instance;
 /// <see cref="ReadConfiguration"/> and <see cref="SetConfiguration"/> as the group does; a change is answered when it
 /// is stored.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConfigurationActor : ReceivePersistentActor
 {
     /// <summary>Shard type, entity and persistence id: never changes.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
 
@@ -7,6 +8,7 @@ namespace Eos.Instance;
 /// <summary>
 /// Keys and texts under one version, as the group keeps them, for instances without a group. Immutable, pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfigurationTable(ulong Version, ImmutableSortedDictionary<string, string> Rows)
 {
     public static readonly ConfigurationTable Empty = new(

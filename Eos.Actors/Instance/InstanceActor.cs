@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
@@ -11,6 +12,7 @@ namespace Eos.Instance;
 /// Follows the configuration and changes it, one change at a time: reads the newest, asks the rule, writes if nobody
 /// was faster, else again. Path: `/user/instance`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InstanceActor : ReceiveActor, IWithTimers
 {
     private readonly IInstanceBook _book;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Journal;
 using static Eos.Kv.SystemProtocol;
@@ -5,6 +6,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Instance;
 
 /// <summary>Where the configuration lies: keys and texts under one version.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IInstanceBook
 {
     /// <summary>Answered <see cref="ConfigurationRead"/>; anything else: not now.</summary>
@@ -18,6 +20,7 @@ public interface IInstanceBook
 }
 
 /// <summary>In the group: survives what the group survives, the same on every node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupBook(KvClient client) : IInstanceBook
 {
     public Task<IAnswer> ReadAsync(ReadConfiguration question, TimeSpan within) => client.LookAsync(question, within);
@@ -29,6 +32,7 @@ public sealed class GroupBook(KvClient client) : IInstanceBook
 /// In an instance without a group: with the one actor that keeps it (<see cref="ConfigurationActor"/>).
 /// </summary>
 /// <param name="keeper">The shard region.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KeptBook(IActorRef keeper) : IInstanceBook
 {
     public Task<IAnswer> ReadAsync(ReadConfiguration question, TimeSpan within) => AskAsync(question, within);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Instance;
@@ -9,6 +10,7 @@ namespace Eos.Instance;
 /// several times; a change that is asked for again under its operation happens once. Nodes tell each other of changes,
 /// and any of that may be lost: each node also looks by itself.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceProtocol
 {
     /// <summary>The actor on every node.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -9,6 +10,7 @@ namespace Eos.Instance;
 /// beside it the change log and the copies that were put by, which are read when somebody asks. All other keys of the
 /// group (capability keys, cluster, master) belong to others and are not shown. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceRows
 {
     /// <summary>What every node reads.</summary>

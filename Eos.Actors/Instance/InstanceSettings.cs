@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Instance;
@@ -5,6 +6,7 @@ namespace Eos.Instance;
 /// <summary>
 /// Knobs of how a node follows the configuration of the instance: `eos.configuration` in eos.reference.conf.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceSettings
 {
     public InstanceSettings(TimeSpan pollInterval, TimeSpan changeTimeout, int logSize)

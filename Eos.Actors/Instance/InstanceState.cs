@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Instance;
 
@@ -11,6 +12,7 @@ namespace Eos.Instance;
 /// <param name="Changes">How many changes there were: the number of the last row of the change log.</param>
 /// <param name="Recent">The operations of the last changes, the newest last: one that is asked for again has
 ///     happened.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceState(
     ulong Version,
     ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>> Sections,

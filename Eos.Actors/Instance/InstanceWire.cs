@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Wire;
 
 namespace Eos.Instance;
 
 /// <summary>The bytes of what nodes tell each other about the configuration.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceWire
 {
     public static IEnumerable<Manifest> Manifests =>

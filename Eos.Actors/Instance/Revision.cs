@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Instance;
@@ -8,6 +9,7 @@ namespace Eos.Instance;
 /// data.
 /// </summary>
 /// <param name="Rows">Rows beside the configuration, by <see cref="InstanceRows"/>: copies that were put by.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Revision(
     ImmutableSortedDictionary<string, string?> Values,
     ImmutableSortedDictionary<string, string?> Rows,

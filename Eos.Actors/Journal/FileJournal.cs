@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
@@ -8,6 +9,7 @@ namespace Eos.Journal;
 /// <summary>The journal of Akka.Persistence.Sql, for configurations that name this class.</summary>
 /// <param name="config">`file`: the path.</param>
 [Obsolete("Use the journal of Akka.Persistence.Sql, which opens the same file.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileJournal(Config config) : SqlWriteJournal(OwnJournal.ForLibrary(config, createsTables: true))
 {
     /// <summary>Its name as a plugin.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Akka.Persistence.Sql.Snapshot;
 
@@ -6,6 +7,7 @@ namespace Eos.Journal;
 /// <summary>The snapshot store of Akka.Persistence.Sql, for configurations that name this class.</summary>
 /// <param name="config">`file`: the path.</param>
 [Obsolete("Use the snapshot store of Akka.Persistence.Sql, which opens the same file.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileSnapshotStore(Config config)
     : SqlSnapshotStore(OwnJournal.ForLibrary(config, createsTables: true))
 {

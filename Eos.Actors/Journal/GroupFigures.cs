@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Journal;
 
 /// <summary>
 /// How a node's requests to the group fare. Belongs to the one actor that sends them; read from any thread, where a
 /// figure may be a moment late. Times are those of that actor's clock.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupFigures
 {
     private const int Minutes = 6;

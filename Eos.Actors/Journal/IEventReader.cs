@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Journal;
 
 /// <summary>Reads the events of a persistent actor that sleeps, without the right to write them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IEventReader
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Journal;
@@ -8,6 +9,7 @@ namespace Eos.Journal;
 /// choice, below 2^62, and are never used for two contents. Every task fails when the store does not do it in time, or
 /// when this node may not write what belongs to the id any more.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPageStore
 {
     /// <summary>Done when all of them are stored.</summary>

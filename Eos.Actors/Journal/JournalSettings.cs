@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
 
@@ -10,6 +11,7 @@ namespace Eos.Journal;
 /// <param name="MostPatience">The longest such time.</param>
 /// <param name="Pause">Before a request is sent again that nobody could take.</param>
 /// <param name="Tick">How precisely all these are kept.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KvClientSettings(
     long BatchBytes,
     TimeSpan Patience,
@@ -53,6 +55,7 @@ public sealed record KvClientSettings(
 /// <param name="Renewal">Between two renewals.</param>
 /// <param name="ClockDrift">How much faster a leader's clock may run than this node's, as a fraction; of
 ///     `eos.raft`.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionSettings(TimeSpan Duration, TimeSpan Renewal, double ClockDrift)
 {
     public static SessionSettings From(Settings s, double clockDrift)
@@ -80,6 +83,7 @@ public sealed record SessionSettings(TimeSpan Duration, TimeSpan Renewal, double
 /// <param name="ChunkBytes">A snapshot is cut into pieces of this size.</param>
 /// <param name="ChunksInFlight">Pieces of one snapshot that are under way at a time.</param>
 /// <param name="Patience">A recovery, a deletion or a snapshot that is not done by then fails.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JournalSettings(
     int EntryBytes,
     int MostBytes,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Wire;
 using static Eos.Journal.KvDoorProtocol;
 
@@ -6,6 +7,7 @@ namespace Eos.Journal;
 /// <summary>
 /// The bytes of what clients of the group and doors say to each other, and of an event as it is stored.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalWire
 {
     private static readonly Shape<Item> ItemCodec = new(

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Kv;
 using Eos.Raft;
@@ -11,6 +12,7 @@ namespace Eos.Journal;
 /// most once, however often it had to be sent; between two requests that are under way at the same time there is no
 /// order. One that can't be answered is repeated until its time is up, or for ever.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvClient
 {
     internal static readonly Unknown Ended = new("this node's client of the group has ended");

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Journal;
 
@@ -7,6 +8,7 @@ namespace Eos.Journal;
 /// requests together and the door answers them together, though not the same ones. Anything may be lost: the client
 /// repeats what was not answered, an entry under the same number of its session.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvDoorProtocol
 {
     /// <summary>Requests, in order.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Remote;
 using Eos.Kernel;
@@ -12,6 +13,7 @@ namespace Eos.Journal;
 /// What a node has of the replicated group: the way to it, and the session that it holds there. Journal, snapshots and
 /// leases find both here.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvGroup : IExtension
 {
     private readonly ExtendedActorSystem _system;
@@ -122,6 +124,7 @@ public sealed class KvGroup : IExtension
 }
 
 /// <summary>Makes the <see cref="KvGroup"/> of a system.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvGroupProvider : ExtensionIdProvider<KvGroup>
 {
     public override KvGroup CreateExtension(ExtendedActorSystem system) => new(system);

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Persistence;
 
 namespace Eos.Journal;
 
 /// <summary>Events in the node's own journal, read as a recovery reads them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LocalEventReader(ActorSystem system, IActorRef journal) : IEventReader
 {
     public Task<IReadOnlyList<object>?> ReadAsync(string persistenceId, long after)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
@@ -9,6 +10,7 @@ namespace Eos.Journal;
 /// This node's session is over for good: what it held is others' now. Published on the event stream, once; the node has
 /// to leave the cluster and to begin anew.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSessionLost(string Holder, string Why);
 
 /// <summary>
@@ -16,6 +18,7 @@ public sealed record NodeSessionLost(string Holder, string Why);
 /// ask, at any time and without waiting. Once lost it does not come back: who comes back is another incarnation, with a
 /// session of its own.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeSession
 {
     /// <summary>Names of the sessions' leases begin so; the holder follows.</summary>

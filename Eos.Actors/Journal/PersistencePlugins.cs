@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
@@ -12,6 +13,7 @@ namespace Eos.Journal;
 /// <param name="Snapshots">For the same.</param>
 /// <param name="FilesystemJournal">For filesystems, which never leave their node.</param>
 /// <param name="FilesystemSnapshots">For the same.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PersistencePlugins(
     string Journal,
     string Snapshots,

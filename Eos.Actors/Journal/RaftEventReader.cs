@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
@@ -5,6 +6,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>Events in the replicated group: shows everything that was stored before it was asked.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftEventReader(ExtendedActorSystem system, KvGroup group, JournalSettings settings) : IEventReader
 {
     private readonly EventBytes _bytes = new(system, settings.MostBytes, SystemClock.Instance);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -16,6 +17,7 @@ namespace Eos.Journal;
 /// id: from then on nobody else's writes are taken. A write whose outcome is unknown is repeated until it is known; it
 /// fails only when this node has no right to the id any more.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftJournal : WriteJournalBase
 {
     /// <summary>Its name as a plugin.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Coordination;
 using static Eos.Kv.SystemProtocol;
@@ -10,6 +11,7 @@ namespace Eos.Journal;
 /// until it is answered: whoever asks has given up long before in the worst case, and what is granted then is given
 /// back before anything else, because no other node would ever get it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLease : Lease
 {
     /// <summary>Its name as a plugin, for `use-lease`.</summary>

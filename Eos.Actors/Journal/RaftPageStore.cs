@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Journal;
@@ -7,6 +8,7 @@ namespace Eos.Journal;
 /// Pages in the replicated group, behind the fence of the journal of their id; some at a time, so that a large snapshot
 /// does not fill the log's way before all else.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPageStore
 {
     /// <summary>Pages asked for at once; the group answers as many as fit into a message.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Kernel;
 
 /// <summary>Sizes as administrators write them: `1000`, `64M`, `1.5T`; units are powers of 1000, as in EOS.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ByteCount
 {
     private const string Units = "kMGTPE";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Kernel;
@@ -6,6 +7,7 @@ namespace Eos.Kernel;
 /// <summary>An erasure-coded layout as it is named: EOS's five, and `rs:K+M`.</summary>
 /// <param name="Parities">Stripes that may be lost.</param>
 /// <param name="Stripes">In all, unless somebody says another number.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int Stripes)
 {
     /// <summary>The largest number of stripes.</summary>

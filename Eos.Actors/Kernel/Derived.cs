@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>
 /// Keeps one value that is made from another with the record that has both, for as long as its source is the same
 /// object. Says nothing about equality.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public struct Derived : IEquatable<Derived>
 {
     private Made? _made;

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>
 /// The ways to ask CERN's EOS to encrypt or obfuscate a file. Eos stores bytes as they come, so each is refused with
 /// ENOTSUP. Null: nothing of the kind is asked for.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Encryption
 {
     internal const string SecretVariable = "EOS_FUSE_SECRET";

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>
@@ -48,6 +50,7 @@ public enum Errno
 }
 
 /// <summary>What the C library's strerror says on Linux: the words that EOS prints.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Errnos
 {
     public static string Text(this Errno errno) =>

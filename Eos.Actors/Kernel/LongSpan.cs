@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Kernel;
 
 /// <summary>Spans of time as administrators write them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LongSpan
 {
     /// <summary>A number with s, min, h, d, w, mo (30 days) or y (365 days) behind it; without: seconds.</summary>

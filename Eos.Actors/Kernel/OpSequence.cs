@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 
 namespace Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Kernel;
 /// the current one are answered,
 /// however long another lane's operation takes. As many lanes as there are operations at once. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpSequence
 {
     private readonly ConcurrentStack<Lane> _free = new();

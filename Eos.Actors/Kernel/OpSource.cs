@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>Hands out operation ids of one client, each once. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpSource(Guid client)
 {
     private ulong _last;

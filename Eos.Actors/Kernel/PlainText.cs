@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
@@ -5,6 +6,7 @@ using System.Text.Encodings.Web;
 namespace Eos.Kernel;
 
 /// <summary>Users' text in lines for programs: none of it reads as another key or as another line.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PlainText
 {
     /// <summary>A name as it stands. One with control characters is in quotes and escaped as in JSON.</summary>

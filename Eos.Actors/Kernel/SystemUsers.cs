@@ -1,17 +1,21 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Eos.Kernel;
 
 /// <summary>A user with all groups that it is in, its own first.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SystemUser(string Name, uint Uid, ImmutableArray<SystemGroup> Groups);
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SystemGroup(uint Gid, string Name);
 
 /// <summary>
 /// Users and groups as the C library finds them: in the machine's files, by sssd, in LDAP. It may take a while. Null:
 /// nobody has that name or number, or the library does not say.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SystemUsers
 {
     private const int NotEnough = 34; // ERANGE

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace Eos.Kernel;
@@ -8,6 +9,7 @@ namespace Eos.Kernel;
 /// most turns of an actor. Here a thread goes on with what its last piece has added.
 /// </summary>
 /// <remarks>Work that blocks holds others up for two looks at most: then a further thread starts.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkQueue
 {
     /// <summary>So many pieces wait for the thread that has added them, before another one is woken.</summary>

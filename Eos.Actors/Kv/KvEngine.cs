@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Raft;
 using static Eos.Raft.RaftProtocol;
@@ -9,6 +10,7 @@ namespace Eos.Kv;
 /// then answers the questions whose state is there. A question never waits behind a batch that it did not ask for
 /// longer than one round.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class KvEngine : IStateMachine
 {
     private const int BatchesPerRound = 64;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Raft;
 
 namespace Eos.Kv;
@@ -6,9 +7,11 @@ namespace Eos.Kv;
 /// <param name="Outcome">With <see cref="KvFateKind.Done"/>: what the machine gave.</param>
 /// <param name="Leader">With <see cref="KvFateKind.Refused"/>: who may take it, where that is known.</param>
 /// <param name="Why">Unless it is done.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KvFate(KvFateKind Kind, object? Outcome, MemberId? Leader, string? Why);
 
 /// <summary>The three ends of an entry; a question is never unknown.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum KvFateKind
 {
     /// <summary>Applied, or answered.</summary>

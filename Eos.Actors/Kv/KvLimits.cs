@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 using Eos.Kernel;
 using static Eos.Kv.KvProtocol;
@@ -11,6 +12,7 @@ namespace Eos.Kv;
 /// by the machine, whatever is in the log. These are part of what the log means: they can't be settings, and another
 /// value is a change of format.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvLimits
 {
     /// <summary>Longest value, key or event.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Eos.Raft;
 using static Eos.Kv.KvProtocol;
@@ -10,6 +11,7 @@ namespace Eos.Kv;
 /// The state machine that every member runs: a function of the log. The same entries at the same indexes and log times
 /// give the same rows, replies and digest everywhere. Used from one thread at a time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvMachine
 {
     /// <summary>Replies up to this are given although there is no room: they say what a write did.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
@@ -7,6 +8,7 @@ namespace Eos.Kv;
 /// What an entry of the log can ask of the machine, and what comes of it. Everything that the outcome depends on is in
 /// the entry, in its index or in its log time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvProtocol
 {
     public interface IEntry;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Raft;
 using static Eos.Kv.KvProtocol;
 
@@ -6,6 +7,7 @@ namespace Eos.Kv;
 /// <summary>A question on its way to the machine. Its fate is told once, on any thread.</summary>
 /// <param name="room">How much may be answered to data commands: then the first of them get a reply, as many as
 ///     fit. Null: all get one, bounded as those to an entry are.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvReading(IQuestion question, Action<KvFate> told, IReplyRoom? room = null) : IReading
 {
     public IQuestion Question => question;

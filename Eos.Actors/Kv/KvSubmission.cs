@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Raft;
 using static Eos.Kv.KvProtocol;
 
@@ -6,6 +7,7 @@ namespace Eos.Kv;
 /// <summary>
 /// An entry on its way into the log: its bytes are made once, here. Its fate is told once, on any thread.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvSubmission(IEntry entry, Action<KvFate> told) : ISubmission
 {
     /// <summary>The entry as it is; the member that took it applies this instead of reading the bytes again.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Layouts;
 
 /// <summary>
 /// Systematic Reed-Solomon over GF(2^8): data stripes and parity stripes, of which any <see cref="Data"/> give back all
 /// others. Immutable and thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ErasureCode
 {
     private const int MaxStripes = 255;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Layouts;
@@ -17,6 +18,7 @@ namespace Eos.Layouts;
 /// </summary>
 /// <param name="Data">K, the number of data stripes.</param>
 /// <param name="Size">Bytes of the file.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StripeGeometry(int Data, long Size)
 {
     /// <summary>
@@ -70,6 +72,7 @@ public readonly record struct StripeGeometry(int Data, long Size)
 
 /// <summary>A piece of one stripe that is a piece of the file.</summary>
 /// <param name="Offset">From the beginning of the part that was asked for.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StripeCell(int Stripe, int Offset, int Length);
 
 /// <summary>One group of a file.</summary>
@@ -77,6 +80,7 @@ public readonly record struct StripeCell(int Stripe, int Offset, int Length);
 /// <param name="Length">Its bytes of the file.</param>
 /// <param name="At">Where its cells begin in the stripes.</param>
 /// <param name="Cell">Bytes of each cell. Data cell i has the bytes of the group from i * Cell on.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StripeGroup(long Start, int Length, long At, int Cell)
 {
     public long End => Start + Length;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Kernel;
@@ -9,6 +10,7 @@ namespace Eos.Logs;
 /// Keeps the last lines of this node's log, and says or sets how much is logged. What it does not keep is written all
 /// the same. Path: `/user/log`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogActor : ReceiveActor
 {
     /// <summary>Characters of an answer.</summary>

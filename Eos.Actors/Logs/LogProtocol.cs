@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Logs;
@@ -7,6 +8,7 @@ namespace Eos.Logs;
 /// What a gateway and the log of each node say to each other. A gateway asks all nodes; each knows whether it is meant.
 /// Nothing is repeated: who does not answer in time is left out.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogProtocol
 {
     /// <summary>The actor's name below `/user` on every node.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Remoting;
 
 namespace Eos.Logs;
 
 /// <summary>Which node a question is meant for, and which lines say nothing. Pure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogRules
 {
     /// <summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Akka.Event;
 using Eos.Kernel;
 
 namespace Eos.Logs;
 
 /// <summary>Knobs of the log of a node: `eos.log` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogSettings
 {
     public LogSettings(int lines, string level)

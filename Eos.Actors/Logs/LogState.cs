@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Logs;
 
 /// <summary>One line of a node's log.</summary>
 /// <param name="Source">Path of the actor, or the name of what else said it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogLine(Instant At, Severity Severity, string Source, string Text)
 {
     /// <summary>Longest text that is kept, in characters.</summary>
@@ -12,6 +14,7 @@ public readonly record struct LogLine(Instant At, Severity Severity, string Sour
 }
 
 /// <summary>The last lines of a node's log, and which sources it does not keep. Immutable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogState(ImmutableQueue<LogLine> Lines, int Count, Severity Level, ImmutableArray<string> Ignored)
 {
     public static LogState Create(Severity level) => new([], 0, level, []);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Logs.LogProtocol;
@@ -5,6 +6,7 @@ using static Eos.Logs.LogProtocol;
 namespace Eos.Logs;
 
 /// <summary>The bytes of questions about logs and their answers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogWire
 {
     private static readonly Shape<LogLine> Line = new(

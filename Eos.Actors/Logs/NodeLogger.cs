@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 
@@ -8,6 +9,7 @@ namespace Eos.Logs;
 /// change: every actor keeps the one that it was made with. So the engine's stays at DEBUG, and each listener takes
 /// from the event stream what it wants.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeLogger : DefaultLogger
 {
     private LogLevel _least;

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Logs;
 
 /// <summary>How grave a line of the log is, in syslog's words, which are EOS's. Larger is graver.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Severity
 {
     Debug = 0,
@@ -16,6 +18,7 @@ public enum Severity
 }
 
 /// <summary>The words.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Severities
 {
     private static readonly string[] Names = ["debug", "info", "notice", "warning", "err", "crit", "alert", "emerg"];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
@@ -12,6 +13,7 @@ namespace Eos.Master;
 /// Takes a node into the cluster: begins its session, then does what <see cref="FormationRules"/> say. Path:
 /// `/user/formation`. One request of its own is under way at a time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterFormation : ReceiveActor, IWithTimers
 {
     public const string Name = "formation";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Eos.Journal;
 using static Eos.Kv.SystemProtocol;
@@ -13,6 +14,7 @@ namespace Eos.Master;
 /// <param name="Role">Who has the lease `master`; null when nobody has, or the session of whoever has it is
 ///     over.</param>
 /// <param name="Values">The whole configuration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterPicture(
     ulong Version,
     ImmutableSortedDictionary<string, string> Values,
@@ -34,6 +36,7 @@ public sealed record ClusterPicture(
 }
 
 /// <summary>Takes such pictures, by linearizable reads. One at a time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterLook(KvClient client)
 {
     private static readonly ImmutableSortedDictionary<string, string> Nothing = ImmutableSortedDictionary.Create<

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Master;
@@ -7,6 +8,7 @@ namespace Eos.Master;
 /// <param name="Cluster">The cluster that it is in.</param>
 /// <param name="Roles">Separated by commas.</param>
 /// <param name="Name">Of the node, for people.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Enrolment(Incarnation Node, ulong Cluster, string Roles, string Name)
 {
     public bool Has(string role) => Roles.Split(',').Contains(role);
@@ -35,6 +37,7 @@ public sealed record Enrolment(Incarnation Node, ulong Cluster, string Roles, st
 /// </summary>
 /// <param name="Version">Of the whole configuration.</param>
 /// <param name="Cluster">Token of the lease under which it was founded; 0: there was never one.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDictionary<string, Enrolment> Members)
 {
     public const string Prefix = "cluster.";

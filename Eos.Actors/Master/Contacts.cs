@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Master;
 
@@ -7,6 +8,7 @@ namespace Eos.Master;
 /// still itself must not think that all others were silent. Pure.
 /// </summary>
 /// <param name="Places">Who is asked: how many looks in a row had no answer, and whether there ever was one.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Contacts(ImmutableSortedDictionary<string, (int Unanswered, bool HasAnswered)> Places)
 {
     public static readonly Contacts None = new(

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Master;
 
 /// <summary>One node does not hear another, although both hold their sessions.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Cut(Incarnation From, Incarnation To)
 {
     /// <summary>What a node writes of all that it does not hear: its own uid, and them.</summary>
@@ -29,6 +31,7 @@ public readonly record struct Cut(Incarnation From, Incarnation To)
 /// them is over. One of the two has to go, and it must be one: all decide by what stands in the group, and who goes
 /// writes so if nothing changed since. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CutRules
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Master;
@@ -8,6 +9,7 @@ namespace Eos.Master;
 /// that was known before the sessions were read, and has none that holds, has lost it for ever. Whether it can be
 /// reached does not matter. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DowningRules
 {
     /// <summary>Whose sessions hold, and for how long yet.</summary>

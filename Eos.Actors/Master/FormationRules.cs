@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Step = (
     Eos.Master.FormationState State,
     System.Collections.Immutable.ImmutableArray<Eos.Master.FormationEffect> Effects
@@ -22,6 +23,7 @@ namespace Eos.Master;
 ///  Contending --lease--> Founding-------+          any phase --another cluster stands, or has to go--> Ended
 /// </code>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormationRules
 {
     private const string Unheard = "it and another member do not hear each other";

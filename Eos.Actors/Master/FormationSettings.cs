@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
 
@@ -15,6 +16,7 @@ namespace Eos.Master;
 /// <param name="Isolation">A node that could not renew its session for so long ends and begins anew, without having
 ///     been told that it is lost.</param>
 /// <param name="Shards">Of directories, in a cluster that this node founds.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FormationSettings(
     TimeSpan SeedLease,
     TimeSpan Look,

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Master;
 
 /// <summary>How far a node is on its way into the cluster.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FormationPhase
 {
     /// <summary>Has to find out which cluster there is.</summary>
@@ -32,6 +34,7 @@ public enum FormationPhase
 /// <param name="Token">Of the lease while it founds.</param>
 /// <param name="Asked">Whom it asked for admission.</param>
 /// <param name="AskedAt">When.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FormationState(
     FormationPhase Phase,
     ulong Cluster,
@@ -58,6 +61,7 @@ public sealed record FormationState(
 }
 
 /// <summary>How far a cluster has admitted a node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Admission
 {
     None = 0,
@@ -73,9 +77,11 @@ public enum Admission
 /// <param name="Answering">Places that answer it.</param>
 /// <param name="Silent">Nodes that hold their sessions, and have neither answered for long nor been heard by the
 ///     engine.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinksSeen(ImmutableHashSet<string> Answering, ImmutableHashSet<Incarnation> Silent);
 
 /// <summary>What a node learns on its way.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FormationInput
 {
     /// <summary>The roll and the node sessions that hold, both read after the last step.</summary>
@@ -109,6 +115,7 @@ public abstract record FormationInput
 }
 
 /// <summary>What a node does next. After each step that asks for nothing, it looks again.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FormationEffect
 {
     /// <summary>Take the lease `cluster-seed`.</summary>

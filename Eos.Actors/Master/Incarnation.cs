@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Master;
@@ -8,6 +9,7 @@ namespace Eos.Master;
 /// </summary>
 /// <param name="Place">Where it is reached: "host:port" of remoting.</param>
 /// <param name="Uid">Tells it from the others that ran at the same place.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Incarnation(string Place, int Uid)
 {
     public static Incarnation FromAddress(Akka.Cluster.UniqueAddress address) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Journal;
@@ -14,6 +15,7 @@ namespace Eos.Master;
 /// <param name="Role">Members with this role of the cluster may have the master's.</param>
 /// <param name="Member">The member of the group on this node; nobody if there is none.</param>
 /// <param name="Members">The members of the group that are known at first, "host:port" each.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterParts(
     string Role,
     KvGroup Group,
@@ -29,6 +31,7 @@ public sealed record MasterParts(
 /// Has the master role, waits for it, or gives it up, as <see cref="MasterRules"/> say; carries out what administrators
 /// want of it. Path: `/user/master`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MasterActor : ReceiveActor, IWithTimers
 {
     private readonly MasterParts _parts;

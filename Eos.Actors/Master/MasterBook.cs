@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -8,6 +9,7 @@ namespace Eos.Master;
 /// What stands in the configuration about the role, below `master.`: wishes, and a log with one key a line, named by
 /// its time. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MasterBook
 {
     private const string Wanted = "master.wanted",

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Kernel;
 
@@ -9,6 +10,7 @@ namespace Eos.Master;
 /// wishes and log stand in the configuration, so it does not matter which one is asked. None of this leaves the
 /// process.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MasterProtocol
 {
     /// <summary>The master actor's name below `/user`.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using static Eos.Kv.SystemProtocol;
 using Step = (
     Eos.Master.MasterState State,
@@ -13,6 +14,7 @@ namespace Eos.Master;
 /// of a node whose session is over is free too, so services do nothing while their node's session does not hold. A wish
 /// of an administrator names the next holder: others then leave the role to it as long as it lives. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MasterRules
 {
     /// <param name="self">This node's place.</param>

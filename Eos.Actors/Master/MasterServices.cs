@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 
 namespace Eos.Master;
@@ -6,6 +7,7 @@ namespace Eos.Master;
 /// Runs the services of the role under one token. Lives as long as its node has the role: when it has ended, so have
 /// they.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MasterServices : UntypedActor
 {
     private readonly IReadOnlyList<MasterProtocol.Service> _services;

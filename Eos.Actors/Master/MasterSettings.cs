@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
 
@@ -11,6 +12,7 @@ namespace Eos.Master;
 /// <param name="LogLines">Lines that `ns master --log` keeps.</param>
 /// <param name="ClockDrift">How much slower this node's clock may run than others', as a fraction; that of the Raft
 ///     group.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterSettings(
     TimeSpan Lease,
     TimeSpan Retry,

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Master;
 
 /// <summary>What a node is in the matter of the role.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MasterPhase
 {
     Standby = 0,
@@ -22,6 +24,7 @@ public enum MasterPhase
 /// <param name="Until">The moment by the node's own clock from which it must not act any more.</param>
 /// <param name="Sent">When it last asked for the lease or its renewal.</param>
 /// <param name="Leaves">The node is about to stop: it takes the role no more.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterState(MasterPhase Phase, ulong Token, TimeSpan Until, TimeSpan Sent, bool Leaves = false)
 {
     public static readonly MasterState Start = new(MasterPhase.Standby, 0, TimeSpan.Zero, TimeSpan.Zero);
@@ -31,12 +34,14 @@ public sealed record MasterState(MasterPhase Phase, ulong Token, TimeSpan Until,
 /// <param name="Wanted">Place of the node that an administrator wants to have it; empty: none in particular.</param>
 /// <param name="Failover">False: standbys do not take the role by themselves.</param>
 /// <param name="Last">Place of the node that took it last.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterWishes(string Wanted, bool Failover, string Last)
 {
     public static readonly MasterWishes None = new("", true, "");
 }
 
 /// <summary>What a node learns about the role.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record MasterInput
 {
     /// <param name="Holder">Place of the holder; empty: the lease is free.</param>
@@ -64,6 +69,7 @@ public abstract record MasterInput
 }
 
 /// <summary>What a node does about the role, in order.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record MasterEffect
 {
     public sealed record Acquire : MasterEffect;

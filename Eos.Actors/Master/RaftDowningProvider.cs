@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster;
 using Settings = Eos.Kernel.Settings;
@@ -9,6 +10,7 @@ namespace Eos.Master;
 /// `akka.cluster.downing-provider-class`; every node of the cluster must hold a session. Nothing has to wait after a
 /// removal, since a shard starts elsewhere only once its lease is free.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftDowningProvider : IDowningProvider
 {
     private readonly FormationSettings _settings;

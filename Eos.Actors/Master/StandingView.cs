@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Akka.Actor;
 
 namespace Eos.Master;
 
 /// <summary>Who has the master role, as this node's master actor said last; may be read on any thread.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StandingView
 {
     private MasterProtocol.Standing _last = MasterProtocol.Standing.Unknown;

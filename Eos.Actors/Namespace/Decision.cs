@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
@@ -6,6 +7,7 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>What a directory's rules need of the world, read once a turn.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Facts(Instant Now, DirectorySettings Settings)
 {
     internal DeletionPause DeletionPause { get; init; } = DeletionPause.None;
@@ -18,6 +20,7 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
 }
 
 /// <summary>Something to do when the events are stored.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Effect
 {
     /// <summary>
@@ -42,6 +45,7 @@ public abstract record Effect
 }
 
 /// <summary>What the rules decided: events to store, then the reply (null: none), then effects.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Decision(
     ImmutableArray<DirectoryProtocol.IEvent> Events,
     object? Reply,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
@@ -14,6 +15,7 @@ namespace Eos.Namespace;
 /// them are stored. A failed store stops it; whoever was not answered is told Unknown, and so is whoever would be
 /// answered after the node's session has run out: by then another node may have woken the directory and changed it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
 {
     private readonly DirectoryId _id;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Journal;
 using Eos.Kernel;
@@ -9,6 +10,7 @@ namespace Eos.Namespace;
 /// <param name="Directories">The shard region; asked at use, because the region is started after this is made.</param>
 /// <param name="Holds">Whether the node's session holds: asked when an answer is in hand, because only then nobody
 ///     else has answered otherwise.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectoryParts(
     Func<IActorRef> Directories,
     IActorRef Views,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -8,6 +9,7 @@ namespace Eos.Namespace;
 /// What a directory decides: a function of its state, the message and the facts. Here is what holds for all commands;
 /// each command names its own rule (<see cref="ICommand.Decide"/>).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryRules
 {
     /// <summary>Judges one message. A repeated command is answered as the first try was.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>Knobs of a directory: `eos.namespace` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectorySettings
 {
     public DirectorySettings(

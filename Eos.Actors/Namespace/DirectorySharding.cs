@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -6,6 +7,7 @@ namespace Eos.Namespace;
 /// <summary>
 /// Where a directory lives: entity id is its number as sixteen hexadecimal digits, shard a stable hash of the number.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectorySharding
 {
     /// <summary>The entity type, part of names and of persistence ids: never changes.</summary>

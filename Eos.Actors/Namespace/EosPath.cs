@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>An absolute, normalised path: no empty, `.` or `..` components. The root has none.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EosPath
 {
     /// <summary>Longest name in bytes of UTF-8.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Akka.Cluster.Sharding;
 using Eos.Kernel;
@@ -6,6 +7,7 @@ namespace Eos.Namespace;
 
 /// <summary>Tells sharding where a message for a directory goes.</summary>
 /// <param name="shards">The same on all nodes of the cluster.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DirectoryExtractor(int shards) : IMessageExtractor
 {
     public string EntityId(object message) =>
@@ -34,6 +36,7 @@ public sealed class DirectoryExtractor(int shards) : IMessageExtractor
 }
 
 /// <summary>All moves of directories go to the one entity.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MoverExtractor : IMessageExtractor
 {
     public string EntityId(object message) => message is MoverProtocol.MoveDirectory ? Mover.Name : null!;
@@ -46,6 +49,7 @@ public sealed class MoverExtractor : IMessageExtractor
 }
 
 /// <summary>All questions for numbers go to the one entity.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IdExtractor : IMessageExtractor
 {
     public string EntityId(object message) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Eos.Identity;
 
@@ -8,6 +9,7 @@ namespace Eos.Namespace;
 /// The rules of one `sys.acl` or `user.acl`. A text may have thousands: a long one is taken apart once, whoever has it,
 /// and of many rules only those are looked at that are about the caller.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RuleSet
 {
     /// <summary>Of so many rules all are looked at.</summary>

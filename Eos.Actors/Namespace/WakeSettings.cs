@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -5,6 +6,7 @@ namespace Eos.Namespace;
 /// <summary>
 /// When the master looks for what directories and files lack: `eos.namespace` in eos.reference.conf.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WakeSettings
 {
     public WakeSettings(TimeSpan reports, TimeSpan deletions, TimeSpan stripes)

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Operations;
 
 /// <summary>
 /// Tasks that an operation has started and not awaited. All run in the operation's own turns. A fault of one is thrown
 /// when the next is started, or at the end.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BackgroundTasks
 {
     private readonly List<Task> _tasks = [];

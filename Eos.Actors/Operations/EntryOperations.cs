@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -8,6 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>`ln` and `file symlink`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -42,6 +44,7 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
 }
 
 /// <summary>`touch`. Symbolic links are followed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TouchOperation(TouchFile request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -119,6 +122,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
 }
 
 /// <summary>`file tag`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TagPlaceOperation(TagPlace request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

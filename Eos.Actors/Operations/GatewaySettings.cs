@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Views;
@@ -5,6 +6,7 @@ using Eos.Views;
 namespace Eos.Operations;
 
 /// <summary>Knobs of the gateway: `eos.gateway` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatewaySettings
 {
     /// <summary>Key of the default space: `on` if `replicas = auto` means two.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Gateway;
 using Eos.Kernel;
@@ -7,6 +8,7 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>What a gateway and its workers say to each other; never leaves the process.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewaySignals
 {
     /// <summary>A worker's next request.</summary>

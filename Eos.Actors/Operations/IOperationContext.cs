@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
@@ -15,6 +16,7 @@ namespace Eos.Operations;
 /// Whom an operation may ask. Each task completes when the answer arrives, and the operation goes on within that turn:
 /// all that it does is single-threaded. If the request is given up, the tasks stay open and nothing more happens.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IOperationContext
 {
     /// <summary>Questions to directories that are not answered yet.</summary>

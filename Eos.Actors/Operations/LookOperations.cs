@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
@@ -11,6 +12,7 @@ namespace Eos.Operations;
 /// One page of `ls`. The way there is in memory after the first page, so that each further one is one question: over
 /// slow links that is what a long listing costs.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ListOperation(List request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -89,6 +91,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
 }
 
 /// <summary>`stat`. The length of a file is with what was answered to its open writers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -117,6 +120,7 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
 }
 
 /// <summary>`fileinfo`: the whole record.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InformOperation(Inform request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

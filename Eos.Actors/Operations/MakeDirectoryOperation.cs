@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -7,6 +8,7 @@ namespace Eos.Operations;
 
 /// <summary>`mkdir` and `mkdir -p`: the parent's entry is the moment it happens, then the child is begun.</summary>
 /// <remarks>The answer does not wait for that. Whoever finds the child unborn begins it from its seed.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

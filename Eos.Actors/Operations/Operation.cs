@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -12,6 +13,7 @@ namespace Eos.Operations;
 /// One request from its first question to its answer, as an async method. It knows nothing of actors: whoever runs it
 /// completes its questions (<see cref="IOperationContext"/>), a worker in the cluster or a test in memory.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Operation(Head head, VirtualIdentity who, OperationFacts facts)
     : DirectoryClient(head, who, facts)
 {

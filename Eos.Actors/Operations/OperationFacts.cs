@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
@@ -12,6 +13,7 @@ namespace Eos.Operations;
 /// <summary>What operations know without asking anybody. The moment is that of the request's arrival.</summary>
 /// <param name="NewOp">A fresh operation id of this gateway, for queries.</param>
 /// <param name="Sign">Makes the text of a capability.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OperationFacts(
     GatewaySettings Settings,
     PathCache Cache,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -11,6 +12,7 @@ namespace Eos.Operations;
 /// and a lane is used again only when all questions of its operation were answered. An operation that ends with its
 /// request or its gateway leaves its lane for ever.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnOperationIds
 {
     internal OpSequence Lanes { get; init; } = new();

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -11,6 +12,7 @@ namespace Eos.Operations;
 /// `rm`: one file with its versions; where the recycle bin takes it, it lives on there. Of one that was removed before
 /// the replicas are told to go again.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts)
 {
@@ -170,6 +172,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
 }
 
 /// <summary>`rmdir`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -12,6 +13,7 @@ namespace Eos.Operations;
 /// that is there, and takes the place of one there that is empty. The last path component is never followed if it is a
 /// symbolic link, except to a directory to put things into.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RenameOperation(Rename request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts)
 {

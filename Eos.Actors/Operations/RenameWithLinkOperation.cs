@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -6,6 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>`file rename_with_symlink`: two steps, of which a repetition does what is left.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -8,6 +9,7 @@ namespace Eos.Operations;
 /// </summary>
 /// <param name="Value">Only if there is no end.</param>
 /// <param name="End">Mostly a refusal. Null: the operation goes on.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Result<T>(T Value, IFinal? End)
 {
     public Result(IFinal end)

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Raft;
 
 /// <summary>What members say of their states' digests, and whom that leaves alone. A state is a function of the log: a
 /// member whose digest most others contradict has a broken state, whatever the reason.</summary>
 /// <param name="Told">Of the latest indexes only.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DigestWatch(ImmutableSortedDictionary<LogIndex, ImmutableSortedDictionary<MemberId, string>> Told)
 {
     private const int Remembered = 16;

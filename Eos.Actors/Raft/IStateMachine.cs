@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
@@ -6,6 +7,7 @@ namespace Eos.Raft;
 /// One entry on its way into the log. Exactly one of the three answers is given, once, on any thread: answer quickly,
 /// hand on.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ISubmission
 {
     /// <summary>The entry's bytes; the state machine knows what they mean.</summary>
@@ -25,6 +27,7 @@ public interface ISubmission
 /// <summary>
 /// A question to the state that must see every write acknowledged before it was asked. Answered once, on any thread.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReading
 {
     /// <summary>What was found, by the state machine's own kind of question.</summary>
@@ -35,6 +38,7 @@ public interface IReading
 }
 
 /// <summary>What a state machine tells the member that feeds it; on any thread.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateMachineOwner
 {
     /// <summary>Everything up to there is applied and visible to reads.</summary>
@@ -69,6 +73,7 @@ public interface IStateMachineOwner
 /// <summary>A piece of a snapshot's bytes.</summary>
 /// <param name="Snapshot">Which snapshot it is: the one that was asked for, or a newer one, which begins at offset
 ///     0.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SnapshotPiece(SnapshotInfo Snapshot, ulong Offset, ReadOnlyMemory<byte> Bytes);
 
 /// <summary>
@@ -76,6 +81,7 @@ public sealed record SnapshotPiece(SnapshotInfo Snapshot, ulong Offset, ReadOnly
 /// Batches come committed, stored, in order and without gaps after <see cref="Opened"/>, and again after a crash from
 /// there on; it applies each exactly once. What its disk loses while it runs it asks its owner for.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateMachine : IDisposable
 {
     /// <summary>

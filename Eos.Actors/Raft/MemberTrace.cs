@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Eos.Raft;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Eos.Raft;
 /// <param name="Epoch">Of the newest membership that it, or who heard it, knew then.</param>
 /// <param name="Term">On its disk.</param>
 /// <param name="Last">The last entry on its disk.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosition Last)
 {
     private const string Cure =

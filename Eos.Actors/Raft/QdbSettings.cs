@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Configuration;
 using Eos.Kernel;
 
@@ -10,6 +11,7 @@ namespace Eos.Raft;
 /// <param name="Myself">The name of this member; empty: its remoting address.</param>
 /// <param name="HandOverTimeout">How long a leader that is to stop waits for another.</param>
 /// <param name="DigestInterval">Entries between two comparisons of states.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QdbSettings(
     string Group,
     string Cluster,
@@ -103,6 +105,7 @@ public sealed record QdbSettings(
 /// <param name="UnstoredBatches">Proposed batches that a leader's own disk may owe.</param>
 /// <param name="ApplyAhead">Handed to the state and not applied yet.</param>
 /// <param name="ChunkSize">A piece of a snapshot.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QdbLimits(
     long BatchSize,
     long MaxEntry,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 
 namespace Eos.Raft;
@@ -6,6 +7,7 @@ namespace Eos.Raft;
 /// The actor `/user/qdb`: parent of the members of this node, one for each group. A member that fails is not restarted:
 /// it has stopped itself already.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftGroups : ReceiveActor
 {
     public const string Name = "qdb";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftNodeProtocol;
 
@@ -9,6 +10,7 @@ namespace Eos.Raft;
 /// <param name="Machine">Opens the state machine; called on a thread where it may take its time. It may throw what
 ///     says that its file is none of ours.</param>
 /// <param name="Seed">Of chance; different on each member and at each start.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftNodeParts(
     MemberId Self,
     string Folder,
@@ -28,6 +30,7 @@ public sealed record RaftNodeParts(
 
 /// <summary>All settings of a member: `eos.raft`, `eos.raft.log` and `eos.qdb`.</summary>
 /// <param name="Timeouts">Name of the preset of times.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftNodeSettings(RaftSettings Raft, RaftLogSettings Log, QdbSettings Qdb, string Timeouts)
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Raft;
 
@@ -13,6 +14,7 @@ namespace Eos.Raft;
 /// heard.
 /// </para>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftNodeProtocol
 {
     // commands within the process

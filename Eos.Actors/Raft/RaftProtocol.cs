@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Raft;
@@ -12,6 +13,7 @@ namespace Eos.Raft;
 /// answered had been <i>sent</i>, which is why messages carry that moment and answers return it.
 /// </para>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftProtocol
 {
     // between members

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -21,6 +22,7 @@ namespace Eos.Raft;
 /// <param name="TailEntries">Batches held in memory.</param>
 /// <param name="TailBytes">Their bytes.</param>
 /// <param name="PromoteWithin">An observer this close to the leader's log may be promoted.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftSettings(
     TimeSpan ElectionMin,
     TimeSpan ElectionMax,
@@ -115,6 +117,7 @@ public sealed record RaftSettings(
 /// <param name="LockWait">How long to wait at opening for another process that still has the file.</param>
 /// <param name="KeepBytes">Bytes of entries kept behind the snapshot, if the entries that are kept otherwise take
 ///     more.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogSettings(TimeSpan RetryInterval, long CheckpointAfter, TimeSpan LockWait, long KeepBytes)
 {
     public static RaftLogSettings From(Settings s)

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Raft;
 
 /// <summary>An election period; grows only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Term(ulong Value) : IComparable<Term>
 {
     public Term Next => new(Value + 1);
@@ -21,6 +23,7 @@ public readonly record struct Term(ulong Value) : IComparable<Term>
 }
 
 /// <summary>A place in the log; the first entry has 1, 0 is before it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
 {
     public static readonly LogIndex None = new(0);
@@ -49,6 +52,7 @@ public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
 }
 
 /// <summary>The name of a member: "host:port", as the endpoint list has it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MemberId(string Value) : IComparable<MemberId>
 {
     public int CompareTo(MemberId other) => string.CompareOrdinal(Value, other.Value);
@@ -59,6 +63,7 @@ public readonly record struct MemberId(string Value) : IComparable<MemberId>
 /// <summary>
 /// A place in the log and the term that wrote it. The later term, then the longer log, is the newer (paper §5.4.1).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogPosition(Term Term, LogIndex Index) : IComparable<LogPosition>
 {
     public static readonly LogPosition Start = default;
@@ -71,6 +76,7 @@ public readonly record struct LogPosition(Term Term, LogIndex Index) : IComparab
 }
 
 /// <summary>What a batch of entries is. Values are stored: append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum BatchKind
 {
     /// <summary>Commands of the state machine.</summary>
@@ -90,6 +96,7 @@ public enum BatchKind
 /// <param name="LogTime">Replicated time at which it was proposed; never less than the batch before.</param>
 /// <param name="Payload">The commands; empty for a marker.</param>
 /// <param name="Membership">With <see cref="BatchKind.Membership"/> only.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogBatch(
     Term Term,
     LogIndex First,
@@ -106,6 +113,7 @@ public sealed record LogBatch(
 }
 
 /// <summary>Who votes, and who only listens. Changes by one member at a time; each change has the next epoch.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Membership(
     ulong Epoch,
     ImmutableSortedSet<MemberId> Voters,

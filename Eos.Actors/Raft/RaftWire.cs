@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Wire;
 using static Eos.Raft.RaftProtocol;
 
@@ -6,6 +7,7 @@ namespace Eos.Raft;
 /// <summary>
 /// The bytes of what members of a Raft group say to each other, and of the memberships in their logs.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftWire
 {
     private static readonly Shape<MemberId> Member = new(

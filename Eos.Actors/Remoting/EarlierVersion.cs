@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Net.Sockets;
 using System.Text;
 using Akka.Configuration;
@@ -9,6 +10,7 @@ namespace Eos.Remoting;
 /// Eos up to 0.1 ran on an actor engine of its own, whose connections begin with "AKEM" and speak nothing else. The
 /// release after it has no <see cref="MessageLevels"/>. Neither can work with this one; here they are recognized.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EarlierVersion
 {
     private const byte Hello = 0x41,

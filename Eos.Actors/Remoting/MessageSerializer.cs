@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
@@ -7,6 +8,7 @@ using Eos.Wire;
 namespace Eos.Remoting;
 
 /// <summary>Writes and reads the messages of a table, and nothing else.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class MessageSerializer : SerializerWithStringManifest
 {
     /// <summary>Stands before every message and event; never changes.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Actor.Internal;
 using Akka.Cluster;
@@ -7,6 +8,7 @@ using Akka.Remote;
 namespace Eos.Remoting;
 
 /// <summary>Akka.NET's provider of nodes, with <see cref="DirectRef"/> for actors of other systems.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeRefProvider(string systemName, Settings settings, EventStream eventStream)
     : ClusterActorRefProvider(systemName, settings, eventStream)
 {
@@ -23,6 +25,7 @@ public sealed class NodeRefProvider(string systemName, Settings settings, EventS
 }
 
 /// <summary>The same for clients, which are no members of the cluster.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClientRefProvider(string systemName, Settings settings, EventStream eventStream)
     : RemoteActorRefProvider(systemName, settings, eventStream)
 {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -16,6 +17,7 @@ namespace Eos.Remoting;
 /// of Akka's own transport, which ends its actor system when the node that it dials is refused: there, one node with a
 /// wrong key ends all others.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TlsTransport : Transport
 {
     /// <summary>With this begin the names of systems that do not listen.</summary>

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
 /// <summary>A filesystem that has a replica and serves. Load 0 to 1; streams that are open on it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Holder(FsId Fs, string Geotag, double Load, uint Streams)
 {
     /// <summary>Its node is about to restart.</summary>
@@ -11,6 +13,7 @@ public sealed record Holder(FsId Fs, string Geotag, double Load, uint Streams)
 }
 
 /// <summary>Chooses from where bytes are read.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Access
 {
     /// <summary>Streams on one filesystem that count as much as a disk that is always busy.</summary>

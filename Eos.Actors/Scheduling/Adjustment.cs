@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
 /// <summary>Where a file is and should be.</summary>
 /// <param name="Serving">Those of its places that serve now, the best source first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdjustmentRequest(
     ImmutableArray<FsId> Locations,
     ImmutableArray<FsId> Serving,
@@ -21,14 +23,17 @@ public sealed record AdjustmentRequest(
 }
 
 /// <summary>A replica or stripe to make, and the lost place that it takes over, if there is one.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Restoration(FsId Target, FsId? Replaces);
 
 /// <summary>What brings a file to the replicas that it should have.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdjustmentPlan(ImmutableArray<Restoration> Restorations, ImmutableArray<FsId> Drops);
 
 /// <summary>
 /// Decides which replicas are made and which are given up. A place that does not serve counts as lost.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Adjustment
 {
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Scheduling;
 
 /// <summary>Geotags: where something stands, from the large to the small, as `geneva::building513::rack7`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Geotags
 {
     /// <summary>How many steps from the large two places have in common; 0 if one of them is not known.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -6,6 +7,7 @@ namespace Eos.Scheduling;
 /// <summary>How the bytes of one transfer go.</summary>
 /// <param name="Bandwidth">MB (1 000 000 bytes) a second at most; 0: as fast as it goes.</param>
 /// <param name="Type">EOS's word of how the file is written; empty: as always.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IoPlan(uint Bandwidth, string Type)
 {
     public static readonly IoPlan None = new(0, "");
@@ -22,6 +24,7 @@ public sealed record IoPlan(uint Bandwidth, string Type)
 /// <param name="App">The application that the client names.</param>
 /// <param name="IsUser">Whether the caller is that user, by name or number.</param>
 /// <param name="IsGroup">Whether that is the caller's group.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IoQuestion(
     bool Writes,
     Func<string, string?> Space,
@@ -41,6 +44,7 @@ public sealed record IoQuestion(
 /// the weakest first: the space (`policy.bandwidth`, then `policy.bandwidth:r`), its word for the caller's group, user,
 /// application (`bandwidth:r.app:name`), the directory's `sys.forced.bandwidth:r`, the client.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class IoPolicy
 {
     public static readonly string[] Names = ["bandwidth", "iotype", "iopriority", "schedule"];

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
 /// <summary>How new files are stored: the layout with its number of replicas and its checksum, and the space.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LayoutChoice(LayoutType Type, int Stripes, ChecksumType Checksum, int BlockSizeCode, string Space)
 {
     /// <summary>Only this group of the space; empty: any.</summary>
@@ -31,6 +33,7 @@ public sealed record LayoutChoice(LayoutType Type, int Stripes, ChecksumType Che
 /// <param name="Attributes">The directory's.</param>
 /// <param name="Spaces">What is configured for each space, and how full it is.</param>
 /// <param name="MayPass">A sudoer: may write into full spaces.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LayoutQuestion(
     LayoutChoice Usual,
     RequestOptions Asked,
@@ -43,6 +46,7 @@ public sealed record LayoutQuestion(
 /// <param name="Policies">Values by the key behind `policy.`: `layout`, `space`, `altspaces`.</param>
 /// <param name="IsFull">Its bytes are more than its nominal size.</param>
 /// <param name="Takes">A filesystem of it takes new bytes now.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpaceFacts(ImmutableDictionary<string, string> Policies, bool IsFull, bool Takes);
 
 /// <summary>
@@ -51,6 +55,7 @@ public sealed record SpaceFacts(ImmutableDictionary<string, string> Policies, bo
 /// `nouserlayout` is set. EOS's order (`Policy::GetLayoutAndSpace`): what a space says counts only where the directory
 /// says nothing.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LayoutPolicy
 {
     /// <summary>The largest number of replicas, or of stripes.</summary>

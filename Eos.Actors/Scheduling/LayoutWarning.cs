@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Eos.Scheduling;
 
 /// <summary>
 /// What is said to whoever sets a layout that new files can't have yet, or that keeps less than it promises.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LayoutWarning
 {
     /// <summary>Empty: a new file would be placed at this moment, as it should be.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Scheduling;
@@ -7,6 +8,7 @@ namespace Eos.Scheduling;
 /// <param name="Node">The node that it belongs to, by the address of its data port.</param>
 /// <param name="Geotag">Where the node stands, from the large to the small: `geneva::building513`.</param>
 /// <param name="Writable">On, booted, online and not draining.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Candidate(
     FsId Fs,
     string Node,
@@ -34,6 +36,7 @@ public sealed record Candidate(
 /// <summary>What is wanted: so many filesystems of one group, each on another node.</summary>
 /// <param name="Size">Bytes that each of them gets.</param>
 /// <param name="Turn">Grows with every placement: groups and filesystems take turns.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ulong Turn)
 {
     /// <summary>Not these: the client could not reach them.</summary>
@@ -72,6 +75,7 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
 /// different geotags as far as there are. Groups take turns; within a group the emptier filesystem is likelier to be
 /// taken.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Placement
 {
     /// <summary>
@@ -233,6 +237,7 @@ public static class Placement
 }
 
 /// <summary>`default.2` before `default.10`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupOrder : IComparer<string>
 {
     public static readonly GroupOrder Instance = new();

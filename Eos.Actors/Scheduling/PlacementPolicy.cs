@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Scheduling;
 
 /// <summary>Where the replicas of a file stand to each other. Append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum PlacementKind
 {
     /// <summary>As far apart as it goes.</summary>
@@ -14,6 +17,7 @@ public enum PlacementKind
 }
 
 /// <summary>EOS's placement policies: `scattered`, `hybrid:site1::rack2`, `gathered:site1`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlacementPolicy(PlacementKind Kind, string Geotag)
 {
     public static readonly PlacementPolicy Scattered = new(PlacementKind.Scattered, "");

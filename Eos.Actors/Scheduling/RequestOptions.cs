@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Gateway;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Scheduling;
 /// What a client asks for when it opens a file, in the keys that EOS puts behind `?` (`eos.layout.nstripes=2`). Keys of
 /// others are left alone.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestOptions
 {
     /// <summary>Nothing is asked for.</summary>

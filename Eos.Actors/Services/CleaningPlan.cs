@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Namespace;
 
 namespace Eos.Services;
 
 /// <summary>What the cleaner of the recycle bin does next.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CleaningStep
 {
     Nothing = 0,
@@ -19,6 +21,7 @@ public enum CleaningStep
 /// When the cleaner looked and removed, and whether the last look found something. Pure: a new master begins with a
 /// look.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CleaningPlan(Instant? Looked, Instant? Removed, bool Found)
 {
     public static readonly CleaningPlan Begin = new(null, null, false);

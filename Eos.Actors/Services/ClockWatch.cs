@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Kernel;
@@ -23,6 +24,7 @@ public sealed class WrongClocks
 /// Compares the clocks of all nodes with this one's, as their filesystems report them. A clock that goes wrong is told
 /// once in the log, and stays in <see cref="WrongClocks"/> until it is right. Path: `/user/clock-watch`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClockWatch : ReceiveActor, IWithTimers
 {
     public const string Name = "clock-watch";

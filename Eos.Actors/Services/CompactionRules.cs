@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Admin;
 
 namespace Eos.Services;
 
 /// <summary>When to compact. Pure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CompactionRules
 {
     public static CompactionState Set(CompactionState s, UpkeepProtocol.Set wish, TimeSpan now) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -9,6 +10,7 @@ namespace Eos.Services;
 /// Some of the directories that have many events since their last snapshot, and where to look for more; empty: that was
 /// all.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LongJournals(ImmutableArray<DirectoryId> Directories, string Next);
 
 /// <summary>

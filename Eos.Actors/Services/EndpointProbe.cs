@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Text.Json;
 using Eos.Kernel;
@@ -9,6 +10,7 @@ namespace Eos.Services;
 /// Asks an endpoint by HTTP how it is (`/health`). What answers and is no node of ours is online, and no master.
 /// </summary>
 /// <param name="patience">One that has not answered in this time is offline.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EndpointProbe(TimeSpan patience) : IDisposable
 {
     private readonly HttpClient _http = new(DirectHttp.Handler(patience))

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Journal;
 using Eos.Kernel;
@@ -12,6 +13,7 @@ namespace Eos.Services;
 /// memory delays it and does not spoil it. Looks at one page of the index at a time; those that are awake take no
 /// notice.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IndexWaker : ReceiveActor, IWithTimers
 {
     /// <summary>Directories that owe others a report of their tree, or something of their outbox.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Gateway;
@@ -12,6 +13,7 @@ namespace Eos.Services;
 /// A service of the master: makes the directories below `/eos/INSTANCE/proc` that every instance has, one after the
 /// other, by this node's gateway. What is there stays as it is. An order that is lost is given again.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProcMaker : ReceiveActor, IWithTimers
 {
     public const string Name = "proc-maker";

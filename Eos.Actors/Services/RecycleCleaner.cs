@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
@@ -14,6 +15,7 @@ namespace Eos.Services;
 /// work is a request to this node's gateway, which may take any time; an order that is lost is given again.
 /// </summary>
 [Obsolete("The master runs this work by itself; see `eos service ls`.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecycleCleaner : ReceiveActor, IWithTimers
 {
     public const string Name = "recycle-cleaner";

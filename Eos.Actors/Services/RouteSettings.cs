@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Services;
 
 /// <summary>How endpoints of routes are looked after: `eos.routes` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RouteSettings
 {
     public RouteSettings(TimeSpan pollInterval, TimeSpan probeTimeout, int mostProbes)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Instance;
 using Eos.Operations;
@@ -10,6 +11,7 @@ namespace Eos.Services;
 /// the event stream of its node (<see cref="EndpointStandings"/>). An endpoint that is slow holds up no other. Path:
 /// `/user/route-watch`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RouteWatch : ReceiveActor, IWithTimers
 {
     public const string Name = "route-watch";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Admin;
 using Eos.Journal;
@@ -15,6 +16,7 @@ namespace Eos.Services;
 /// <param name="Place">`host:port` of the node.</param>
 /// <param name="Directories">Where messages for directories go.</param>
 /// <param name="Instance">Tells the configuration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceParts(
     ActorSystem System,
     string Place,
@@ -66,11 +68,13 @@ public sealed record ServiceParts(
 }
 
 /// <summary>A service of a node: the name of its actor below `/user`, and its props.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeService(string Name, Props Props);
 
 /// <summary>
 /// Everything that runs by itself. A new service is its plan, its settings, and one row here.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServiceTable
 {
     /// <summary>What runs where the master is, under the token of its lease.</summary>

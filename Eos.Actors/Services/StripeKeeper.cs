@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Gateway;
@@ -17,6 +18,7 @@ namespace Eos.Services;
 /// adjustreplica`, again and again until the index has the file no more, at intervals that grow.
 /// </summary>
 [Obsolete("The master runs this work by itself; see `eos service ls`.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StripeKeeper : ReceiveActor, IWithTimers
 {
     public const string Name = "stripe-keeper";

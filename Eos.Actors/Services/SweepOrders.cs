@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Fst;
 using Eos.Views;
@@ -8,6 +9,7 @@ namespace Eos.Services;
 /// A service of the master: orders each filesystem that has started to look for what its earlier runs left. An order is
 /// repeated with every view until the filesystem's report says that it came, so a lost one costs time only.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SweepOrders : ReceiveActor
 {
     public const string Name = "sweep-orders";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Admin;
@@ -19,6 +20,7 @@ namespace Eos.Services;
 /// <param name="Directories">Where messages for directories go.</param>
 /// <param name="Compact">Compacts the files of this node's member of the group and tells, on any thread, how many
 ///     bytes they had and have, and what was wrong; null: there is no member here.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpkeepParts(
     string Place,
     Func<ImmutableArray<Address>> Nodes,
@@ -32,6 +34,7 @@ public sealed record UpkeepParts(
 );
 
 /// <summary>Leads the compaction where the master is, and does what concerns this node. Path: `/user/upkeep`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UpkeepActor : ReceiveActor, IWithTimers
 {
     private readonly UpkeepParts _parts;

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Services;
 
 /// <summary>Knobs of compaction: `eos.upkeep` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpkeepSettings
 {
     public UpkeepSettings(TimeSpan settle, TimeSpan nodeTimeout, long minEvents, int mostAtOnce, TimeSpan patience)

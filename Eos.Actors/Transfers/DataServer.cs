@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Traffic;
@@ -12,6 +13,7 @@ namespace Eos.Transfers;
 /// What may go wrong is a <see cref="TransferRefusal"/>. Exceptions are faults of ours, cancellation by the caller, and
 /// whatever the caller's own connection throws.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DataServer(DataServerParts parts, TransferSettings settings)
 {
     private readonly DataServerParts _parts = parts with
@@ -92,6 +94,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
 /// <param name="Find">The gate of a filesystem of this node; null for others.</param>
 /// <param name="Keys">The keys that capabilities are signed with, now.</param>
 /// <param name="Notice">Takes lines for the log.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DataServerParts(
     Func<FsId, IFilesystemGate?> Find,
     Func<CapabilityKeys> Keys,
@@ -101,6 +104,7 @@ public sealed record DataServerParts(
 );
 
 /// <summary>A capability that counts, and the filesystem of this node that it is for.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
 {
     /// <summary>Counts the bytes of a client; null: they are a server's, or nobody counts.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipelines;
 using Eos.Fst;
@@ -14,6 +15,7 @@ namespace Eos.Transfers;
 /// checksums yet are checked while they are sent whole, the last bytes being held back until the checksum is known;
 /// parts of large ones are not checked. A disk that fails in the middle is replaced likewise.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileReader : IAsyncDisposable
 {
     private readonly TransferSettings _settings;

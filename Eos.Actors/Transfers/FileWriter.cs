@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipelines;
 using Eos.Fst;
@@ -14,6 +15,7 @@ namespace Eos.Transfers;
 /// <remarks>
 /// Whatever goes wrong anywhere before the commit leaves nothing on any disk, once the writer is disposed.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class FileWriter : IAsyncDisposable
 {
     private readonly DataServerParts _parts;

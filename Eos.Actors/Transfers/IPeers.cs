@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Transfers;
 /// The data servers of other nodes, as a data server uses them: with the capability that it was given itself. All
 /// failures are <see cref="PeerFault"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeers : IDisposable
 {
     /// <summary>A server that neither takes nor gives anything for so long counts as dead.</summary>
@@ -49,6 +51,7 @@ public interface IPeers : IDisposable
 }
 
 /// <summary>Bytes that come from another data server, in order.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeerBytes : IDisposable
 {
     /// <summary>The modification time that the server has of the file.</summary>
@@ -62,9 +65,11 @@ public interface IPeerBytes : IDisposable
 }
 
 /// <summary>What another data server says that it has stored.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PeerReplica(ulong Size, Checksum? Checksum);
 
 /// <summary>A filesystem of another node could not do its part: which one, the errno and a text for people.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerFault(FsId fs, Errno why, string text, Exception? inner = null) : IOException(text, inner)
 {
     public FsId Fs { get; } = fs;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -5,6 +6,7 @@ namespace Eos.Transfers;
 
 /// <summary>Why a transfer does not go on, as its client is told.</summary>
 /// <param name="Failed">The filesystem of another node that could not do its part.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null)
 {
     internal static readonly TransferRefusal WriteOnly = new(Errno.AccessDenied, "no permission to read");
@@ -37,6 +39,7 @@ public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null
 }
 
 /// <summary>What a step of a transfer gives, or why it gives nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TransferOutcome<T>(T? Value, TransferRefusal? Refusal);
 
 /// <summary>Turns failures that may happen into values; faults stay exceptions.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Transfers;
@@ -9,6 +10,7 @@ namespace Eos.Transfers;
 /// <param name="CommitTimeout">How long an upload waits for the directory's answer.</param>
 /// <param name="ClientTimeout">How long a client may give no byte while the server waits for it.</param>
 /// <param name="Burst">What a transfer whose rate is limited may be ahead of it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransferSettings(
     int BlockSize,
     long VerifyFirst,

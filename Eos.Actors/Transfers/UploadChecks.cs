@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
@@ -7,6 +8,7 @@ namespace Eos.Transfers;
 /// <summary>What a client says of the bytes that it uploads, to be compared with what arrives.</summary>
 /// <param name="Size">Bytes that must come; null if nobody said.</param>
 /// <param name="Sums">Checksums that the bytes must have.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
 {
     /// <summary>How the refusal of bytes with another checksum begins.</summary>

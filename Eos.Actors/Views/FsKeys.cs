@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
@@ -7,6 +8,7 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>What may be configured for a filesystem, and which values say something.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FsKeys
 {
     private static readonly HashSet<string> Numbers =

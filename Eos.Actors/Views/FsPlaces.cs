@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 using Eos.Scheduling;
@@ -5,6 +6,7 @@ using Eos.Scheduling;
 namespace Eos.Views;
 
 /// <summary>Into which group a filesystem goes: EOS's rules of groupsize and groupmod.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FsPlaces
 {
     /// <summary>The space where disks are parked: it has no groups.</summary>

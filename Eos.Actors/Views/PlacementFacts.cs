@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Scheduling;
 
@@ -9,6 +10,7 @@ namespace Eos.Views;
 /// report makes a new view. So an upload looks at the groups whose turn it is, and at all only if none takes it whole.
 /// Lock-free.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlacementFacts(TimeSpan offlineAfter)
 {
     private Known<ImmutableDictionary<string, SpaceFacts>>? _spaces;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
@@ -6,6 +7,7 @@ using Eos.Scheduling;
 namespace Eos.Views;
 
 /// <summary>What may be configured for a space, as `space.KEY`, and which values say something.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpaceKeys
 {
     private static readonly HashSet<string> Switches =

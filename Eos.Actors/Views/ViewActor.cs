@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Fst;
@@ -10,6 +11,7 @@ namespace Eos.Views;
 /// Folds reports and the configuration, hands whole views to its readers and passes orders to filesystems. Path:
 /// <see cref="ViewProtocol.Path"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ViewActor : ReceiveActor, IWithTimers
 {
     private readonly Dictionary<FsId, IActorRef> _servers = [];

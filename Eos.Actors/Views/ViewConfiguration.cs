@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -13,6 +14,7 @@ namespace Eos.Views;
 /// filesystems as <see cref="FsConfiguration"/> has them.
 /// </summary>
 /// <param name="Version">Of the whole configuration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ViewConfiguration(
     ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>> Spaces,
     ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>> Groups,

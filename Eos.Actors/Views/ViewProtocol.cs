@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Fst;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Views;
 /// whole state, now and when it has changed; orders for filesystems go through it, because the last report came from
 /// the filesystem's actor. None of this is acknowledged: the next report, view or order makes up for a lost one.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewProtocol
 {
     /// <summary>Where filesystems send their reports, on every node that keeps a view.</summary>

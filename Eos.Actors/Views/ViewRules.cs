@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
@@ -8,6 +9,7 @@ using Eos.Scheduling;
 namespace Eos.Views;
 
 /// <summary>Values for listings and for placement, computed from the state.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewRules
 {
     /// <summary>Of a node that has not reported.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Views;
 
 /// <summary>Knobs of the view: `eos.views` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ViewSettings
 {
     public ViewSettings(TimeSpan offlineAfter, TimeSpan publishInterval)

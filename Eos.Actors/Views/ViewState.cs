@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
@@ -13,6 +14,7 @@ namespace Eos.Views;
 /// <param name="Filesystems">The filesystems that are registered, as the configuration wants them: the configured
 ///     ones, and those that have reported themselves.</param>
 /// <param name="Version">Grows with each report that was taken and each new configuration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ViewState(
     ImmutableSortedDictionary<FsId, ViewState.Heard> Reported,
     ImmutableSortedDictionary<FsId, ViewState.Heard> Filesystems,

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -10,6 +11,7 @@ namespace Eos.Wire;
 /// Reads protobuf wire format by field number. What is unknown is skipped, what is absent is zero, empty or null.
 /// Malformed bytes are an <see cref="InvalidDataException"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FieldReader
 {
     /// <summary>Fields for which a reader keeps room from one message to the next.</summary>

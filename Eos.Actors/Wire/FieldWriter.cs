@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text;
 
@@ -10,6 +11,7 @@ namespace Eos.Wire;
 /// <see cref="Optional"/>.
 /// </summary>
 /// <param name="room">Bytes expected; what is longer costs a copy.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FieldWriter(int room = 256)
 {
     private byte[] _buffer = new byte[room];
@@ -185,6 +187,7 @@ public sealed class FieldWriter(int room = 256)
 }
 
 /// <summary>The kinds of field in protobuf's wire format.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum WireKind
 {
     Varint = 0,

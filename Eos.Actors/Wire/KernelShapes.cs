@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Wire;
 
 /// <summary>The shapes of the values that every room uses.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KernelShapes
 {
     public static readonly Shape<OpId> Op = new(

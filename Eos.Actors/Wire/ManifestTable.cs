@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Wire;
 
 /// <summary>Messages by their type, and by their manifest.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ManifestTable(IEnumerable<Manifest> rows)
 {
     private readonly Dictionary<Type, Manifest> _byType = rows.ToDictionary(m => m.Type);

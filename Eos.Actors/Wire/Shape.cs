@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Wire;
 
 /// <summary>How one type is written and read, field by field. The name stands in the contract.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Shape<T>(string Name, Action<T, FieldWriter> Write, Func<FieldReader, T> Read)
 {
     public byte[] Encode(T value)
@@ -18,6 +21,7 @@ public sealed record Shape<T>(string Name, Action<T, FieldWriter> Write, Func<Fi
 /// <summary>
 /// One row of the table of messages: the manifest, which is for ever, and how the type is written and read.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Manifest(string Name, Type Type)
 {
     public abstract byte[] Encode(object message);

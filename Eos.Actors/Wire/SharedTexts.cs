@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Eos.Wire;
@@ -7,6 +8,7 @@ namespace Eos.Wire;
 /// Equal bytes become one string, which is found without making another. The last ones are held, at most 12 MiB of
 /// them. Lock-free: a race makes a copy more.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SharedTexts
 {
     /// <summary>In bytes. Shorter ones cost less than the search; longer ones would be too much to hold.</summary>

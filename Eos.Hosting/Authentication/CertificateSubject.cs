@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
@@ -8,6 +9,7 @@ namespace Eos.Host.Authentication;
 /// the certificate's order. A slash or another sign within a value that could be taken for the form itself has a
 /// backslash before it, so that no value can look like a further part.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CertificateSubject
 {
     private static readonly Dictionary<string, string> Names = new()

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
@@ -7,6 +8,7 @@ namespace Eos.Host.Local;
 /// The user and group of the process that has connected to a Unix socket, as the kernel of this machine has noted them
 /// at that moment.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PeerUser(uint Uid, uint Gid)
 {
     private const int SolSocket = 1,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
@@ -11,6 +12,7 @@ namespace Eos.Host.Local;
 /// <summary>
 /// The Unix socket of a node, for people on its machine. The kernel says who is at the other end.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SocketDoor : IAsyncDisposable
 {
     private const UnixFileMode Everybody = (UnixFileMode)0x1b6; // 0666

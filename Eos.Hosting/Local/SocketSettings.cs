@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Eos.Host.Callers;
 using Settings = Eos.Kernel.Settings;
@@ -8,6 +9,7 @@ namespace Eos.Host.Local;
 /// <param name="Path">The file; `data`: `socket` in the data folder; `off`: none.</param>
 /// <param name="TicketLife">How long a ticket counts.</param>
 /// <param name="MaxClients">Connections at a time.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SocketSettings(string Path, TimeSpan TicketLife, int MaxClients)
 {
     /// <summary>What its connections count against.</summary>

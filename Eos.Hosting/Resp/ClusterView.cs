@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -11,6 +12,7 @@ namespace Eos.Host.Resp;
 /// <param name="Host">Of its Redis port; empty: not known.</param>
 /// <param name="BusPort">Where the members speak to each other.</param>
 /// <param name="Offset">How much of the log it has.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterNode(
     string Id,
     string Host,
@@ -24,6 +26,7 @@ public sealed record ClusterNode(
 
 /// <summary>The group as a Redis cluster: one shard, whose master is the leader.</summary>
 /// <param name="Nodes">The leader first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterView(ulong Term, ImmutableArray<ClusterNode> Nodes)
 {
     public static readonly ClusterView Nobody = new(0, []);

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
 /// <summary>The most that one entry of a FLUSHALL removes, in rows and in bytes of rows.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ClearBounds(ulong Rows, ulong Bytes);
 
 /// <summary>

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
 /// <summary>What the door asks of the replicated group, through the member of this node. Nothing here waits.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroup
 {
     /// <summary>How the group looked lately from here.</summary>
@@ -40,6 +42,7 @@ public interface IGroup
 /// <summary>
 /// Who asked the group: gets exactly one of the answers, once, on any thread, and hands it on quickly.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroupCall
 {
     void Done(ImmutableArray<Reply> replies);
@@ -53,9 +56,11 @@ public interface IGroupCall
 }
 
 /// <summary>Who asked commands that only look, and how much may be answered.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroupQuestion : IGroupCall, IReplyRoom;
 
 /// <summary>Whether this member leads, and where the one that does speaks the Redis protocol, if known.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupView(bool Leads, string? Leader)
 {
     /// <summary>The error for whoever needs the leader and is not there.</summary>

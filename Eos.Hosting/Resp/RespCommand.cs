@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Configuration;
 using Eos.Kernel;
 
@@ -8,11 +9,13 @@ namespace Eos.Host.Resp;
 /// A request as it came: the name of the command and its arguments, all of them any bytes. At least one.
 /// </summary>
 /// <param name="Refusal">Why it is too large; what was too much of it is not there.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RespCommand(ImmutableArray<ReadOnlyMemory<byte>> Words, string? Refusal = null);
 
 /// <summary>
 /// The client does not speak the protocol: the answer is an error with this text, and the end of the connection.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespProtocolException(string text) : Exception(text);
 
 /// <summary>
@@ -24,6 +27,7 @@ public sealed class RespProtocolException(string text) : Exception(text);
 /// <param name="CommandBytes">All arguments together.</param>
 /// <param name="InlineBytes">A command typed as a line.</param>
 /// <param name="SkippedBytes">What is read to the end of a request in order to refuse it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespLimits(int BulkBytes, int Words, long CommandBytes, int InlineBytes, int SkippedBytes)
 {
     /// <summary>Reads `eos.resp`; <see cref="ConfigurationException"/> for a value out of range.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Kernel;
@@ -12,6 +13,7 @@ namespace Eos.Host.Resp;
 /// The Redis door of a node: its port is open first, so that the member of the group can tell others where it is, and
 /// answers "unavailable" until the member is there.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespDoor : IAsyncDisposable
 {
     private readonly ActorSystem _system;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.IO.Pipelines;
 
 namespace Eos.Host.Resp;
@@ -11,6 +12,7 @@ namespace Eos.Host.Resp;
 /// has come, not with what was announced. One a connection; after a <see cref="RespProtocolException"/> it is of no
 /// more use.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespReader(RespLimits limits)
 {
     private const int HeaderBytes = 32;

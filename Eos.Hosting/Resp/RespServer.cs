@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
@@ -14,6 +15,7 @@ using Microsoft.Extensions.Options;
 namespace Eos.Host.Resp;
 
 /// <summary>The Redis protocol on a port: takes connections and lets them go. What they ask is the group's.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespServer : IAsyncDisposable
 {
     private const int SocketBuffer = 64 * 1024;

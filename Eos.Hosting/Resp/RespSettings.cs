@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Eos.Host.Callers;
 using Settings = Eos.Kernel.Settings;
@@ -31,6 +32,7 @@ namespace Eos.Host.Resp;
 /// <param name="WriteTimeout">A client that takes nothing of its answers for so long is let go.</param>
 /// <param name="IdleTimeout">A client that says nothing for so long is let go; 0: never.</param>
 /// <param name="CheckInterval">Between two looks at leadership and idle clients.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespSettings(
     string Bind,
     int Port,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
@@ -12,6 +13,7 @@ namespace Eos.Host.Resp;
 /// <param name="CertificatePath">A PKCS#12 file with certificate and private key; further certificates in it are
 ///     sent with it.</param>
 /// <param name="HandshakeTimeout">A client that has not finished its handshake by then is let go.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespTlsSettings(string CertificatePath, string CertificatePassword, TimeSpan HandshakeTimeout)
 {
     /// <summary>Reads `eos.resp.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>

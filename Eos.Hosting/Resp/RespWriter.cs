@@ -1,11 +1,13 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
 namespace Eos.Host.Resp;
 
 /// <summary>Which version of the Redis protocol a connection's answers have (HELLO).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RespVersion
 {
     Two = 2,
@@ -16,6 +18,7 @@ public enum RespVersion
 /// Writes answers. What version 2 has no word for is said in its nearest: maps, sets and pushes as arrays, truth as 1
 /// or 0, doubles as text.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespWriter(IBufferWriter<byte> output)
 {
     public RespVersion Version { get; set; } = RespVersion.Two;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
@@ -13,6 +14,7 @@ namespace Eos.Admin;
 /// `token`: issues one for paths, or shows what one says. Root issues any; others for what is theirs, or where a rule
 /// gives them `t`, never for more than they may do themselves, and in their own name.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TokenOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Operations;
@@ -10,6 +11,7 @@ namespace Eos.Admin;
 /// `fs boot`: filesystems look at their mounts anew, and with `--syncdisk` at all that lies there. They say how it went
 /// in their reports.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FsBootOperation(
     Administer request,
     ImmutableArray<FstProtocol.FsIdentity> filesystems,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -7,6 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>One command to one directory, reported by lines.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QuotaChangeOperation(
     Administer request,
     VirtualIdentity who,
@@ -28,6 +30,7 @@ public sealed class QuotaChangeOperation(
 
 /// <summary>Lets all directories of a tree count their entries anew, the deepest first.</summary>
 /// <param name="depth">So many levels below the first; 0: all.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecountOperation(
     Administer request,
     VirtualIdentity who,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
@@ -5,6 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Api;
 
 /// <summary>The bytes of administrators' commands and their reports.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AdminWire
 {
     private static readonly Shape<AdminPair> Pair = new(

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Gateway;
 using Eos.Wire;
 
 namespace Eos.Api;
 
 /// <summary>All that clients and gateways say to each other.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClientMessages
 {
     public static readonly IReadOnlyList<Manifest> All =

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Gateway;
@@ -12,6 +13,7 @@ public static partial class GatewayProtocol
     /// <summary>`noun verb words… --options`. Answered <see cref="Report"/>.</summary>
     /// <param name="Verb">Empty for a noun that needs none.</param>
     /// <param name="From">Of a long report: what its last part said comes next; 0 at first.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Administer(
         Head Head,
         string Noun,
@@ -54,9 +56,11 @@ public static partial class GatewayProtocol
     /// <summary>The path is routed (`route link`): another instance has it. Nothing happened here.</summary>
     /// <param name="Port">Where clients of that instance go.</param>
     /// <param name="HttpPort">The same by HTTP.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Elsewhere(OpId Op, string Path, string Host, int Port, int HttpPort) : IFinal;
 
     /// <summary>A rule holds the caller up: it is to ask again, with the same operation id, after the pause.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Stalled(OpId Op, TimeSpan Pause, string Text) : IReply
     {
         /// <summary>Waiting is of no use, as for who is banned: a client that can end does, with this errno.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -14,6 +15,7 @@ public static partial class GatewayProtocol
     /// </summary>
     /// <param name="Target">A path, absolute or relative to the link, that need not be there; or the number of a
     ///     file or directory that is there.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MakeLink(Head Head, string Path, string Target, bool Replace) : IRequest
     {
         string IRequest.Command => "Symlink";
@@ -24,6 +26,7 @@ public static partial class GatewayProtocol
     /// <summary>Gives a file the present time; one that is not there is made, empty and without replicas.</summary>
     /// <param name="Placed">A new file has the layout that the directory's files have; else a plain one.</param>
     /// <param name="Truncate">Its bytes go.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record TouchFile(Head Head, string Path, bool Placed, bool Truncate) : IPathRequest
     {
         /// <summary>The file must be new (EEXIST), and gets these permission bits; null: it may be there.</summary>
@@ -44,6 +47,7 @@ public static partial class GatewayProtocol
     /// Moves a file into another directory, under its name, and leaves a symbolic link to it. EINVAL: it is in that
     /// directory.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RenameWithLink(Head Head, string Path, string Target) : IRequest
     {
         string IRequest.Command => "RenameWithSymlink";
@@ -52,6 +56,7 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>Says that a filesystem has a file or does not; no byte is moved. Root only.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record TagPlace(Head Head, string Path, FsId Fs, PlaceTag Tag) : IPathRequest
     {
         string IRequest.Command => "Tag";
@@ -59,6 +64,7 @@ public static partial class GatewayProtocol
 }
 
 /// <summary>The bytes of requests for links, empty files and places.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayEntryWire
 {
     public static IEnumerable<Manifest> Manifests =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -14,6 +15,7 @@ public static partial class GatewayProtocol
     /// Makes a directory. <paramref name="Mode"/> null: the parent's. With <paramref name="Parents"/> missing parents
     /// too, and no complaint if it exists.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MakeDirectory(Head Head, string Path, bool Parents, uint? Mode) : IPathRequest
     {
         /// <summary>Missing parents get the mode too, and not that of the directory above them.</summary>
@@ -23,6 +25,7 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>Removes one file (its name at once, its bytes soon).</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveFile(Head Head, string Path) : IPathRequest
     {
         /// <summary>Root's wish to pass by the recycle bin.</summary>
@@ -38,6 +41,7 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>Removes one empty directory.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveDirectory(Head Head, string Path) : IPathRequest
     {
         string IRequest.Command => "RmDir";
@@ -46,6 +50,7 @@ public static partial class GatewayProtocol
     /// <summary>Gives a file or directory another name, in its directory or another. EEXIST: it is taken.</summary>
     /// <param name="Overwrite">As `mv` does: a file is replaced, a directory takes the place of an empty one, and
     ///     things are put into a directory that is there.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Rename(Head Head, string From, string To, bool Overwrite) : IRequest
     {
         /// <summary>As in rename(2): the target is the new name, never a directory to put things into.</summary>
@@ -60,6 +65,7 @@ public static partial class GatewayProtocol
     /// <param name="Size">Bytes to come, if known: a placement hint and a promise.</param>
     /// <param name="Overwrite">False: EEXIST if the name is there.</param>
     /// <param name="Checksum">Null: the directory's or the instance's default (adler32).</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OpenWrite(Head Head, string Path, ulong? Size, bool Overwrite, ChecksumType? Checksum)
         : IPathRequest
     {
@@ -108,6 +114,7 @@ public static partial class GatewayProtocol
     /// <summary>
     /// Wants to change bytes of a file that is there, which stays the same file. Answered <see cref="Redirect"/>.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OpenUpdate(Head Head, string Path) : IPathRequest
     {
         internal Opening Opening { get; init; }
@@ -140,6 +147,7 @@ public static partial class GatewayProtocol
     // queries
 
     /// <summary>Wants to read a file. Answered <see cref="Redirect"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OpenRead(Head Head, string Path) : ILook, IPathRequest
     {
         /// <summary>Replicas not to be sent to, ENETUNREACH if no other is there: EOS's `eos.excludefsid`.</summary>
@@ -160,12 +168,14 @@ public static partial class GatewayProtocol
     /// </summary>
     /// <param name="Long">Fill in what sub-directories know of themselves; else only what the directory itself
     ///     knows.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record List(Head Head, string Path, string After, bool Long) : ILook, IPathRequest
     {
         string IRequest.Command => "Ls";
     }
 
     /// <summary>Answered <see cref="Status"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Stat(Head Head, string Path) : ILook, IPathRequest
     {
         /// <summary>The length is that of what readers get, without what was answered to open writers.</summary>
@@ -177,6 +187,7 @@ public static partial class GatewayProtocol
     /// <summary>
     /// Answered <see cref="FileInformation"/> or <see cref="DirectoryInformation"/>. A symbolic link is itself.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Inform(Head Head, string Path) : ILook, IPathRequest
     {
         string IRequest.Command => "FileInfo";
@@ -239,8 +250,10 @@ public static partial class GatewayProtocol
     /// Entries in name order. <paramref name="More"/>: ask again with the last name. An empty page without more is the
     /// end.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Listing(OpId Op, ImmutableArray<Entry> Entries, bool More) : IFinal;
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Status(OpId Op, string Path, Entry Entry) : IFinal
     {
         /// <summary>The path without links, if the stored state was asked for; else empty.</summary>
@@ -279,6 +292,7 @@ public static partial class GatewayProtocol
     /// <param name="Files">Files in this very directory.</param>
     /// <param name="Directories">Sub-directories in this very directory.</param>
     /// <param name="Bytes">Sum of the sizes of these files.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DirectoryInformation(
         OpId Op,
         string Path,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 
@@ -10,12 +11,14 @@ public static partial class GatewayProtocol
     // commands
 
     /// <summary>About the instance, and no path.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IInstanceRequest : IRequest
     {
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
     }
 
     /// <summary>`ns master`.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IMasterRequest : IInstanceRequest
     {
         string IRequest.Command => "NsMaster";
@@ -25,46 +28,56 @@ public static partial class GatewayProtocol
     /// Gives the master role to that node, by name or "host:port", and waits until it has it. Root only, as the next
     /// two.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MoveMaster(Head Head, string Node) : IMasterRequest
     {
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("node", Node)];
     }
 
     /// <summary>Whether standbys take the master role by themselves when it is free.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record SetMasterFailover(Head Head, bool On) : IMasterRequest;
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ClearMasterLog(Head Head) : IMasterRequest;
 
     // queries
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ListFilesystems(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListFilesystems";
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ListNodes(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListNodes";
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ListGroups(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListGroups";
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ListSpaces(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListSpaces";
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AskStatistics(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "NsStat";
     }
 
     /// <summary>Answered <see cref="MasterLog"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReadMasterLog(Head Head) : ILook, IMasterRequest;
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AskVersion(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "Version";

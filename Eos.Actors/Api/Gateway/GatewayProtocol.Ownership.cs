@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -13,6 +14,7 @@ public static partial class GatewayProtocol
     /// A request that changes what one entry is. `OwnershipCommands` makes the same change of any entry,
     /// for walks.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IOwnershipRequest : IPathRequest
     {
         /// <summary>A symbolic link itself is meant, not what it points to.</summary>
@@ -23,6 +25,7 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>`chmod`. The directory inherits unless 04000 is among the bits.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeMode(Head Head, string Path, uint Mode) : IOwnershipRequest
     {
         public bool Recursive { get; init; }
@@ -36,6 +39,7 @@ public static partial class GatewayProtocol
     /// <summary>
     /// `chown`. Names or numbers as the instance's node knows them, EINVAL if it does not; empty: stays.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeOwner(Head Head, string Path, string User, string Group, bool OfLink) : IOwnershipRequest
     {
         public bool Recursive { get; init; }
@@ -47,6 +51,7 @@ public static partial class GatewayProtocol
     /// <param name="Edit">`u:ann=rwx`, `g:zp:+w-d`, `u:7=`…</param>
     /// <param name="OfUser">`user.acl`, or `sys.acl`; null: a sudoer's is `sys.acl`, others' `user.acl`.</param>
     /// <param name="Position">Where the rule is to be, from 1; null: where it is, a new one at the end.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record EditAcl(Head Head, string Path, string Edit, bool? OfUser, uint? Position) : IOwnershipRequest
     {
         public bool Recursive { get; init; }
@@ -57,6 +62,7 @@ public static partial class GatewayProtocol
     /// <summary>Sets extended attributes, or takes one away.</summary>
     /// <param name="Removed">A key, ENODATA if it is not there; empty: none.</param>
     /// <param name="OnlyNew">EEXIST if one of the keys is there.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeAttributes(
         Head Head,
         string Path,
@@ -71,18 +77,21 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>`attr fold`: takes away what a directory has as its own although the linked one has the same.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record FoldAttributes(Head Head, string Path) : IPathRequest
     {
         string IRequest.Command => "AttrSet";
     }
 
     /// <summary>`attr ls` and `attr get`. Answered <see cref="AttributeList"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReadAttributes(Head Head, string Path) : ILook, IPathRequest
     {
         string IRequest.Command => "AttrLs";
     }
 
     /// <summary>`acl -l`. Answered <see cref="AclListing"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReadAcl(Head Head, string Path) : ILook, IPathRequest
     {
         string IRequest.Command => "Acl";
@@ -92,6 +101,7 @@ public static partial class GatewayProtocol
     /// What counts: own attributes, and those of the linked directory that are not there. `sys.*` only for those who
     /// may change some of it.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AttributeList(OpId Op, string Path, ImmutableSortedDictionary<string, string> Attributes)
         : IFinal;
 
@@ -100,6 +110,7 @@ public static partial class GatewayProtocol
 }
 
 /// <summary>The bytes of requests about mode, owner, rules and attributes. Requests: 1 head, 2 path.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayOwnershipWire
 {
     public static IEnumerable<Manifest> Manifests =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -12,6 +13,7 @@ public static partial class GatewayProtocol
     /// Root only. Answered <see cref="Arranged"/>.
     /// </summary>
     /// <param name="KeepsAll">No place is given up.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AdjustReplicas(Head Head, string Path, bool KeepsAll) : IPathRequest
     {
         /// <summary>Filesystems that get no new replica.</summary>
@@ -25,6 +27,7 @@ public static partial class GatewayProtocol
     /// <see cref="Arranged"/>.
     /// </summary>
     /// <param name="Fs">One of its places; null: all.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record VerifyReplicas(Head Head, string Path, FsId? Fs) : IPathRequest
     {
         /// <summary>See only whether they are there.</summary>
@@ -46,6 +49,7 @@ public static partial class GatewayProtocol
     /// <see cref="Arranged"/>.
     /// </summary>
     /// <param name="Moves">The source is given up when the new one is there.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CopyReplica(Head Head, string Path, FsId Source, FsId Target, bool Moves) : IPathRequest
     {
         string IRequest.Command => Moves ? "MoveStripe" : "ReplicateStripe";
@@ -53,6 +57,7 @@ public static partial class GatewayProtocol
 
     /// <summary>Gives a file another layout; no byte is moved. Root only. What is null stays.</summary>
     /// <param name="Type">As EOS's `-type`: the hexadecimal layout id to take type and block size from.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeLayout(Head Head, string Path, int? Stripes, LayoutId? Type, ChecksumType? Checksum)
         : IPathRequest
     {
@@ -64,12 +69,14 @@ public static partial class GatewayProtocol
     /// checksum; whoever writes it meanwhile wins. Root only. Answered <see cref="Arranged"/>; EBUSY while it is being
     /// written.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ConvertFile(Head Head, string Path, LayoutId Layout) : IPathRequest
     {
         string IRequest.Command => "Convert";
     }
 
     /// <summary>Gives up one place of a file. Root only.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropReplica(Head Head, string Path, FsId Fs) : IPathRequest
     {
         string IRequest.Command => "DropStripe";
@@ -78,6 +85,7 @@ public static partial class GatewayProtocol
     // replies
 
     /// <summary>What was ordered; it happens soon.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Arranged(OpId Op, ImmutableArray<ReplicaWork> Work) : IFinal;
 
     // values

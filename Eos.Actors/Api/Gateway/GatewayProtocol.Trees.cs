@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 
@@ -15,6 +16,7 @@ public static partial class GatewayProtocol
     /// Removes a directory with all below it, or one file. Not atomic: what can't be removed is told and stays.
     /// Answered <see cref="TreeDone"/>.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveTree(Head Head, string Path) : IPathRequest
     {
         /// <summary>Root's wish to pass by the recycle bin.</summary>
@@ -33,6 +35,7 @@ public static partial class GatewayProtocol
     /// Finds what is below a path and fits, in the order of a walk by names. Answered <see cref="TreeDone"/>.
     /// </summary>
     /// <param name="After">Go on after this path, which an earlier part ended with; empty: from the beginning.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Find(Head Head, string Path, string After, FindQuery Query) : ILook, IPathRequest
     {
         string IRequest.Command => "Find";
@@ -42,6 +45,7 @@ public static partial class GatewayProtocol
     /// Walks everything and compares it with what is said of it elsewhere; each difference is a fault. Root only.
     /// Answered <see cref="TreeDone"/>.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CheckNamespace(Head Head) : IInstanceRequest
     {
         /// <summary>Go on after this <see cref="TreePart.At"/> of an earlier run; empty: from the beginning.</summary>
@@ -58,9 +62,11 @@ public static partial class GatewayProtocol
         request is RemoveTree or Find or CheckNamespace or IOwnershipRequest { Recursive: true };
 
     /// <summary>The client has taken all parts up to this one.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Acknowledge(OpId Op, OpId Run, uint Sequence);
 
     /// <summary>The client wants no more of this operation.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Abandon(OpId Op);
 
     /// <summary>A part of a walk.</summary>

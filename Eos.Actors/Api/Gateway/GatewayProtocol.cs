@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Gateway;
@@ -91,6 +92,7 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>A request about one path.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IPathRequest : IRequest
     {
         string Path { get; }
@@ -99,6 +101,7 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>A request that changes nothing.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface ILook : IRequest;
 
     // replies
@@ -112,19 +115,23 @@ public static partial class GatewayProtocol
     public interface IFinal : IReply;
 
     /// <summary>A change was made. Its warning says what keeps it from having its effect now; empty: nothing.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IMade : IFinal
     {
         string Warning { get; }
     }
 
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Done(OpId Op) : IMade
     {
         public string Warning { get; init; } = "";
     }
 
     /// <summary>The rules said no; nothing changed.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Refused(OpId Op, Errno Why, string Text) : IFinal;
 
     /// <summary>Nobody can say whether it happened: repeat with the same operation id.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Unknown(OpId Op, string Text) : IFinal;
 }

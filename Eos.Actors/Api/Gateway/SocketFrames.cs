@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 using Eos.Gateway;
 
@@ -10,6 +11,7 @@ namespace Eos.Api;
 /// (<see cref="GatewayProtocol.Claim.Ticket"/>), which the node sends when somebody connects, before it expires, and
 /// when the client sends such a frame, as it does to learn whether the node lives.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SocketFrames
 {
     /// <summary>The largest frame; that of remoting.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
@@ -5,6 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Api;
 
 /// <summary>The bytes of what is said of whole trees.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class GatewayWire
 {
     private static readonly Shape<FindQuery> QueryCodec = new(

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
@@ -11,6 +12,7 @@ namespace Eos.Api;
 /// <param name="Started">The epoch: it has not begun.</param>
 /// <param name="Total">Files at its beginning.</param>
 /// <param name="Failed">Files that could not be moved when it gave up.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrainStatus(string State, Instant Started, ulong Total, ulong Failed)
 {
     internal const string StateKey = "local.drain",

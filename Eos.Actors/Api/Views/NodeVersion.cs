@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Reflection;
 using Akka.Actor;
 
 namespace Eos.Api;
 
 /// <summary>What runs here.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeVersion
 {
     public static string Server { get; } = ReadVersion(typeof(NodeVersion).Assembly);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Fst.FstProtocol;
@@ -5,6 +6,7 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Api;
 
 /// <summary>The shapes of what filesystems report.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReportShapes
 {
     private static readonly Shape<FsIdentity> IdentityCodec = new(

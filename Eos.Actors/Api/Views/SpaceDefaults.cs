@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Api;
 
@@ -7,6 +8,7 @@ namespace Eos.Api;
 /// EOS's values of the keys of a space that nobody has set. `space status` shows them; a filesystem takes those that
 /// are its own when it is added or moved to the space.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpaceDefaults
 {
     /// <summary>Filesystems in one group at most (0: any number), and the number of groups.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Wire;
 
 namespace Eos.Api;
 
 /// <summary>The shapes of views, as the gateway answers them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewWire
 {
     public static readonly Shape<FsView> Fs = new(

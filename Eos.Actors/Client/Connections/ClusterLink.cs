@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
@@ -12,6 +13,7 @@ namespace Eos.Client;
 /// The way to an instance from outside: the cluster client finds a node that answers, and another when that one falls
 /// silent. The caller's system is no member of the cluster and needs no listening port.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterLink
 {
     /// <summary>

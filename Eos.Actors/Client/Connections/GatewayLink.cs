@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Actor;
@@ -7,6 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>A client's conversation with a gateway, over any transport. Safe for concurrent use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GatewayLink : IGatewayLink, ITransportUser
 {
     /// <summary>How precisely the pauses between repetitions are kept.</summary>

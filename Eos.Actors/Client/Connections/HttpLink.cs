@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 using Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Client;
 /// The way to an instance for users on other machines: by the HTTP or HTTPS ports of its nodes, without the cluster
 /// key. The caller is whom its certificate or its ticket of Kerberos names, else nobody; a token in the claim counts.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HttpLink
 {
     /// <summary>A link by the first node that answers, then by the next one. It connects at once.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Eos.Remoting;
 
@@ -7,6 +8,7 @@ namespace Eos.Client;
 /// The secret of an instance in a file, as configuration of the engine: whoever has the client key may connect, as a
 /// node or as a client that acts in any user's name (as with EOS's sss keytab).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Keytab
 {
     private const string Certificate = "akka.remote.dot-netty.tcp.ssl.certificate";

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -11,6 +12,7 @@ using Eos.Transfers;
 namespace Eos.Client;
 
 /// <summary>The data ports of other nodes: <see cref="IPeers"/> by HTTP.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerPort(TimeSpan patience) : IPeers
 {
     /// <summary>Query key of a read: only the blocks of its range need to be good.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Gateway;
 using Eos.Kernel;
 
@@ -6,6 +7,7 @@ namespace Eos.Client;
 /// <summary>
 /// This instance sends who asks to another one, by a route of the path or by a rule of access (EREMOTE).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RoutedException(GatewayProtocol.Elsewhere to) : EosException(Errno.Remote, TextOf(to))
 {
     public GatewayProtocol.Elsewhere To { get; } = to;

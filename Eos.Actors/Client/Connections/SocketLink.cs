@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Client;
@@ -6,6 +7,7 @@ namespace Eos.Client;
 /// The way to an instance from a machine on which one of its nodes runs: by Unix socket, without a key and without an
 /// actor system.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SocketLink
 {
     /// <summary>A link by one socket. It connects at once, and anew for as long as it is there.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Journal;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
@@ -9,6 +10,7 @@ namespace Eos.Fst;
 /// The capability keys of the instance: they stand in the configuration of the group, so that every node signs and
 /// opens with the same ones.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CapabilityKeyBook(KvClient client)
 {
     internal const string Key = "capability.keys";

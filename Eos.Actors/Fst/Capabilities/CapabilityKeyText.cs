@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 
@@ -7,6 +8,7 @@ namespace Eos.Fst;
 /// The capability keys as they stand in the configuration: at most two lines, <c>id secret</c> in hexadecimal, the
 /// current key first.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CapabilityKeyText
 {
     private const int SecretBytes = 32;

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -24,6 +25,7 @@ public sealed record CapabilityKeys(CapabilityKey Current, CapabilityKey? Previo
 }
 
 /// <summary>Either what a genuine one says, or why it counts for nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CapabilityCheck(Capability? Capability, Refusal? Refusal);
 
 /// <summary>
@@ -34,6 +36,7 @@ public readonly record struct CapabilityCheck(Capability? Capability, Refusal? R
 /// Pure; the moment comes in as data. The mac is compared as text and in constant time, so that no second spelling of a
 /// genuine text exists. Answers: EPERM forged or unreadable, EKEYEXPIRED too old, EACCES for another operation.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedCapability
 {
     private const int MaxText = 16 * 1024;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -127,6 +128,7 @@ public interface IDisk
 }
 
 /// <summary>Bytes on their way in. Disposing it before <see cref="Complete"/> removes them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IUpload : IDisposable
 {
     /// <summary>Writes at the offset. Of an upload that is where the bytes before have ended.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Fst;
 
 /// <summary>A disk said no: the errno and a text for people.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DiskFault(Errno why, string text, Exception? inner = null) : IOException(text, inner)
 {
     /// <summary>ENFILE and EMFILE: they say nothing of the disk, and pass when others close their files.</summary>

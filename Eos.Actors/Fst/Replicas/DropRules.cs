@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
 
@@ -8,6 +9,7 @@ namespace Eos.Fst;
 /// How replicas are deleted: <c>ordered → (stored) → deleting → deleted → told → noted → (stored) forgotten</c>. A
 /// crash anywhere begins again at deleting.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DropRules
 {
     /// <summary>Files that one job deletes at most, so that finished uploads do not wait long behind it.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
 
@@ -20,6 +21,7 @@ public enum Settlement
 /// ends the open first, and asks again. A directory that knows nothing of the file may have given it away long ago:
 /// then the one that has it now is asked.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HoldRules
 {
     /// <summary>The longest wait where no head is waited for.</summary>

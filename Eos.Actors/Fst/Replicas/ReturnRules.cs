@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Fst;
 
 /// <summary>Files that came to a filesystem which may have had them before: restored, moved or converted.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Returns
 {
     public static readonly Returns None = new();
@@ -29,6 +31,7 @@ public sealed record Returns
 /// made, or after it. Such an order waits until the new bytes are kept or discarded, and is obeyed only if its
 /// directory then still wants it. Until the answer no further replica of the file is begun, so the answer stays true.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReturnRules
 {
     /// <summary>A file is remembered at least this long, far longer than an order is on its way.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using Eos.Kernel;
@@ -5,6 +6,7 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>What this process takes of its machine, as the kernel counts it. What can't be read is 0.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProcessGauge
 {
     /// <summary>Reads some files of the kernel.</summary>

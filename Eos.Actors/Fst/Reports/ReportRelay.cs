@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
@@ -11,6 +12,7 @@ namespace Eos.Fst;
 /// has just joined would miss the first reports, and nobody could place a file until the next. So each view that is
 /// found gets the last reports directly, and those of each filesystem's start. Path: `/user/reports`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReportRelay : ReceiveActor, IWithTimers
 {
     public const string Name = "reports";

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Kernel;
@@ -7,12 +8,14 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>Tells which files from one number to another are on a filesystem.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public delegate Task<IReadOnlySet<FileId>> ListFiles(FileId first, FileId last);
 
 /// <summary>
 /// Looks, in the background, for what earlier runs of a filesystem left. A child of the filesystem's actor; stops when
 /// nothing is in doubt.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SweepActor : ReceiveActor, IWithTimers
 {
     private static readonly FrozenSet<FileId> NoFiles = FrozenSet<FileId>.Empty;

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Fst;
 
 /// <summary>What a sweep does next.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record SweepEffect
 {
     /// <summary>Read the next folder of the mount.</summary>
@@ -34,6 +36,7 @@ public abstract record SweepEffect
 /// the index does not have on this filesystem, a bounded number of questions at a time. Nothing is deleted without the
 /// word of a directory that knows it. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SweepRules
 {
     private const int MaxUnclaimed = 10_000;

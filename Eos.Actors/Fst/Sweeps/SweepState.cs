@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Fst;
 
 /// <summary>A replica that the sweep wants to know the owner of.</summary>
 /// <param name="Complete">Not kept yet: an upload whose end was not seen.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Suspect(FileId File, OpenId Open, DirectoryId Directory, bool Complete)
 {
     /// <summary>Changes to bytes that are here anyway.</summary>
@@ -14,11 +16,13 @@ public readonly record struct Suspect(FileId File, OpenId Open, DirectoryId Dire
 }
 
 /// <summary>A question on its way: to whom, about what, and when it was last sent.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Question(DirectoryId Directory, ImmutableArray<Suspect> Suspects, Instant Sent);
 
 /// <summary>
 /// How far a sweep is. <paramref name="Later"/>: opens that may still be committed, to be asked about again.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SweepState(
     ImmutableQueue<Question> Waiting,
     ImmutableDictionary<OpId, Question> Asked,

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -7,6 +8,7 @@ using System.Runtime.Intrinsics;
 namespace Eos.Kernel;
 
 /// <summary>CRC-32C: one machine instruction for eight bytes, or two for 64, where the processor has them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Castagnoli
 {
     /// <summary>What a sum starts from; its complement at the end is the value.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>The checksum algorithms of EOS. The numbers are those of the layout id; append only.</summary>
@@ -23,6 +25,7 @@ public sealed record Checksum(ChecksumType Type, string Hex)
 }
 
 /// <summary>The words for checksum algorithms, as EOS spells them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChecksumNames
 {
     public static string Name(this ChecksumType type) =>

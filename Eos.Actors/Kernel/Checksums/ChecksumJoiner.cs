@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Eos.Kernel;
 /// Adler-32 is two sums. A CRC is the remainder of a division of polynomials over GF(2): that of a whole is the first
 /// part's, multiplied by x for each bit that follows, plus the second part's.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ChecksumJoiner(ChecksumType type)
 {
     private const ulong AdlerBase = 65_521;

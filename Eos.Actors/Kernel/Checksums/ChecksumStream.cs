@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 using System.IO.Hashing;
 using System.Security.Cryptography;
@@ -10,6 +11,7 @@ namespace Eos.Kernel;
 /// A checksum that is fed a stream of bytes piece by piece; how the stream is cut does not change the value.
 /// </summary>
 /// <remarks>Not thread-safe: one stream, one instance. Make it with <see cref="Create(ChecksumType)"/>.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ChecksumStream(ChecksumType type) : IDisposable
 {
     /// <summary>SHA-512: digests of HTTP may have it, no layout does, so it is none of the enumeration.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Kernel;
@@ -8,6 +9,7 @@ namespace Eos.Kernel;
 /// and <c>Content-Digest</c> (RFC 9530), <c>adler=:Gis8TQ==:</c>. In the first the short sums are hexadecimal, MD5 and
 /// the SHA family base64. What is read may have either form.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DigestHeader
 {
     /// <summary>One value of <c>Digest</c>; empty for no checksum.</summary>

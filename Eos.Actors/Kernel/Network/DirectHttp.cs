@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Eos.Kernel;
@@ -7,6 +8,7 @@ namespace Eos.Kernel;
 /// the environment names (`http_proxy`, `https_proxy`, `all_proxy`) gets none of them. Every HTTP client of the
 /// product and of its tests is made here.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectHttp
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Text;
 
@@ -6,6 +7,7 @@ namespace Eos.Kernel;
 /// <summary>
 /// URLs that name a path of the namespace: decoded once they give the same path, whatever signs its names have.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HttpUrl
 {
     private static readonly UriCreationOptions AsWritten = new()

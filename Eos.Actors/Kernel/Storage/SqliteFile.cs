@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using SQLitePCL;
 
 namespace Eos.Kernel;
 
 /// <summary>One open SQLite file with its prepared statements. Used by one thread at a time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteFile : IDisposable
 {
     private const int NoCheckpointOnClose = 1006; // SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE
@@ -182,6 +184,7 @@ public sealed class SqliteFile : IDisposable
 }
 
 /// <summary>A prepared statement of a <see cref="SqliteFile"/>. Parameters count from 1, columns from 0.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteQuery
 {
     private readonly SqliteFile _file;
@@ -243,6 +246,7 @@ public sealed class SqliteQuery
 }
 
 /// <summary>The rows of a statement under way.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct SqliteRows(SqliteQuery query) : IDisposable
 {
     public bool Next() => query.Step();
@@ -261,6 +265,7 @@ public readonly struct SqliteRows(SqliteQuery query) : IDisposable
 }
 
 /// <summary>What SQLite refused, with the file it was about.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteFailure(string file, int code, string text)
     : Exception($"SQLite file {file}: {text} (code {code})")
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -14,6 +15,7 @@ namespace Eos.Kernel;
 /// as the system remembers the failed ones: the space that was taken for them stays marked as empty. So after a failure
 /// the bytes go to a new file, or <see cref="Forget(string)"/> comes first.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class StableStorage
 {
     /// <summary>macOS: fsync leaves bytes in the drive's cache, this command writes them through.</summary>

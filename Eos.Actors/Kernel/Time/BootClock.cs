@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Eos.Kernel;
@@ -6,6 +7,7 @@ namespace Eos.Kernel;
 /// Time since the machine was started: it never jumps, and goes on while the machine is suspended (CLOCK_BOOTTIME). For
 /// leases and timeouts; its instants say nothing about the date.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class BootClock : IClock
 {
     public static readonly BootClock Instance = new();

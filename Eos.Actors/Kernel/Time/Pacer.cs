@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>
 /// Holds what moves bytes, outside of actors' turns, to a rate: one transfer, or all that share it. Safe for concurrent
 /// use.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Pacer
 {
     private readonly Lock _gate = new();

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Eos.Kernel;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Eos.Kernel;
 /// <param name="Burst">The most tokens.</param>
 /// <param name="Tokens">Below 0: debt.</param>
 /// <param name="At">When there were so many.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TokenBucket(double Rate, double Burst, double Tokens, TimeSpan At)
 {
     /// <summary>A full one.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Kv;
 
 /// <summary>Whether a command goes through the log.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Access
 {
     Read = 1,
@@ -8,6 +11,7 @@ public enum Access
 }
 
 /// <summary>How many words a command may have, its name included: from Min to Max in steps.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Arity(int Min, int Max, int Step)
 {
     public static Arity Exactly(int words) => new(words, words, 1);
@@ -20,6 +24,7 @@ public readonly record struct Arity(int Min, int Max, int Step)
 }
 
 /// <summary>A row of the command table.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Command
 {
     internal Command(string name, Arity arity, Access access, Func<UserSpace, Request, Reply> run)
@@ -41,6 +46,7 @@ public sealed class Command
 }
 
 /// <summary>Every data command, by name.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CommandTable
 {
     private static readonly Dictionary<string, Command> ByName = new[]

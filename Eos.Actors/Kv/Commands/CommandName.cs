@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
@@ -7,6 +8,7 @@ namespace Eos.Kv;
 /// Names of commands are the same in any case, and with a hyphen or an underscore. Looked up by the bytes of a request,
 /// without making text of them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CommandName : IEqualityComparer<string>, IAlternateEqualityComparer<ReadOnlySpan<byte>, string>
 {
     public static readonly CommandName Comparer = new();

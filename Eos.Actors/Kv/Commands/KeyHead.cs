@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Eos.Kv;
 
 /// <summary>What a key of the user space holds. The numbers are stored: append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum KeyType
 {
     None = 0,

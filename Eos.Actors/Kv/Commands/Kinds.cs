@@ -1,9 +1,11 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 using Eos.Wire;
 
 namespace Eos.Kv;
 
 /// <summary>Bytes of a kind that this release has no row for: they were written by a later one.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UnknownKindException(string what, uint kind)
     : Exception(
         $"{what} of kind {kind}: not known to this release, a later one wrote it; this member must be upgraded "

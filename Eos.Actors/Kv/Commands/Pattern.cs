@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Eos.Kv;
 
 /// <summary>
 /// Patterns of keys as Redis has them: * ? [abc] [^a] [a-z], and a backslash takes the next byte as it is.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Pattern
 {
     /// <summary>The bytes with which everything that fits must begin.</summary>

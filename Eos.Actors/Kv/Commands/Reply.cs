@@ -1,12 +1,14 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
 namespace Eos.Kv;
 
 /// <summary>A reply as the Redis protocol knows them. Equal by content.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Reply
 {
     public static readonly Reply Ok = new SimpleString("OK");

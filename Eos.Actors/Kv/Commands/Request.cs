@@ -1,11 +1,13 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
 namespace Eos.Kv;
 
 /// <summary>A command of the Redis protocol: its name and its arguments, as bytes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Request(ImmutableArray<ReadOnlyMemory<byte>> Words)
 {
     public static Request FromWords(params IEnumerable<string> words) =>

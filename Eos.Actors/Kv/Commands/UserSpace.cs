@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 
 namespace Eos.Kv;
 
 /// <summary>Said on a channel because of a write: versioned hashes tell their changes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Publication(string Channel, Reply Payload);
 
 /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Raft;
 using static Eos.Raft.RaftProtocol;
@@ -9,6 +10,7 @@ namespace Eos.Kv;
 /// majority for good. Works on copies and puts the member's folder in place when it is whole. The new group has another
 /// id, so no member of the old one can join it or vote in it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GroupRestore
 {
     /// <summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Raft;
 
 namespace Eos.Kv;
 
 /// <summary>A key and its value. Whoever holds it must not change the bytes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KvRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value);
 
 /// <summary>
@@ -11,9 +13,11 @@ public readonly record struct KvRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byt
 /// <param name="Applied">The last entry whose effects the rows show.</param>
 /// <param name="LogTime">The log time of that entry.</param>
 /// <param name="Digest">The digest of all rows.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KvMark(LogIndex Applied, TimeSpan LogTime, KvDigest Digest);
 
 /// <summary>Rows in the order of the bytes of their keys. One machine uses it, from one thread at a time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IKvStore
 {
     /// <summary>The mark of the last <see cref="Commit"/>; of an empty store the default.</summary>

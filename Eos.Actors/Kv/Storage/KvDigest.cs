@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Kv;
@@ -7,6 +8,7 @@ namespace Eos.Kv;
 /// The sum of a 128-bit hash of every row, and how many there are: the same on every member and in any order of rows,
 /// kept up to date in constant time. It finds members that differ by mistake; it is no defence against malice.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KvDigest(ulong High, ulong Low, long Rows)
 {
     public KvDigest With(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

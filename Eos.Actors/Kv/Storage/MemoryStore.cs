@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Eos.Kv;
 
 /// <summary>
 /// Rows in memory: a table for single keys and a tree for their order. Overwriting a row costs no search of the tree.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemoryStore : IKvStore
 {
     private readonly Dictionary<byte[], byte[]> _rows = new(KeyBytes.Instance);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
@@ -6,6 +7,7 @@ namespace Eos.Kv;
 /// <summary>What checking all rows found.</summary>
 /// <param name="At">The state that was checked.</param>
 /// <param name="Trouble">Null: the rows are those that the digest tells of.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateVerdict(SnapshotInfo At, string Digest, long Rows, string? Trouble);
 
 /// <summary>Sizes of a state. Bytes.</summary>
@@ -13,6 +15,7 @@ public sealed record StateVerdict(SnapshotInfo At, string Digest, long Rows, str
 /// <param name="Kept">Up to where it is on stable storage.</param>
 /// <param name="Cached">Rows in memory, with those that wait to be written.</param>
 /// <param name="Waiting">Rows that wait to be written.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateFigures(
     SnapshotInfo At,
     SnapshotInfo? Kept,

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Raft;
 
 namespace Eos.Kv;
 
 /// <summary>This file can't be this member's state. The message names the file and the cure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateRefused(string file, string what, string cure, Exception? cause = null)
     : Exception($"the state {file} {what}{cure}", cause)
 {

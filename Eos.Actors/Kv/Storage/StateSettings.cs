@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
 
@@ -15,6 +16,7 @@ namespace Eos.Kv;
 /// <param name="RetryInterval">Between two tries of a write that the disk refused.</param>
 /// <param name="SnapshotHold">A snapshot that no lagging member has read for so long is given up.</param>
 /// <param name="LockWait">How long to wait at opening for an earlier process that still has the file.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateSettings(
     int PageSize,
     long CacheBytes,
@@ -83,6 +85,7 @@ public sealed record StateSettings(
 /// <summary>Work that the log has and the state's file has not.</summary>
 /// <param name="Changes">Rows that were set or removed, each time.</param>
 /// <param name="LogBytes">Entries that did it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Replay(long Changes, long LogBytes)
 {
     public static Replay operator +(Replay a, Replay b) => new(a.Changes + b.Changes, a.LogBytes + b.LogBytes);
@@ -99,6 +102,7 @@ public readonly record struct Replay(long Changes, long LogBytes)
 }
 
 /// <summary>Whichever comes first of what was applied since the last time the state was made safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KeepPace(ulong Entries, long Bytes, TimeSpan Interval)
 {
     public static KeepPace From(Settings s)

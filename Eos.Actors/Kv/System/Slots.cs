@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Kv;
 /// Where a persistence id belongs when there is more than one group: one of 4 096 slots, by the CRC-32C of its name.
 /// The same for ever.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Slots
 {
     public const int Count = 4_096;

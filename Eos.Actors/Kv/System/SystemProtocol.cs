@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Kv.KvProtocol;
 
@@ -9,6 +10,7 @@ namespace Eos.Kv;
 /// configuration. No command of the Redis protocol reaches the rows behind these. Tokens are the index of the entry
 /// that granted them; times are log time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SystemProtocol
 {
     /// <summary>Outcome of a system entry, and answer to a system question.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Wire;
 using static Eos.Kv.KvProtocol;
 using static Eos.Kv.SystemProtocol;
@@ -9,6 +10,7 @@ namespace Eos.Kv;
 /// answers in the rows of <see cref="Once"/>, so numbers and fields are for ever: kinds are added, never changed or
 /// used again. A field that an older member would skip must be a new kind, or members would differ.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvWire
 {
     private static readonly Kinds<IEntry> Entries = new(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -7,6 +8,7 @@ namespace Eos.Namespace;
 /// What a directory that is awake has in hand between events: reports to store and its own that is under way. Lost with
 /// a crash, and that is no harm.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PendingReports
 {
     public static readonly PendingReports None = new();

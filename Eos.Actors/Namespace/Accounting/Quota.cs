@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 
 namespace Eos.Namespace;
 
 /// <summary>Whose files a limit is about. Append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum QuotaKind
 {
     User = 1,
@@ -11,6 +13,7 @@ public enum QuotaKind
 }
 
 /// <summary>A user or a group. <see cref="Project"/> stands for all files of the node, whoever owns them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaSubject(QuotaKind Kind, uint Id) : IComparable<QuotaSubject>
 {
     public static readonly QuotaSubject Project = new(QuotaKind.Group, 99);
@@ -27,12 +30,15 @@ public readonly record struct QuotaSubject(QuotaKind Kind, uint Id) : IComparabl
 }
 
 /// <summary>Bytes on disks, and files; 0: no limit of that kind.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaLimit(ulong Volume, ulong Inodes);
 
 /// <summary>What is added to the sums of somebody's files until they are counted anew.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaCorrection(long Files, long Logical, long Physical);
 
 /// <summary>What a quota node has stored: limits and corrections.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QuotaNode
 {
     public static readonly QuotaNode Empty = new();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -10,6 +11,7 @@ namespace Eos.Namespace;
 /// nodes. The gateway asks the deepest node above a file before it lets it be opened for writing (
 /// <see cref="AskQuota"/>).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuotaProtocol
 {
     // commands

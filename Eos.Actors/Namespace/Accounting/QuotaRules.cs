@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -9,6 +10,7 @@ namespace Eos.Namespace;
 /// <summary>
 /// What a quota node allows, and who may change it. As in EOS (mgm/quota), its odd comparisons included.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuotaRules
 {
     /// <summary>Who has more than this part of a limit is warned.</summary>

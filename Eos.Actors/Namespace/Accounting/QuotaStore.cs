@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Wire;
 using static Eos.Namespace.QuotaProtocol;
@@ -6,6 +7,7 @@ using static Eos.Namespace.QuotaProtocol;
 namespace Eos.Namespace;
 
 /// <summary>The bytes of quota: what quota nodes are told, answer and store.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuotaStore
 {
     private static readonly Shape<QuotaSubject> SubjectCodec = new(

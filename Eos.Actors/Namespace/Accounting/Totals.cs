@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -8,6 +9,7 @@ namespace Eos.Namespace;
 /// <param name="Modified">The newest change that was passed up: see <see cref="DirectoryState.TreeModified"/>.</param>
 /// <param name="Usage">By owner, without what lies below deeper quota nodes. Sorted as <see cref="UsageTable"/>
 ///     says.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TreeTotals(
     ulong Files,
     ulong Directories,
@@ -23,12 +25,14 @@ public sealed record TreeTotals(
 /// What a child has reported of its tree. A later report has a higher <paramref name="Version"/>; 0: there is none yet.
 /// </summary>
 /// <param name="IsQuotaNode">Its usage is its own affair.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChildTotals(ulong Version, bool IsQuotaNode, TreeTotals Totals)
 {
     public static readonly ChildTotals Silent = new(0, false, TreeTotals.None);
 }
 
 /// <summary>A child and what it says.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChildReport(DirectoryId Child, ChildTotals Row);
 
 /// <summary>
@@ -36,6 +40,7 @@ public sealed record ChildReport(DirectoryId Child, ChildTotals Row);
 /// far its parent knows. A row is there for each sub-directory as long as it has a name here, so that what is said by
 /// one that was moved away is not counted.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Totals
 {
     public static readonly Totals Empty = new();

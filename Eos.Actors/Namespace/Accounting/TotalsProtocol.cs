@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -12,6 +13,7 @@ namespace Eos.Namespace;
 /// not heard. Who may owe its parent a report has a row in <see cref="NamespaceIndex.Due"/>; who sleeps and has one is
 /// woken by <see cref="ReportDue"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TotalsProtocol
 {
     /// <summary>To the parent, which is the one that is addressed.</summary>

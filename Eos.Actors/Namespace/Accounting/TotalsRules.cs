@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 using static Eos.Namespace.TotalsProtocol;
@@ -9,6 +10,7 @@ namespace Eos.Namespace;
 /// When a directory stores what its children reported and reports to its parent: the first after a quiet time nearly at
 /// once, then once an interval.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TotalsRules
 {
     private const int MaxDoublings = 5;

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>Knobs of totals: `eos.namespace.totals` in eos.reference.conf.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TotalsSettings
 {
     public TotalsSettings(TimeSpan interval, TimeSpan settleAfter)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -7,6 +8,7 @@ using static Eos.Namespace.TotalsProtocol;
 namespace Eos.Namespace;
 
 /// <summary>The bytes of totals: what directories tell each other, what they store.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TotalsStore
 {
     internal static readonly Shape<OwnerUsage> UsageCodec = new(

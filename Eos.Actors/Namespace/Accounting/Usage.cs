@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 
 namespace Eos.Namespace;
@@ -9,6 +10,7 @@ namespace Eos.Namespace;
 /// </summary>
 /// <param name="BookedFiles">Opens that are not committed yet.</param>
 /// <param name="BookedBytes">What these have announced to write, on disks.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Usage(ulong Files, ulong Logical, ulong Physical, ulong BookedFiles, ulong BookedBytes)
 {
     public static Usage Measure(FileRecord file) =>
@@ -41,12 +43,14 @@ public readonly record struct Usage(ulong Files, ulong Logical, ulong Physical, 
 }
 
 /// <summary>What one owner has: a user as a member of one group.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct OwnerUsage(Owner Owner, Usage Usage);
 
 /// <summary>
 /// Sums by owner: arrays sorted by uid, then gid; nobody is listed who has nothing. Sums and differences cost
 /// O(owners).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UsageTable
 {
     public static readonly ImmutableArray<OwnerUsage> Empty = [];

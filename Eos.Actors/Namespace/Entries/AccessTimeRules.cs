@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
@@ -9,6 +10,7 @@ namespace Eos.Namespace;
 /// The time of access is written down only where somebody has asked for it, and not more often than he has asked for:
 /// each time is a change that is stored.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessTimeRules
 {
     /// <summary>Of a directory: as the space's key, for its files.</summary>

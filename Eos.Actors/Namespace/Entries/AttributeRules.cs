@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 using Eos.Api;
 using Eos.Identity;
@@ -12,6 +13,7 @@ namespace Eos.Namespace;
 /// Extended attributes of directories and files: `sys.*` is policy, `user.*` belongs to the owner. The rules of access
 /// are two of them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AttributeRules
 {
     /// <summary>A directory whose attributes are seen here too, where there are none of the same key.</summary>

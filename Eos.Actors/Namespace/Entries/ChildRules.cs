@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -6,6 +7,7 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>How directories begin. Their end is in <see cref="RemovalRules"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChildRules
 {
     public static Decision Begin(DirectoryState s, Begin c, Facts facts) =>

@@ -1,13 +1,16 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>One name in a directory.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record DirectoryEntry(string Name);
 
 /// <summary>A file: its record lives here, in its directory.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FileEntry(string Name, FileRecord File) : DirectoryEntry(Name)
 {
     /// <summary>
@@ -18,11 +21,13 @@ public sealed record FileEntry(string Name, FileRecord File) : DirectoryEntry(Na
 
 /// <summary>A file that was removed and waits for its replicas to be deleted; among its like only.</summary>
 /// <param name="Name">Its number.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DetachedEntry(string Name, FileRecord File, string LastName) : DirectoryEntry(Name);
 
 /// <summary>
 /// A sub-directory: its number, and with what it was born, so that a birth cut short by a crash can be completed.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChildEntry(string Name, DirectoryRecord Seed) : DirectoryEntry(Name)
 {
     public DirectoryId Id => Seed.Id;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 
 namespace Eos.Namespace;
@@ -7,6 +8,7 @@ namespace Eos.Namespace;
 /// Numbers from <paramref name="First"/> to <paramref name="Last"/>; none if Last is 0. A page says so of the files and
 /// directories that it may have.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct IdRange(ulong First, ulong Last)
 {
     /// <summary>Whether one of the numbers, which are sorted, is in the range. O(log n).</summary>
@@ -25,6 +27,7 @@ public readonly record struct IdRange(ulong First, ulong Last)
 }
 
 /// <summary>What is known of a page without reading it. <paramref name="Weight"/>: bytes of its records.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PageHead(string First, int Count, int Weight, IdRange Files, IdRange Children)
 {
     internal PageHead With(DirectoryEntry entry) =>
@@ -41,6 +44,7 @@ public sealed record PageHead(string First, int Count, int Weight, IdRange Files
 /// be in memory, as those of a lazy value: one that is stored under a key can leave memory and be read again. Touching
 /// one that is away throws <see cref="PagesAwayException"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EntryPage
 {
     private ImmutableArray<byte[]> _records;

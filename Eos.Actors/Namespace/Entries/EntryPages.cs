@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Namespace;
 
@@ -7,6 +8,7 @@ namespace Eos.Namespace;
 /// entries and, unless it has a single one, at most <see cref="MaxWeight"/> bytes. Change and look-up cost O(log n)
 /// plus one page; they throw <see cref="PagesAwayException"/> when that is not in memory.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class EntryPages
 {
     public const int MaxEntries = 256;

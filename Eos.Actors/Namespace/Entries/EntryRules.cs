@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -6,6 +7,7 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>Removing and renaming files, symbolic links, empty files, and what is said of a file's places.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryRules
 {
     /// <summary>Permission bits of every symbolic link; they decide nothing.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -6,6 +7,7 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>The shapes of entries and opens, used by messages, events and snapshots.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryShapes
 {
     /// <summary>

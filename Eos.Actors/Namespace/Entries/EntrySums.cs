@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 
 namespace Eos.Namespace;
@@ -7,6 +8,7 @@ namespace Eos.Namespace;
 /// What entries of a directory come to: how many there are, and what their owners have. Differences wrap around and may
 /// be added later.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntrySums(DirectoryCounts Counts, ImmutableArray<OwnerUsage> Own)
 {
     public static readonly EntrySums None = new(default, UsageTable.Empty);
@@ -53,6 +55,7 @@ public sealed record EntrySums(DirectoryCounts Counts, ImmutableArray<OwnerUsage
 }
 
 /// <summary>Sums over entries, one entry more or less. They wrap around, as differences of sums do.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryCounts
 {
     public static DirectoryCounts Plus(this DirectoryCounts counts, DirectoryEntry entry) =>

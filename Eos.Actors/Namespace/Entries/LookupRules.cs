@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
 /// <summary>What a directory says of itself and of its entries.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LookupRules
 {
     public static Found Find(DirectoryState s, Lookup q)

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Namespace;
 
 /// <summary>The order of names: by the bytes of their UTF-8, which is by code point. Needs no encoding.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NameOrder : IComparer<string>
 {
     public static readonly NameOrder Instance = new();

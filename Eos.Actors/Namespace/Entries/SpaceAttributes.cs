@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Namespace;
 
@@ -7,6 +8,7 @@ namespace Eos.Namespace;
 /// the directory's, `|value` counts only where there is none, and of rules (`sys.acl`, `user.acl`) `&lt;value` goes
 /// before and `&gt;value` behind what is there, without what is there already.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpaceAttributes
 {
     /// <summary>The space that a directory names; empty: none.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Namespace;
 /// A file that gets another layout: its bytes are written to new places under the same number, while the old ones
 /// serve. At the commit the new places take over in one step. Whoever writes the file meanwhile wins.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConversionRules
 {
     public static Decision Open(DirectoryState s, OpenConversion c, Facts facts)

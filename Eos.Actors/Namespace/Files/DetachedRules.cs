@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -13,6 +14,7 @@ namespace Eos.Namespace;
 ///                                  +------- DropDetached with Forget, ForgetDeletions
 /// </code>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DetachedRules
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 using IndexChange = Eos.Kv.SystemProtocol.IndexChange;
@@ -7,6 +8,7 @@ using IndexOp = Eos.Kv.SystemProtocol.IndexOp;
 namespace Eos.Namespace;
 
 /// <summary>Which rows of a directory are ghosts.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GhostRules
 {
     public static Decision DropGhosts(DirectoryState s, DropGhosts c, Facts facts)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -7,6 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>Opens for writing, and their commits.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OpenRules
 {
     /// <summary>Data servers renew an open every 10 s. One renewal in this time is stored.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -9,6 +10,7 @@ namespace Eos.Namespace;
 /// Which filesystems have a file, after it was stored: places are added when a replica was made from others, and given
 /// up.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReplicaRules
 {
     /// <summary>

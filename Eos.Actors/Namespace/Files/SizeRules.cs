@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>How large the files of a directory are: `sys.forced.minsize` and `maxsize`, in bytes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SizeRules
 {
     private const string MinSizeKey = "sys.forced.minsize";

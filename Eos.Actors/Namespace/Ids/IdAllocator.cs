@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
@@ -12,6 +13,7 @@ namespace Eos.Namespace;
 /// it is stored as given. A question that is repeated, as all are while nodes start, gets the block that it got before,
 /// as long as this actor lives.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IdAllocator : ReceivePersistentActor
 {
     /// <summary>Shard type, entity and persistence id: never changes.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -8,6 +9,7 @@ namespace Eos.Namespace;
 /// again under the same id until it is answered. A block that was granted and never arrived is lost, which costs
 /// nothing but numbers.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class IdProtocol
 {
     /// <summary>Which counter. Append only.</summary>

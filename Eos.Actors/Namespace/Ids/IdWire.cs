@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Wire;
 using static Eos.Namespace.IdProtocol;
 
 namespace Eos.Namespace;
 
 /// <summary>The bytes of the allocator of numbers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class IdWire
 {
     private static readonly Shape<KeyValuePair<Counter, ulong>> CounterCodec = new(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
 using static Eos.Namespace.DirectoryProtocol;
@@ -10,6 +11,7 @@ namespace Eos.Namespace;
 /// Which rows of the indexes an event changes: the difference between the rows of what it touches (
 /// <see cref="IEvent.TouchedIn"/>) before and after it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class IndexRules
 {
     private readonly record struct Row(string Index, byte[] Key, byte[] Value);

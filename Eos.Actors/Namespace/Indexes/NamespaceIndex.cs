@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 using Eos.Api;
 using Eos.Kernel;
@@ -22,6 +23,7 @@ namespace Eos.Namespace;
 ///   quota     directory          nothing            a quota node
 /// </code>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NamespaceIndex
 {
     public const string Files = "files";

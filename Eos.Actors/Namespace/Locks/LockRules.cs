@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Namespace;
 /// `expires:SECONDS,type:exclusive,owner:UID:APP` as EOS does. A `*` for uid or app means anyone. While it holds,
 /// whoever is not its owner can neither open the file nor lock it (EBUSY).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LockRules
 {
     public const string Key = "sys.app.lock";

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using Eos.Api;
@@ -17,6 +18,7 @@ namespace Eos.Namespace;
 /// </code>
 /// <see cref="DirectoryProtocol.Adopt"/> is repeated until it is answered <see cref="Done"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HandoverRules
 {
     // a file leaves

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -7,6 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>The bytes of files that go from one directory to another.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HandoverWire
 {
     public static readonly Shape<VersionPlan> Plan = new(

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Eos.Namespace;
 
 /// <summary>What a caller wants to do in a directory, or with one of its entries.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Intent
 {
     /// <summary>Pass through to what is below.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -16,6 +17,7 @@ namespace Eos.Namespace;
 /// long sends <see cref="AskMove"/>: a renaming that the source has not seen is aborted for ever. Whoever meets a held
 /// name waits for the outcome.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoveRules
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
@@ -9,6 +10,7 @@ using static Eos.Namespace.EntryShapes;
 namespace Eos.Namespace;
 
 /// <summary>The bytes of renamings from one directory into another.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoveWire
 {
     private static readonly Shape<PreparedMove> PreparedCodec = new(

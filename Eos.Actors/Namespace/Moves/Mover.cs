@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
@@ -11,6 +12,7 @@ namespace Eos.Namespace;
 /// Moves directories into other directories, one after the other: one actor of the cluster, entity `mover` of the shard
 /// type `mover`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Mover : ReceivePersistentActor, IWithTimers
 {
     /// <summary>Shard type, entity and persistence id: never changes.</summary>

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>A sub-directory, the directory and name that it has, and those that it is to have.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectoryMove(
     DirectoryId Source,
     string Name,
@@ -16,6 +18,7 @@ public sealed record DirectoryMove(
 /// Moving a directory into another directory. One entity does all such moves, one after the other, so that no two of
 /// them can make a circle; renaming within a directory needs it not. A gateway repeats its order until it is answered.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoverProtocol
 {
     // commands

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -6,6 +7,7 @@ using static Eos.Namespace.MoverProtocol;
 namespace Eos.Namespace;
 
 /// <summary>A question to one directory, and its answer.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MoverQuestion(IForDirectory message, OpId op)
 {
     public IForDirectory Message => message;
@@ -17,6 +19,7 @@ public sealed class MoverQuestion(IForDirectory message, OpId op)
 /// One move of a directory, told as the questions that it asks: whoever runs it answers each before asking for the
 /// next. Run again from the beginning after a crash: what has happened is answered as it was.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
 {
     /// <summary>More directories than there can be on a way to the root.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.MoverProtocol;
@@ -5,6 +6,7 @@ using static Eos.Namespace.MoverProtocol;
 namespace Eos.Namespace;
 
 /// <summary>The bytes of what the mover is told, answers and remembers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoverWire
 {
     private static readonly Shape<DirectoryMove> MoveCodec = new(

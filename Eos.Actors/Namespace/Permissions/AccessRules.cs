@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -15,6 +16,7 @@ namespace Eos.Namespace;
 /// is in <see cref="OwnershipRules"/>.
 /// </para>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessRules
 {
     private static readonly Refusal Immutable = No("the directory is immutable");

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 
 namespace Eos.Namespace;
 
 /// <summary>The rules that an entry's attributes hold, taken apart.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntryAcl(RuleSet Sys, RuleSet User, bool EvaluatesUser)
 {
     public const string SysKey = "sys.acl";
@@ -30,6 +32,7 @@ public sealed record EntryAcl(RuleSet Sys, RuleSet User, bool EvaluatesUser)
 }
 
 /// <summary>The rules of a directory.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryAcl
 {
     extension(DirectoryRecord directory)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Namespace;
 /// Changing what an entry is: its mode, its owner. Of a directory by its own rules, of a file by those of its directory
 /// and its own. EPERM; null: allowed.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnershipRules
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
@@ -67,6 +68,7 @@ public static partial class DirectoryProtocol
 }
 
 /// <summary>The bytes of what is said about files that were removed, and of what happened.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DetachedWire
 {
     public static IEnumerable<Manifest> Manifests =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -154,6 +155,7 @@ public static partial class DirectoryProtocol
 }
 
 /// <summary>The bytes of the records above.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryWire
 {
     public static IEnumerable<Manifest> Manifests =>

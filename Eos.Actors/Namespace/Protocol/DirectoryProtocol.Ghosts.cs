@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
@@ -34,6 +35,7 @@ public static partial class DirectoryProtocol
 }
 
 /// <summary>The bytes of <see cref="DropGhosts"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GhostWire
 {
     public static IEnumerable<Manifest> Manifests =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -132,6 +133,7 @@ public static partial class DirectoryProtocol
 /// The bytes of the records above. Commands: 1 directory,
 /// 2 call, 3 name. Events: 1 stamp, 2 name.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnershipWire
 {
     public static IEnumerable<Manifest> Manifests =>

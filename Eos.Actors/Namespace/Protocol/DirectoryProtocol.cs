@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -16,6 +17,7 @@ namespace Eos.Namespace;
 /// removed answers <see cref="Gone"/>.
 /// </para>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class DirectoryProtocol
 {
     /// <summary>Which operation, below which number its client has had all answers, and for whom.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -13,6 +14,7 @@ namespace Eos.Namespace;
 /// The bytes of what directories are told and answer. Field numbers are never reused. Events and snapshots:
 /// <see cref="DirectoryStore"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryWire
 {
     private static readonly Shape<VerifiedReplicas> Verified = new(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Namespace;
 /// Replicas that no file has any more. Their filesystem is ordered to delete them, again and again until it says that
 /// it has.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DeletionRules
 {
     /// <summary>The orders that go out with the event that takes the file's name away.</summary>

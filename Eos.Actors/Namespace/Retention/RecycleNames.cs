@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using Eos.Kernel;
@@ -5,6 +6,7 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>What a restore key names: a file or a tree, by its number.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RecycleKey(ulong Id, bool IsTree)
 {
     /// <summary>`fxid:` or `pxid:` with sixteen hexadecimal digits.</summary>
@@ -31,6 +33,7 @@ public readonly record struct RecycleKey(ulong Id, bool IsTree)
 /// there the old path with `#:#` for `/`, a dot, the number of what was removed in sixteen digits, and `.d` behind a
 /// tree. A path that is too long for a name loses its beginning; the attribute <see cref="PathKey"/> has all of it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RecycleNames
 {
     /// <summary>Of an entry of the bin: the path that it had.</summary>

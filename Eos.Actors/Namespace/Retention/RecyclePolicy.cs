@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
 
@@ -7,6 +8,7 @@ namespace Eos.Namespace;
 /// <summary>
 /// What the recycle bin is told to do: `recycle config`. Kept as text by key, so that what is not set has its default.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecyclePolicy
 {
     /// <summary>EOS: half a year.</summary>

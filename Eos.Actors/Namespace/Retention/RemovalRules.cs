@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -13,6 +14,7 @@ namespace Eos.Namespace;
 /// A child that stays sealed for long sends <see cref="AskRemoved"/>: if the name is still there, the removal is
 /// aborted for ever, and the child lives on.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RemovalRules
 {
     public static Decision Seal(DirectoryState s, Seal c, Facts facts)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
@@ -6,6 +7,7 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>How many versions of a file stay.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class VersionRules
 {
     /// <summary>As many as come.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -6,6 +7,7 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>How far a directory's life has come. Append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Life
 {
     Unborn = 0,
@@ -15,11 +17,13 @@ public enum Life
 }
 
 /// <summary>A removal that a child was sealed for and that will never happen.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AbortedRemoval(DirectoryId Child, OpId Removal, Instant At);
 
 /// <summary>
 /// All that one directory knows, and how each event changes it. Immutable: a snapshot is a reference.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record DirectoryState
 {
     public static readonly DirectoryState Unborn = new();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -9,6 +10,7 @@ namespace Eos.Namespace;
 /// Part of the directory's state and of its snapshots. Refusals are not in it: they change nothing, so that a
 /// repetition may be judged anew, as an operation that came a moment later.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Outcomes
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -10,6 +11,7 @@ namespace Eos.Namespace;
 /// What an event changes in a directory. <see cref="IndexRules"/> compares the rows of these things before and after
 /// the event, so to name too much is slow and to name too little is wrong.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Touched
 {
     /// <summary>Neither entries nor replicas.</summary>

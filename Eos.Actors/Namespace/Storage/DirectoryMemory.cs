@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Settings = Eos.Kernel.Settings;
@@ -5,6 +6,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Namespace;
 
 /// <summary>Knobs of the memory of a node's directories: `eos.namespace.memory`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemorySettings
 {
     public MemorySettings(double share, long least, TimeSpan reportInterval)
@@ -38,6 +40,7 @@ public sealed record MemorySettings
 /// Keeps the directories of one node within their memory: each says now and then what it uses, and when all together
 /// use too much, those that were not used for longest are sent to sleep. Nothing that is under way in them is lost.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DirectoryMemory : ReceiveActor
 {
     private readonly Dictionary<IActorRef, Share> _shares = [];

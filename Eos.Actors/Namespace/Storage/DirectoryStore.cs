@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -9,6 +10,7 @@ using static Eos.Namespace.EntryShapes;
 namespace Eos.Namespace;
 
 /// <summary>The bytes of what is stored for ever: events, and the snapshot of a directory's whole state.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryStore
 {
     internal static readonly Shape<Stamp> StampCodec = new(

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Wire;
 
 namespace Eos.Namespace;
 
 /// <summary>The bytes of pages: by themselves, and in the manifest that a snapshot is.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PageStore
 {
     private static readonly Shape<ImmutableArray<byte[]>> Records = new(

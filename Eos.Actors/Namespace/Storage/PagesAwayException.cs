@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Namespace;
 
@@ -6,6 +7,7 @@ namespace Eos.Namespace;
 /// A decision or a fold touched pages that are not in memory. Both are pure: whoever asked reads the pages, and asks
 /// again. No error, and never seen outside the directory's actor.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PagesAwayException(ImmutableArray<EntryPage> pages)
     : Exception("pages that are not in memory were touched")
 {
@@ -17,4 +19,5 @@ public sealed class PagesAwayException(ImmutableArray<EntryPage> pages)
 /// A decision looked for entries by number that may be in many pages, or must know what all entries come to. Whoever
 /// asked has all pages read once (<see cref="EntryNumbers"/>), and asks again.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumbersAwayException() : Exception("which entry has which number is not in memory");

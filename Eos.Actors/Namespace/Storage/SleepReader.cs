@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
@@ -12,9 +13,11 @@ namespace Eos.Namespace;
 
 /// <summary>Where sleeping directories are stored.</summary>
 /// <param name="Patience">One that is not read by then is not known.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SleepStores(IActorRef Snapshots, IEventReader Events, IPageStore Pages, TimeSpan Patience);
 
 /// <summary>Directories of this node that are awake, with their actors. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AwakeDirectories
 {
     private readonly ConcurrentDictionary<DirectoryId, IActorRef> _actors = [];
@@ -37,6 +40,7 @@ public sealed class AwakeDirectories
 /// One that is awake is asked itself. What is read of the others is manifest, events behind it, and the pages that the
 /// question touches: all that was stored, and nobody was told more.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SleepReader : ReceiveActor
 {
     /// <summary>Begins the entity id; the shard follows.</summary>

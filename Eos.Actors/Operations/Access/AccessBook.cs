@@ -1,16 +1,19 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Instance;
 
 namespace Eos.Operations;
 
 /// <summary>Where callers are sent. <paramref name="Delay"/>: what they wait first.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AccessRedirect(string Host, int Port, TimeSpan Delay);
 
 /// <summary>
 /// Who is let in, and how fast: the section `access` of the configuration. Rows there: `ban:user:7`, `allow:host:…`,
 /// `redirect:*`, `stall:w:*`, `limit:rate:user:*:Stat`, `stallhosts:stall:…`.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AccessBook
 {
     public const string Section = "access";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Identity;
 using Eos.Kernel;
@@ -5,6 +6,7 @@ using Eos.Kernel;
 namespace Eos.Operations;
 
 /// <summary>What becomes of a request before it is looked at.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record AccessVerdict
 {
     /// <summary>The caller waits and asks again.</summary>
@@ -22,6 +24,7 @@ public abstract record AccessVerdict
 /// <param name="RunningAll">Of all users.</param>
 /// <param name="Rates">Requests a second of this command, lately: of the user, of the group.</param>
 /// <param name="Chance">0 to 1: those that are stalled do not come back all at once.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AccessQuestion(
     VirtualIdentity Who,
     string Command,
@@ -42,6 +45,7 @@ public readonly record struct AccessQuestion(
 /// many at once; banned; stalled altogether, for reading, for writing; too fast; then redirected. Users up to 3 are
 /// never held up, unless they come by a token.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessJudge
 {
     private const uint LastExempt = 3;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -9,6 +10,7 @@ namespace Eos.Operations;
 /// Turns a request for a change of an entry into the command that a directory understands: names become numbers, once,
 /// and the command fits every entry of a tree.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnershipCommands
 {
     /// <summary>A command to a directory, for itself (name empty) or one of its files.</summary>

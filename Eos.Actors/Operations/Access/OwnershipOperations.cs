@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
@@ -11,6 +12,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>`chmod`, `chown`, `acl`, `attr set` and `attr rm` of one file or directory, or of a tree.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -90,6 +92,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
 }
 
 /// <summary>`attr ls` and `attr get`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -143,6 +146,7 @@ public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdent
 }
 
 /// <summary>`acl -l`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReadAclOperation(ReadAcl request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -173,6 +177,7 @@ public sealed class ReadAclOperation(ReadAcl request, VirtualIdentity who, Opera
 }
 
 /// <summary>`attr fold`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FoldAttributesOperation(FoldAttributes request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Operations;
 /// A change of what entries are, in a whole tree: of each directory after what is in it, so that it can be read until
 /// then, and side by side. What may not be changed is told, the rest goes on. Safe to repeat.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnershipTree(
     IOwnershipRequest request,
     OwnershipCommands.Make make,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using Eos.Api;
@@ -10,6 +11,7 @@ using Eos.Views;
 namespace Eos.Operations;
 
 /// <summary>By what tokens are signed, which generation of them counts, and who may issue them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TokenRules
 {
     internal const string GenerationKey = "token.generation";

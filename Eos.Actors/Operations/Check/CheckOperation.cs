@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -12,6 +13,7 @@ namespace Eos.Operations;
 /// with what is in them, the rows of the indexes with the entries, replicas with what filesystems have. Each comparison
 /// stands alone, so a run can begin where another has stopped. It goes by slots where there are any, else by paths.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Namespace;
 
@@ -7,6 +8,7 @@ namespace Eos.Operations;
 /// Looks at every entry of the directories that a walk hands it, and has each directory compared with its entries and
 /// its children.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CheckVisitor : ITreeVisitor
 {
     /// <summary>Comparisons that are under way, and questions of theirs.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Operations;
 
 /// <summary>
 /// Sums of the rows of an index, whatever their order: two sets of rows that are the same have the same sums. By
 /// buckets of keys, so that where two sets differ is known without keeping either. Mutable; for one process.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RowSums
 {
     public const int Buckets = 4096;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
@@ -13,6 +14,7 @@ namespace Eos.Operations;
 /// them. What has no answer of its own for the client is a part of an operation, and may have another caller.
 /// </summary>
 /// <param name="context">Null: an operation gets it when it is run.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public partial class DirectoryClient(
     Head head,
     VirtualIdentity who,

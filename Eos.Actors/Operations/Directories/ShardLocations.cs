@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Akka.Actor;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -10,6 +11,7 @@ namespace Eos.Operations;
 /// what is asked at once; wrong for a while after a shard has moved. Shared by workers, lock-free.
 /// </summary>
 /// <param name="shards">Of the instance: `eos.namespace.shards`.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ShardLocations(int shards)
 {
     public const int UsualShards = 64;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -12,6 +13,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>What opening for writing and for reading have in common.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFacts facts) : Operation(head, who, facts)
 {
     private const ulong Megabyte = 1_000_000;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -16,6 +17,7 @@ namespace Eos.Operations;
 /// Opening for reading: the right to read is the directory's; the nearest replica that is online serves, the others
 /// stand behind it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {

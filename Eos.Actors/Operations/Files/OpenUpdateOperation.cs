@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -14,6 +15,7 @@ namespace Eos.Operations;
 /// Opening a file whose bytes are changed in place. The replicas that serve change together; those that are left behind
 /// are given up with the commit, and made anew. The directory hears of a handle only when it commits.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {

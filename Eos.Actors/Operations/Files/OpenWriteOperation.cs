@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -16,6 +17,7 @@ namespace Eos.Operations;
 /// Opening for writing: a place is chosen, the directory stores the open, the client is sent to the head filesystem
 /// with a capability.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {

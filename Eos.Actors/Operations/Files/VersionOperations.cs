@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -13,6 +14,7 @@ namespace Eos.Operations;
 /// </summary>
 /// <param name="versions">The version directory. One that is not there has nothing to remove.</param>
 /// <param name="keep">Null: as the directory above says.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PurgeVersionsOperation(
     Head head,
     EosPath versions,
@@ -80,6 +82,7 @@ public sealed class PurgeVersionsOperation(
 }
 
 /// <summary>`file purge`: the versions of one file.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PurgeFileOperation(
     Administer request,
     string text,
@@ -109,6 +112,7 @@ public sealed class PurgeFileOperation(
 }
 
 /// <summary>`file versions PATH VERSION`: a version becomes the file, and the file a version.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GrabVersionOperation(
     Administer request,
     string text,
@@ -158,6 +162,7 @@ public sealed class GrabVersionOperation(
 
 /// <summary>`file touch -l` and `-u`: a lock of the caller's program on a file.</summary>
 /// <param name="audience">Null: takes it away.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LockOperation(
     Administer request,
     string text,

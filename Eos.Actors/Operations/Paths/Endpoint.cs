@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Eos.Operations;
 
 /// <summary>How a place that serves routed paths is. The greater, the rather clients are sent there.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum EndpointStanding
 {
     /// <summary>It does not answer, or says that it does not serve.</summary>
@@ -19,6 +21,7 @@ public enum EndpointStanding
 }
 
 /// <summary>One place that serves paths of another instance: written `host:port:http-port`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Endpoint(string Host, int Port, int HttpPort)
 {
     /// <summary>Of the configuration: prefix with a slash at its end, and endpoints with commas between.</summary>
@@ -62,6 +65,7 @@ public readonly record struct Endpoint(string Host, int Port, int HttpPort)
 }
 
 /// <summary>How all endpoints are, as one node has seen them. Never leaves the process.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndpointStandings(ImmutableDictionary<Endpoint, EndpointStanding> Known)
 {
     public static readonly EndpointStandings None = new(ImmutableDictionary<Endpoint, EndpointStanding>.Empty);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -14,6 +15,7 @@ namespace Eos.Operations;
 /// <remarks>
 /// No name leaves a directory without a change of its ctime. So one answer with the same ctime renews all its names.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
 {
     /// <summary>Attributes of so many bytes in memory count as another directory.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -10,6 +11,7 @@ namespace Eos.Operations;
 /// within its paths or scopes. Asked for each object that a request touches, by its path without symbolic links.
 /// Refused with EACCES; null: open. Mutable: learns where links lead. Belongs to one operation.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
 {
     private TokenScope? _scope = who.Caller.Token is { } token ? new TokenScope(token.Paths, token.Tree) : null;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Instance;
 
 namespace Eos.Operations;
@@ -5,6 +6,7 @@ namespace Eos.Operations;
 /// <summary>
 /// The logical mapping of paths: the longest mapped prefix is replaced, once. Prefixes end at a slash.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PathMap
 {
     /// <summary>Of the configuration: prefix and what it means, both with a slash at the end.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Instance;
 
 namespace Eos.Operations;
@@ -6,6 +7,7 @@ namespace Eos.Operations;
 /// Paths that another instance has: the longest routed prefix counts, and clients are sent to the best of its
 /// endpoints. Pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PathRoute
 {
     /// <summary>Where a path is; null: here.</summary>

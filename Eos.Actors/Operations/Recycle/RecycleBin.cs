@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Eos.Api;
 using Eos.Identity;
@@ -9,6 +10,7 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>The recycle bin as the configuration and the attributes of directories say it. Pure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RecycleBin
 {
     /// <summary>The section of the configuration that has its settings, by the names of `recycle config`.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -8,6 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>What operations that use the recycle bin have in common.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class RecycleOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
@@ -127,6 +129,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
 
 /// <summary>How much comes into the bin.</summary>
 /// <param name="Physical">Bytes on disks.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BinLoad(ulong Bytes, ulong Physical, ulong Inodes)
 {
     public static BinLoad Measure(FileRecord file) => new(file.Content.Size, Usage.Measure(file).Physical, 1);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -14,6 +15,7 @@ namespace Eos.Operations;
 /// <param name="force">What is there is renamed; else EEXIST.</param>
 /// <param name="parents">Directories that are missing are made; else ENOENT.</param>
 /// <param name="versions">The versions of a file come with it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecycleRestoreOperation(
     Administer request,
     RecycleKey key,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -9,6 +10,7 @@ namespace Eos.Operations;
 /// <summary>One dated folder of the bin.</summary>
 /// <param name="Way">Bin, year, month, day and index.</param>
 /// <param name="Above">The directory of the day.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecycleFolder(ImmutableArray<string> Way, DirectoryRecord Above, ChildEntry Entry)
 {
     public string Bin => Way[0];
@@ -19,6 +21,7 @@ public sealed record RecycleFolder(ImmutableArray<string> Way, DirectoryRecord A
 /// <summary>One thing in the bin.</summary>
 /// <param name="Bytes">Of a tree: of all below it.</param>
 /// <param name="Deleted">In seconds.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecycleItem(
     RecycleFolder Folder,
     DirectoryRecord Parent,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -14,6 +15,7 @@ namespace Eos.Operations;
 /// Has the bytes of a file stored in another layout: places are chosen, the directory stores the open, and the head of
 /// the new places copies.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {

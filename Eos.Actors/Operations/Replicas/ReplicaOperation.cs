@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -14,6 +15,7 @@ namespace Eos.Operations;
 /// What the verbs about replicas have in common: the file, as root, and a capability that tells filesystems what its
 /// bytes are and where.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ReplicaOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {

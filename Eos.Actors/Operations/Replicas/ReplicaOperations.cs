@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -14,6 +15,7 @@ namespace Eos.Operations;
 /// `file adjustreplica`. Replicas that serve are looked at too: one whose bytes are gone is made anew by its
 /// filesystem.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
@@ -95,6 +97,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
 }
 
 /// <summary>`file verify`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
@@ -180,6 +183,7 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
 /// <summary>
 /// `file replicate` and `file move`: the filesystem that is to have the replica fetches it, and tells the directory.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
@@ -211,6 +215,7 @@ public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity wh
 }
 
 /// <summary>`file layout`.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
@@ -273,6 +278,7 @@ public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, O
 }
 
 /// <summary>`file drop`: the file must stay readable from good replicas or stripes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DropReplicaOperation(DropReplica request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {

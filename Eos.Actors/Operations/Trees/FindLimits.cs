@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 
 namespace Eos.Operations;
@@ -6,6 +7,7 @@ namespace Eos.Operations;
 /// How much one find may find: what `access set limit N rate:user|group:NAME:FindFiles|FindDirs` says, else the
 /// gateway's settings. 0: no limit.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct FindLimits(ulong Files, ulong Directories)
 {
     private const string FilesCounter = "FindFiles",

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -6,6 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>`find`: what does not fit is not sent.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FindOperation(Find request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Identity;
@@ -10,6 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>Whether an entry is what a `find` looks for. Made once for a query.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FindRules
 {
     private const uint Permissions = 0x1ff;

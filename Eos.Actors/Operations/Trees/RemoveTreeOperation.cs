@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -13,6 +14,7 @@ namespace Eos.Operations;
 /// are safe to repeat. Where the recycle bin takes what is removed, the whole tree goes there as one. S3
 /// versions go only with their whole bucket: inside one, files are removed as by `rm`, and their history stays.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts),
         ITreeVisitor

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -8,6 +9,7 @@ namespace Eos.Operations;
 /// A directory that a walk is in: what it said of itself, and how far its names were taken. Mutable; belongs to one
 /// walk.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? parent, ChildEntry? entry)
 {
     private DirectoryProtocol.Page? _page;

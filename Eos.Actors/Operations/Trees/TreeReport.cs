@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -8,6 +9,7 @@ namespace Eos.Operations;
 /// <summary>
 /// What a walk has to tell its client: collected, and sent part by part when there is enough or it is time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TreeReport(OpId op, IOperationContext context, OperationFacts facts)
 {
     /// <summary>About how many bytes a row takes beside its texts, and a record.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Akka.Actor;
 using Eos.Api;
@@ -8,6 +9,7 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>What is done with the entries of a tree. The walk goes on when a method returns.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITreeVisitor
 {
     /// <summary>The walk need not go on.</summary>
@@ -38,6 +40,7 @@ public interface ITreeVisitor
 }
 
 /// <summary>What a walk does with a directory. Append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TreeStep
 {
     /// <summary>Reads it and what is in it.</summary>
@@ -58,6 +61,7 @@ public enum TreeStep
 /// asked for ahead, several at once and few of each node, so that the order costs no time; of all others only a name is
 /// remembered. So it needs the memory of some pages, however large the tree is.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Func<Caller> caller, OperationFacts facts)
 {
     /// <summary>Pages in memory or asked for are at most so many times the width.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>Who leads (paper §5.2, §5.4.1; pre-vote: thesis §9.6; stickiness: thesis §4.2.3).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Election
 {
     /// <summary>Draws the next election wait.</summary>

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>The follower's side of log replication (paper §5.3).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Follower
 {
     public static Step OnAppend(RaftState s, MemberId from, Append m, Instant now)

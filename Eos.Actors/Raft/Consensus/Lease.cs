@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>Reads without a log entry: by lease, else after a round of heartbeats (thesis §6.4).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Lease
 {
     private static readonly Instant Never = new(long.MinValue / 4);

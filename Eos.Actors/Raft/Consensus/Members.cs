@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
@@ -7,6 +8,7 @@ namespace Eos.Raft;
 /// Changes of membership, one member at a time (thesis §4.1–4.2). The newest membership in the log counts from the
 /// moment it is there.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Members
 {
     private const string NoQuorum = "membership update blocked, new cluster would not have an up-to-date quorum";

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>What a member starts from: its log and its state, which must fit together.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftStart
 {
     /// <summary>Who founds the group, by a member's own settings; nobody where it waits to be added.</summary>

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Raft;
 
 /// <summary>What a member is.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RoleKind
 {
     Follower = 0,
@@ -13,6 +15,7 @@ public enum RoleKind
 }
 
 /// <summary>How far a leader is with one follower (style: probe, then stream, else snapshot).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProgressMode
 {
     Probe = 0,
@@ -28,6 +31,7 @@ public enum ProgressMode
 /// <param name="Waiting">A probe, a snapshot chunk or a read of the log is under way since then.</param>
 /// <param name="Offset">With <see cref="ProgressMode.Snapshot"/>: bytes that the follower has.</param>
 /// <param name="Moved">When it was last known to have come further, or to have everything.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Progress(
     ProgressMode Mode,
     LogIndex Match,
@@ -67,6 +71,7 @@ public sealed record Progress(
 }
 
 /// <summary>A read that waits for a quorum's answer to something sent after it came.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PendingRead(ulong Tag, LogIndex At, Instant AskedAt);
 
 /// <summary>What only a leader has.</summary>
@@ -74,6 +79,7 @@ public sealed record PendingRead(ulong Tag, LogIndex At, Instant AskedAt);
 /// <param name="LeaseForfeited">It has asked another to stand in this term, so it never again reads by lease in
 ///     it.</param>
 /// <param name="Successor">It is stepping aside for that member, until then.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Leading(
     ImmutableSortedDictionary<MemberId, Progress> Peers,
     LogIndex ServesFrom,
@@ -93,6 +99,7 @@ public sealed record Leading(
 ///     committed or not.</param>
 /// <param name="Chance">State of the generator that draws election waits: chance is data.</param>
 /// <param name="LogTimeBase">Log time at a moment of this member's clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftState(
     MemberId Self,
     RaftSettings Settings,
@@ -207,6 +214,7 @@ public sealed record RaftState(
 }
 
 /// <summary>What a rule returns: the state after, and what to do, in order.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Step(RaftState State, ImmutableList<RaftProtocol.Effect> Effects)
 {
     public static Step Create(RaftState state, params ReadOnlySpan<RaftProtocol.Effect> effects) =>

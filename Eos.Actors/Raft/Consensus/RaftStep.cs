@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>One member of a Raft group, as a function: everything that it decides, and nothing that it does.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftStep
 {
     /// <summary>

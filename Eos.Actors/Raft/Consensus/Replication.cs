@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>The leader's side of log replication (paper §5.3, §5.4.2).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Replication
 {
     /// <summary>Messages whose entries are read from the disk at once, so that a far follower is sent many.</summary>

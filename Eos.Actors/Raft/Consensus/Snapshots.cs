@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>Snapshots in resumable chunks, and the trimming of the log that they allow (paper §7).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Snapshots
 {
     public static Step OnMade(RaftState s, SnapshotMade made)

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
 /// <summary>A leader that steps aside for a member it names (thesis §3.10).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Succession
 {
     public static Step OnTransfer(RaftState s, Transfer ask)

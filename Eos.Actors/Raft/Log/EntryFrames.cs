@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Eos.Raft;
 
 /// <summary>
 /// The payload of a <see cref="BatchKind.Commands"/> batch: of each entry the length, as protobuf's varint, and its
 /// bytes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryFrames
 {
     /// <summary>Bytes that an entry takes in a payload.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Eos.Raft;
 
@@ -10,6 +11,7 @@ namespace Eos.Raft;
 /// <paramref name="Base"/>.</param>
 /// <param name="Tail">The newest batches, dense, ascending; starts at a batch's first index.</param>
 /// <param name="Last">The last entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogView(
     LogPosition Base,
     ImmutableArray<(Term Term, LogIndex First)> Terms,

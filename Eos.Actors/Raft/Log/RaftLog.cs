@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Eos.Kernel;
 using static Eos.Raft.RaftProtocol;
 
@@ -14,6 +15,7 @@ namespace Eos.Raft;
 /// what is there; if the transaction is in it, that is told, else it is done again. So its writes stay together until
 /// then, and new ones wait behind them.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLog : IDisposable
 {
     private const int TidyPiece = 256;

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Eos.Kernel;
 
 namespace Eos.Raft;
 
 /// <summary>Whose log a file is.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogIdentity(string Cluster, MemberId Member);
 
 /// <summary>What a member starts with. The batches themselves stay on disk: the view's tail is empty.</summary>
@@ -13,6 +15,7 @@ public sealed record RaftLogIdentity(string Cluster, MemberId Member);
 /// <param name="Traces">What other members were last known to have.</param>
 /// <param name="Expected">A snapshot that was about to replace the state; only a state at just this place may be
 ///     beyond the log's end.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogContents(
     Term Term,
     MemberId? Vote,
@@ -25,9 +28,11 @@ public sealed record RaftLogContents(
 );
 
 /// <summary>Batches that were read, and the position before them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogSlice(LogPosition Previous, ImmutableArray<LogBatch> Batches);
 
 /// <summary>This file can't be this member's log. The message names the file and the cure.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLogRefused : Exception
 {
     internal const string DamageCure =

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Fst;
@@ -11,6 +12,7 @@ namespace Eos.Transfers;
 /// nothing more. What is refused for the moment (the filesystem boots, or still deletes the replica that was there
 /// before) is tried again.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RestoreActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan LeaseCheck = TimeSpan.FromSeconds(1);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Eos.Fst;
 using Eos.Kernel;
@@ -8,6 +9,7 @@ namespace Eos.Transfers;
 /// <summary>What is to be done about one replica. The capability for reading says what its bytes must be.</summary>
 /// <param name="Replaces">Of an attachment: the place that the new replica takes over.</param>
 /// <param name="Tries">How often it was refused for the moment.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RestoreJob(RestoreTask Task, ChainGrant Grant, FsId? Replaces, int Tries = 0)
 {
     /// <summary>Of a verification: what of the bytes that are found counts from now on.</summary>
@@ -41,6 +43,7 @@ public sealed record RestoreJob(RestoreTask Task, ChainGrant Grant, FsId? Replac
 }
 
 /// <summary>Append only.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RestoreTask
 {
     /// <summary>A replica that was found bad is to be made good.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipelines;
 using Eos.Fst;
@@ -15,6 +16,7 @@ namespace Eos.Transfers;
 /// compares what all have, and commits once for all. Whatever goes wrong before leaves the file as it was, and nothing
 /// on any disk, once the updater is disposed.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileUpdater : IAsyncDisposable
 {
     private readonly DataServerParts _parts;

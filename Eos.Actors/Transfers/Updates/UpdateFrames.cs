@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.IO.Pipelines;
 using Eos.Kernel;
 
@@ -10,6 +11,7 @@ namespace Eos.Transfers;
 /// header, the offset in eight bytes and the number of bytes in four, lowest first, and then those bytes. A number of
 /// -1 stands for a new length of the file, which is the offset, and no bytes follow.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpdateFrames
 {
     /// <summary>The type of a body that consists of them.</summary>
