@@ -33,5 +33,5 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
     internal Func<int> Format { get; init; } = () => Kernel.Levels.OfThisBuild.Formats.Highest;
 }
 
-/// <summary>One filesystem that runs in this process: its actor, and what a data door sees of it.</summary>
+/// <summary>One filesystem that runs in this process: its actor, and what a data endpoint sees of it.</summary>
 public sealed record EosFilesystem(IActorRef Actor, IFilesystemGate Gate);

@@ -22,7 +22,8 @@ public static class QdbMember
     public sealed record Started(IActorRef Member, IStateMachine Machine, string Folder, ImmutableArray<string> Members)
     {
         /// <summary>
-        /// Writes the state anew without gaps, and tells, on a thread of the machine, how many bytes the member's files
+        /// Writes the state again without gaps, and tells, on a thread of the machine, how many bytes the member's
+        /// files
         /// had and have, and what was wrong. The log gives its own room back when it is trimmed.
         /// </summary>
         public void Compact(Action<ulong, ulong, string> done)

@@ -8,7 +8,7 @@ namespace Eos.Benchmarks;
 /// <summary>
 /// What a find over very many directories does to those who only want to know of one file: how long a stat takes
 /// without it and with it, at a load that the machine bears easily and at all that it can do. Each directory has a file
-/// and sleeps, because the nodes were started anew; directories that the find wakes are counted.
+/// and sleeps, because the nodes were started again; directories that the find wakes are counted.
 /// </summary>
 public sealed class FindBench : IBenchmark
 {

@@ -27,7 +27,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>
-/// One life of a node's actor system, in the order in which it comes up: doors, which refuse; the member of the group;
+/// One life of a node's actor system, in the order in which it comes up: endpoints, which refuse; the member of the
+/// group;
 /// session and cluster, or the uplink; keys, directories and gateway; the filesystems. It ends with the actor system.
 /// </summary>
 internal sealed class Incarnation(
@@ -76,7 +77,7 @@ internal sealed class Incarnation(
     /// </summary>
     public string Applied { get; private set; } = "";
 
-    /// <summary>Returns when the node serves; closes the doors when the actor system has ended.</summary>
+    /// <summary>Returns when the node serves; closes the endpoints when the actor system has ended.</summary>
     public async Task BringUpAsync()
     {
         _ = system.WhenTerminated.ContinueWith(_ => _ended.CancelAsync(), TaskScheduler.Default).Unwrap();

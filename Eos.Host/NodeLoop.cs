@@ -5,7 +5,7 @@ namespace Eos.Host;
 
 /// <summary>
 /// Keeps a node alive: starts an actor system, and starts another when it ended without having been asked to, because
-/// the node was downed, quarantined by others, or failed. Each is a new incarnation that joins the cluster anew.
+/// the node was downed, quarantined by others, or failed. Each is a new incarnation that joins the cluster again.
 /// </summary>
 /// <param name="start">Starts one incarnation with everything in it; called again for the next.</param>
 /// <param name="pause">The wait before the next incarnation; long enough that a node which can't start doesn't

@@ -6,7 +6,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>Knobs of a node as a whole: `eos.node`.</summary>
+/// <summary>Settings of a node as a whole: `eos.node`.</summary>
 /// <param name="Host">The name or address by which others reach this node.</param>
 /// <param name="Filesystem">Number of the node's first filesystem; 0: the digits at the end of the node's name,
 ///     else 1.</param>
@@ -14,7 +14,7 @@ namespace Eos.Host;
 /// <param name="Space">The space of the filesystems.</param>
 /// <param name="Group">The group of the filesystems within their space.</param>
 /// <param name="Geotag">Where the node stands.</param>
-/// <param name="RestartPause">Wait before an actor system that ended by itself is started anew.</param>
+/// <param name="RestartPause">Wait before an actor system that ended by itself is started again.</param>
 /// <param name="PortPatience">How long to wait at start for the port by which others know this node.</param>
 /// <param name="KeysInterval">Between two looks at the keys and the format of the instance.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -77,7 +77,7 @@ public sealed record FileRecord(
     /// <summary>The first of the files that a mount has stored in each other's place; 0: this one is.</summary>
     internal FileId Origin { get; init; }
 
-    /// <summary>The number that stays when a mount writes the file anew.</summary>
+    /// <summary>The number that stays when a mount writes the file again.</summary>
     internal ulong Inode => Origin == default ? Id.Value : Origin.Value;
 
     internal SpecialFile Special { get; init; }

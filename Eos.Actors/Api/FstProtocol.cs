@@ -160,7 +160,7 @@ public static partial class FstProtocol
         public ulong Used => Capacity - Math.Min(Free, Capacity);
     }
 
-    /// <summary>Replicas that were found missing or broken, and those that were made anew or deleted.</summary>
+    /// <summary>Replicas that were found missing or broken, and those that were made again or deleted.</summary>
     public readonly record struct FsFaults(ulong Missing, ulong Broken, ulong Restored)
     {
         /// <summary>Found and not made good.</summary>

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>Knobs of a client: `eos.client` in eos.reference.conf.</summary>
+/// <summary>Settings of a client: `eos.client` in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientSettings
 {
@@ -42,7 +42,7 @@ public sealed record ClientSettings
     public TransferSettings Transfer { get; }
 }
 
-/// <summary>Knobs of moving bytes: `eos.client.transfer`.</summary>
+/// <summary>Settings of moving bytes: `eos.client.transfer`.</summary>
 public sealed record TransferSettings
 {
     public TransferSettings(int tries, TimeSpan pause, TimeSpan patience, TimeSpan avoid, long replay)

@@ -23,7 +23,7 @@ public sealed partial class EosClient
             )
         ).Work;
 
-    /// <summary>Lets one filesystem, or all that have the file, read it and mend what is wrong; soon.</summary>
+    /// <summary>Lets one filesystem, or all that have the file, read it and repair what is wrong; soon.</summary>
     /// <param name="glance">They see only whether it is there.</param>
     public async Task<ImmutableArray<ReplicaWork>> VerifyReplicasAsync(
         string path,

@@ -165,7 +165,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     )
     {
-        // The gateway can't choose anew: a directory gives the same places to the same operation.
+        // The gateway can't choose again: a directory gives the same places to the same operation.
         for (var opens = 1; ; opens++)
         {
             var redirect = await AskAsync<Redirect>(

@@ -7,7 +7,7 @@ using static Eos.Fst.FilesystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// The gate of a filesystem whose actor runs in this process: the edge where a door may ask and wait.
+/// The gate of a filesystem whose actor runs in this process: the edge where an endpoint may ask and wait.
 /// </summary>
 /// <param name="answerTimeout">For what the actor answers by itself.</param>
 /// <param name="commitTimeout">For what it answers when the directory has spoken.</param>

@@ -122,7 +122,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>
-    /// The actor below a supervisor that starts it anew, after a growing pause, when it stopped: because its journal
+    /// The actor below a supervisor that starts it again, after a growing pause, when it stopped: because its journal
     /// failed, or after a fault. It is never restarted, because a restart would reuse the numbers of events that are
     /// under way.
     /// </summary>
@@ -160,7 +160,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         base.PreStart();
     }
 
-    /// <summary>Doors that wait are told that nobody knows.</summary>
+    /// <summary>Endpoints that wait are told that nobody knows.</summary>
     protected override void PostStop()
     {
         foreach (var (transfer, endpoint) in _waiting)

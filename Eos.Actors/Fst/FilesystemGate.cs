@@ -4,7 +4,7 @@ using Eos.Traffic;
 namespace Eos.Fst;
 
 /// <summary>
-/// What a data door (HTTP, later XRootD) sees of one filesystem: the disk for the bytes, and the actor, which says
+/// What a data endpoint (HTTP, later XRootD) sees of one filesystem: the disk for the bytes, and the actor, which says
 /// whether a transfer may begin and brings a complete upload to the directory. Refusals are <see cref="EosException"/>.
 /// </summary>
 public interface IFilesystemGate
@@ -78,7 +78,7 @@ public enum ReplicaFault
 /// <summary>Names a transfer within one run of a filesystem's actor.</summary>
 public readonly record struct TransferId(ulong Value);
 
-/// <summary>Bytes moved, counted by the doors while they move. Thread-safe.</summary>
+/// <summary>Bytes moved, counted by the endpoints while they move. Thread-safe.</summary>
 public sealed class FilesystemMeter
 {
     private long _read;

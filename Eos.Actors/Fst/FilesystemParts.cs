@@ -33,7 +33,7 @@ public sealed record FilesystemParts(
     public Func<FstProtocol.FsSystem> System { get; init; } = () => FstProtocol.FsSystem.None;
 
     /// <summary>
-    /// Makes the actor that makes replicas anew, from the filesystem's own; null: bad replicas are only counted.
+    /// Makes the actor that makes replicas again, from the filesystem's own; null: bad replicas are only counted.
     /// </summary>
     public Func<IActorRef, Props>? Restorer { get; init; }
 

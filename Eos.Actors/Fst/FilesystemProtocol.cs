@@ -9,14 +9,16 @@ namespace Eos.Fst;
 /// What one filesystem's actor is told within its process, and what it remembers. What it says to directories and views
 /// is in <see cref="FstProtocol"/>.
 /// <para>
-/// A data door asks <see cref="Begin"/> and is answered <see cref="Begun"/> or <see cref="NotBegun"/>. A read, and a
+/// A data endpoint asks <see cref="Begin"/> and is answered <see cref="Begun"/> or <see cref="NotBegun"/>. A read, and
+/// a
 /// write that left nothing, ends with <see cref="End"/>. A write whose bytes are on stable storage ends with
 /// <see cref="Finish"/>, answered <see cref="Stored"/> or <see cref="NotStored"/> when the directory has spoken; if the
-/// door does not wait so long, the actor goes on until it knows.
+/// endpoint does not wait so long, the actor goes on until it knows.
 /// </para>
 /// <para>
 /// A filesystem that is not the head of an upload ends with <see cref="Hold"/> instead, answered <see cref="Holding"/>:
-/// the bytes wait for <see cref="Settle"/>, which the head's door sends by the data port when the directory has spoken.
+/// the bytes wait for <see cref="Settle"/>, which the head's endpoint sends by the data port when the directory has
+/// spoken.
 /// If it does not come, the directory is asked, and the open ended, so that it can't be committed any more.
 /// </para>
 /// <para>
@@ -26,7 +28,7 @@ namespace Eos.Fst;
 /// </summary>
 public static class FilesystemProtocol
 {
-    // signals: from data doors
+    // signals: from data endpoints
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Begin(Capability Capability);
@@ -64,7 +66,7 @@ public static class FilesystemProtocol
         internal bool IsAwaited { get; init; }
     }
 
-    /// <summary>The same of a door that waits. Answered <see cref="RepairEnded"/>, whatever came of it.</summary>
+    /// <summary>The same of an endpoint that waits. Answered <see cref="RepairEnded"/>, whatever came of it.</summary>
     internal sealed record Repair(FoundBad Found);
 
     internal sealed record RepairEnded;
@@ -123,7 +125,7 @@ public static class FilesystemProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Configure(FsConfiguration Configuration);
 
-    // signals: to data doors
+    // signals: to data endpoints
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Begun(TransferId Transfer);

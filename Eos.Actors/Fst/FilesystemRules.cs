@@ -31,7 +31,7 @@ public abstract record FilesystemEffect
     /// <summary>Answer whoever sent the input.</summary>
     public sealed record Reply(object Message) : FilesystemEffect;
 
-    /// <summary>Answer the door that waits for a transfer's end, if one does.</summary>
+    /// <summary>Answer the endpoint that waits for a transfer's end, if one does.</summary>
     public sealed record Answer(TransferId Transfer, object Message) : FilesystemEffect;
 
     /// <summary>Send to a directory; its answer becomes an input.</summary>
@@ -54,7 +54,7 @@ public abstract record FilesystemEffect
 
     public sealed record Delete(DirectoryId Directory, ImmutableArray<FileId> Files) : FilesystemEffect;
 
-    /// <summary>Hand on to whoever compares replicas and makes them anew.</summary>
+    /// <summary>Hand on to whoever compares replicas and makes them again.</summary>
     public sealed record ToRestorer(object Message) : FilesystemEffect;
 
     /// <summary>Tell the views how things are.</summary>

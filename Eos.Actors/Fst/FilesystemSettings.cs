@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Knobs of a node's filesystems and of the actor of each: `eos.fst`.</summary>
+/// <summary>Settings of a node's filesystems and of the actor of each: `eos.fst`.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemSettings
 {
@@ -90,7 +90,7 @@ public sealed record FilesystemSettings
     public SweepSettings Sweep { get; }
 }
 
-/// <summary>Knobs of comparing replicas and making them anew: `eos.fst.restore`.</summary>
+/// <summary>Settings of comparing replicas and making them again: `eos.fst.restore`.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RestoreSettings
 {
@@ -122,7 +122,7 @@ public sealed record RestoreSettings
     public TimeSpan RetryInterval { get; }
 }
 
-/// <summary>Knobs of the sweep at start: `eos.fst.sweep`.</summary>
+/// <summary>Settings of the sweep at start: `eos.fst.sweep`.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SweepSettings
 {

@@ -182,7 +182,7 @@ public static partial class FstProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OrderSweep(FsId Fs, ulong Token) : IOrder;
 
-    /// <summary>Look at the mount and its label anew.</summary>
+    /// <summary>Look at the mount and its label again.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OrderBoot(FsId Fs) : IOrder
     {
@@ -212,14 +212,14 @@ public static partial class FstProtocol
     public sealed record ConvertFile(FsId Fs, string Source, string Target) : IOrder;
 
     /// <summary>
-    /// Compare the replica with what the capability for reading says; a bad one is made anew from the others that it
+    /// Compare the replica with what the capability for reading says; a bad one is made again from the others that it
     /// names.
     /// </summary>
     /// <param name="Whole">Read all bytes; else see only whether they are there.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record VerifyReplica(FsId Fs, string Capability, bool Whole) : IOrder
     {
-        /// <summary>What of the bytes that are found counts from now on. With any, nothing is mended.</summary>
+        /// <summary>What of the bytes that are found counts from now on. With any, nothing is repaired.</summary>
         public Correction Corrects { get; init; }
 
         /// <summary>Bytes a second that are read at most; 0: as fast as it goes.</summary>

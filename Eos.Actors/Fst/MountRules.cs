@@ -53,7 +53,7 @@ internal static class MountRules
             : FilesystemStep.To(next, effects);
     }
 
-    /// <summary>The mount and its label are looked at anew; what runs goes on.</summary>
+    /// <summary>The mount and its label are looked at again; what runs goes on.</summary>
     public static FilesystemStep OnBootOrdered(FilesystemState s, OrderBoot x)
     {
         var booting = s with

@@ -228,7 +228,7 @@ public static class TransferRules
             : FilesystemStep.To(next, answer);
     }
 
-    /// <summary>The replica was updated, or made anew where it was.</summary>
+    /// <summary>The replica was updated, or made again where it was.</summary>
     private static bool WasThere(Transfer transfer, FsId fs) =>
         transfer.Capability.Updates is not null || (transfer.Restores && transfer.Capability.Locations.Contains(fs));
 

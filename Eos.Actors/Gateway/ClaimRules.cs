@@ -7,8 +7,9 @@ using Eos.Operations;
 namespace Eos.Gateway;
 
 /// <summary>
-/// What is proved of a claim. By remoting only holders of the client key reach a gateway; who comes by another door of
-/// a node has that door's ticket, or is nobody.
+/// What is proved of a claim. By remoting only holders of the client key reach a gateway; who comes by another endpoint
+/// of
+/// a node has that endpoint's ticket, or is nobody.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClaimRules

@@ -10,7 +10,7 @@ namespace Eos.Gateway;
 /// <summary>
 /// Whom the gateway's node knows. The files name users and groups that commands speak of. Who calls, and which groups
 /// he is in, the system is asked for: a user's first requests wait until it has answered, later ones only start a
-/// question anew, once in each reading of the files.
+/// question again, once in each reading of the files.
 /// </summary>
 public sealed partial class GatewayActor
 {

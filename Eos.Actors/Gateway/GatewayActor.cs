@@ -16,7 +16,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// The door of one node: admits requests, runs each in a worker of its own, answers by itself what needs no directory.
+/// The endpoint of one node: admits requests, runs each in a worker of its own, answers by itself what needs no
+/// directory.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class GatewayActor : ReceiveActor, IWithTimers
@@ -320,7 +321,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         if (done.Command.Length > 0)
         {
             _statistics.Add(done.Command, _parts.Clock.Now, done.Took, caller, done.IsDone);
-            // who was turned away at the door has no caller, and no errno either
+            // who was turned away at the endpoint has no caller, and no errno either
             var why = caller is null && !wasWorker ? Errno.AccessDenied : done.Why;
             _parts.History?.Add(Traffic.Load.OfRequest(done.Took, done.IsDone, why), _parts.Clock.Now);
         }

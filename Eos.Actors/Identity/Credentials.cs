@@ -19,7 +19,7 @@ public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, s
     /// <summary>The text of a token; empty: none.</summary>
     public string Token { get; init; } = "";
 
-    /// <summary>Of one that has proved nothing, by what door it comes: what gateway rules go by.</summary>
+    /// <summary>Of one that has proved nothing, by what endpoint it comes: what gateway rules go by.</summary>
     public string Door { get; init; } = "none";
 
     /// <summary>What VOMS or the issuer of a token says of it; null: nothing.</summary>

@@ -8,7 +8,7 @@ using Eos.Wire;
 
 namespace Eos.Identity;
 
-/// <summary>What a door of a node has seen with its own eyes of a caller: its word to the gateway.</summary>
+/// <summary>What an endpoint of a node has seen with its own eyes of a caller: its word to the gateway.</summary>
 /// <param name="Uid">Of the process at the other end of a Unix socket.</param>
 /// <param name="Gid">As <paramref name="Uid"/>.</param>
 /// <param name="Name">The subject of a certificate; empty: the user's name is looked up by its number.</param>

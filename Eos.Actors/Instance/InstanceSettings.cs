@@ -4,7 +4,7 @@ using Eos.Kernel;
 namespace Eos.Instance;
 
 /// <summary>
-/// Knobs of how a node follows the configuration of the instance: `eos.configuration` in eos.reference.conf.
+/// Settings of how a node follows the configuration of the instance: `eos.configuration` in eos.reference.conf.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceSettings

@@ -5,7 +5,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Where persistent actors keep parts of their snapshots by themselves (docs/internals/architecture.md). Keys are of the writer's
+/// Where persistent actors keep parts of their snapshots by themselves (docs/internals/architecture.md). Keys are of
+/// the writer's
 /// choice, below 2^62, and are never used for two contents. Every task fails when the store does not do it in time, or
 /// when this node may not write what belongs to the id any more.
 /// </summary>

@@ -4,7 +4,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Journal;
 
-/// <summary>Knobs of a node's client of the group: `eos.journal.client`.</summary>
+/// <summary>Settings of a node's client of the group: `eos.journal.client`.</summary>
 /// <param name="BatchBytes">What goes over the wire in one message, unless one request alone is larger.</param>
 /// <param name="Patience">What was sent to another node and not answered in this time is sent again, then after
 ///     twice that, and so on.</param>
@@ -50,7 +50,7 @@ public sealed record KvClientSettings(
     }
 }
 
-/// <summary>Knobs of a node's session: `eos.journal.session`.</summary>
+/// <summary>Settings of a node's session: `eos.journal.session`.</summary>
 /// <param name="Duration">How long the session lasts without a renewal.</param>
 /// <param name="Renewal">Between two renewals.</param>
 /// <param name="ClockDrift">How much faster a leader's clock may run than this node's, as a fraction; of
@@ -76,7 +76,7 @@ public sealed record SessionSettings(TimeSpan Duration, TimeSpan Renewal, double
     public TimeSpan Believed => Duration / (1 + 2 * ClockDrift);
 }
 
-/// <summary>Knobs of the plugins of Akka.Persistence: `eos.journal`.</summary>
+/// <summary>Settings of the plugins of Akka.Persistence: `eos.journal`.</summary>
 /// <param name="EntryBytes">Events of one actor that become one entry of the log, unless they belong together.</param>
 /// <param name="MostBytes">An atomic write that is larger is rejected.</param>
 /// <param name="PageBytes">Events read at a time in a recovery.</param>

@@ -5,7 +5,7 @@ using static Eos.Journal.KvDoorProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// The bytes of what clients of the group and doors say to each other, and of an event as it is stored.
+/// The bytes of what clients of the group and endpoints say to each other, and of an event as it is stored.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalWire

@@ -9,7 +9,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Sends what a node asks of the group: to the member beside it when that one leads, else through the door of the node
+/// Sends what a node asks of the group: to the member beside it when that one leads, else through the endpoint of the
+/// node
 /// that does. Requests that came in together go out together, many batches may be under way, and a request that was
 /// refused, lost or whose outcome is unknown is sent again: an entry under the same number.
 /// </summary>
@@ -23,7 +24,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     private readonly Queue<KvCall> _waiting = new();
 
     /// <summary>
-    /// Doors that have answered. A selection, which finds whoever is there now, costs several times as much.
+    /// Endpoints that have answered. A selection, which finds whoever is there now, costs several times as much.
     /// </summary>
     private readonly Dictionary<MemberId, IActorRef> _endpoints = [];
     private readonly Action<MemberId?>? _leads;

@@ -4,8 +4,9 @@ using System.ComponentModel;
 namespace Eos.Journal;
 
 /// <summary>
-/// Between a node's client of the group and the door beside a member on another node, `/user/kv-door`. The client sends
-/// requests together and the door answers them together, though not the same ones. Anything may be lost: the client
+/// Between a node's client of the group and the endpoint beside a member on another node, `/user/kv-door`. The client
+/// sends
+/// requests together and the endpoint answers them together, though not the same ones. Anything may be lost: the client
 /// repeats what was not answered, an entry under the same number of its session.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

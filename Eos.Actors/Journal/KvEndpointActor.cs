@@ -29,7 +29,7 @@ internal sealed class KvEndpointActor : UntypedActor
     public static Props Props(IActorRef member, KvClientSettings settings) =>
         Akka.Actor.Props.Create(() => new KvEndpointActor(member, settings.BatchBytes));
 
-    /// <summary>Where the door of a member is.</summary>
+    /// <summary>Where the endpoint of a member is.</summary>
     public static string PathAt(ActorSystem system, MemberId member) =>
         $"{((ExtendedActorSystem)system).Provider.DefaultAddress.Protocol}://{system.Name}@{member.Value}/user/{Name}";
 

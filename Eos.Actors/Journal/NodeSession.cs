@@ -8,7 +8,7 @@ namespace Eos.Journal;
 
 /// <summary>
 /// This node's session is over for good: what it held is others' now. Published on the event stream, once; the node has
-/// to leave the cluster and to begin anew.
+/// to leave the cluster and to begin again.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSessionLost(string Holder, string Why);

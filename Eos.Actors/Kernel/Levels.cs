@@ -18,7 +18,9 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
             : null;
 }
 
-/// <summary>What a build can exchange with other nodes, and what it can store. docs/guides/upgrade.md has the rules.</summary>
+/// <summary>
+/// What a build can exchange with other nodes, and what it can store. docs/guides/upgrade.md has the rules.
+/// </summary>
 /// <param name="Messages">Levels of the messages between nodes.</param>
 /// <param name="Formats">Formats of everything that is stored: rows, events, records of replicas.</param>
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)

@@ -72,7 +72,7 @@ public sealed partial class KvEngine
     }
 
     /// <summary>
-    /// False when the engine ends, or the disk has failed again and this must begin anew: then <see
+    /// False when the engine ends, or the disk has failed again and this must begin again: then <see
     /// cref="StateFile.IsLost"/> says so.
     /// </summary>
     private bool AppliedAgain(LogIndex upTo)

@@ -62,7 +62,8 @@ public sealed partial class KvEngine
     }
 
     /// <summary>
-    /// Writes the file anew without gaps. Takes twice its space on its disk meanwhile; what is applied waits in memory.
+    /// Writes the file again without gaps. Takes twice its space on its disk meanwhile; what is applied waits in
+    /// memory.
     /// </summary>
     /// <param name="done">Null, or what was wrong.</param>
     public void Compact(Action<string?> done) => Order(() => _state.WhenWritten(() => _state.Writer.Compact(done)));

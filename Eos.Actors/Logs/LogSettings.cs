@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Logs;
 
-/// <summary>Knobs of the log of a node: `eos.log` in eos.reference.conf.</summary>
+/// <summary>Settings of the log of a node: `eos.log` in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogSettings
 {

@@ -20,7 +20,8 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     private const string SeedLease = "cluster-seed";
 
     /// <summary>
-    /// A node whose questions a living member does not answer for so long begins anew. The engine may keep a connection
+    /// A node whose questions a living member does not answer for so long begins again. The engine may keep a
+    /// connection
     /// at whose other end nobody reads any more, when that was made while its user there ended; only a new incarnation
     /// gets another one.
     /// </summary>
@@ -263,7 +264,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
 
     /// <summary>
     /// As a downed node ends, since leaving would take the consent of members that it may not hear: the next
-    /// incarnation begins anew.
+    /// incarnation begins again.
     /// </summary>
     private void End(string why)
     {

@@ -4,7 +4,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Master;
 
-/// <summary>Knobs of how nodes become a cluster and lose its dead members: `eos.formation`.</summary>
+/// <summary>Settings of how nodes become a cluster and lose its dead members: `eos.formation`.</summary>
 /// <param name="SeedLease">For so long a founder has the cluster to itself.</param>
 /// <param name="Look">Between two looks of a node that is on its way in.</param>
 /// <param name="MemberLook">Between two looks of a member at the roll.</param>
@@ -13,7 +13,7 @@ namespace Eos.Master;
 /// <param name="LongestWatch">Most time between two of them.</param>
 /// <param name="CutLooks">A member that has not answered at so many looks in a row is cut off; when that has stood
 ///     for as many looks, one of the two goes.</param>
-/// <param name="Isolation">A node that could not renew its session for so long ends and begins anew, without having
+/// <param name="Isolation">A node that could not renew its session for so long ends and begins again, without having
 ///     been told that it is lost.</param>
 /// <param name="Shards">Of directories, in a cluster that this node founds.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

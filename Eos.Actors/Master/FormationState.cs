@@ -25,7 +25,7 @@ public enum FormationPhase
     /// <summary>Is a member that others count.</summary>
     Member = 5,
 
-    /// <summary>Must end; the next incarnation begins anew.</summary>
+    /// <summary>Must end; the next incarnation begins again.</summary>
     Ended = 6,
 }
 

@@ -4,7 +4,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Master;
 
-/// <summary>Knobs of the role: `eos.master`.</summary>
+/// <summary>Settings of the role: `eos.master`.</summary>
 /// <param name="Lease">For so long the role is granted.</param>
 /// <param name="Retry">Between two looks at the lease, and before an unanswered renewal is repeated.</param>
 /// <param name="MoveTimeout">For so long `ns master NODE` waits for the node to have the role.</param>

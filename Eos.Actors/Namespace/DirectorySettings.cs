@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Knobs of a directory: `eos.namespace` in eos.reference.conf.</summary>
+/// <summary>Settings of a directory: `eos.namespace` in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectorySettings
 {

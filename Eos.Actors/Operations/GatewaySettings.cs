@@ -5,7 +5,7 @@ using Eos.Views;
 
 namespace Eos.Operations;
 
-/// <summary>Knobs of the gateway: `eos.gateway` in eos.reference.conf.</summary>
+/// <summary>Settings of the gateway: `eos.gateway` in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatewaySettings
 {

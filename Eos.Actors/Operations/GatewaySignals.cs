@@ -78,10 +78,10 @@ public static class GatewaySignals
     /// </summary>
     internal sealed record NodeGone;
 
-    /// <summary>The patience with a directory's answer is over.</summary>
+    /// <summary>The timeout with a directory's answer is over.</summary>
     internal sealed record StopWaiting(DirectoryId Directory, OpId Op);
 
-    /// <summary>The patience with nodes is over: what has come is all.</summary>
+    /// <summary>The timeout with nodes is over: what has come is all.</summary>
     internal sealed record NodesTimeout;
 
     /// <summary>The same with filesystems.</summary>

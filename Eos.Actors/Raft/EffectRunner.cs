@@ -5,7 +5,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// Feeds a member's rules and does what they say (docs/internals/raft.md). Every write of a step joins the log's queue at
+/// Feeds a member's rules and does what they say (docs/internals/raft.md). Every write of a step joins the log's queue
+/// at
 /// once and in order; what follows a write in its step waits for it; what the effects of a step bring up waits until
 /// that step's own effects are under way. All in the turn of the member's actor.
 /// </summary>

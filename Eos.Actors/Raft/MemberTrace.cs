@@ -18,7 +18,7 @@ public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosit
         + "(raft-remove-member), start it on an empty folder and add it anew (raft-add-observer)";
 
     /// <summary>What speaks against this in the light of what was told before; null: nothing. A folder of its own may
-    /// have come with a newer membership: then the member was removed and added anew.</summary>
+    /// have come with a newer membership: then the member was removed and added again.</summary>
     public string? Against(MemberTrace before)
     {
         if (Folder != before.Folder)

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Raft;
 
-/// <summary>Knobs of a member's shell: `eos.qdb`.</summary>
+/// <summary>Settings of a member's shell: `eos.qdb`.</summary>
 /// <param name="Members">As "host:port"; a member with an empty log that is among them founds the group with all of
 ///     them.</param>
 /// <param name="Myself">The name of this member; empty: its remoting address.</param>

@@ -79,7 +79,7 @@ public static class RaftNodeProtocol
     // events
 
     /// <summary>Who leads, as far as this member knows.</summary>
-    /// <param name="Endpoints">Where the leader's doors are; empty texts until it was met.</param>
+    /// <param name="Endpoints">Where the leader's endpoints are; empty texts until it was met.</param>
     /// <param name="Serves">This member leads, and its first entry of the term is committed.</param>
     public sealed record LeadershipChanged(Term Term, MemberId? Leader, MemberEndpoints Endpoints, bool Serves);
 
@@ -114,7 +114,7 @@ public static class RaftNodeProtocol
 
     // values
 
-    /// <summary>Where a member's doors are, as "host:port"; empty where it has none.</summary>
+    /// <summary>Where a member's endpoints are, as "host:port"; empty where it has none.</summary>
     public sealed record MemberEndpoints(string Redis, string Http)
     {
         public static readonly MemberEndpoints None = new("", "");
@@ -184,7 +184,7 @@ public static class RaftNodeProtocol
         TimeSpan SinceChange
     );
 
-    /// <summary>A member and where its doors are.</summary>
+    /// <summary>A member and where its endpoints are.</summary>
     public sealed record MemberPlace(MemberId Member, MemberEndpoints Endpoints);
 
     /// <summary>What this member knows of itself and its group.</summary>

@@ -8,7 +8,7 @@ using Eos.Kernel;
 namespace Eos.Raft;
 
 /// <summary>
-/// Knobs of a member: `eos.raft`. Times and drift are shared by all members; members that differ in them refuse each
+/// Settings of a member: `eos.raft`. Times and drift are shared by all members; members that differ in them refuse each
 /// other.
 /// </summary>
 /// <param name="ElectionMin">Shortest silence after which a follower may stand for election.</param>
@@ -111,7 +111,7 @@ public sealed record RaftSettings(
     }
 }
 
-/// <summary>Knobs of a log's file: `eos.raft.log`.</summary>
+/// <summary>Settings of a log's file: `eos.raft.log`.</summary>
 /// <param name="RetryInterval">Between two tries of a write that the disk refused.</param>
 /// <param name="CheckpointAfter">Bytes of the write-ahead file after which they are moved to the database.</param>
 /// <param name="LockWait">How long to wait at opening for another process that still has the file.</param>

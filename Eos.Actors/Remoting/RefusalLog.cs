@@ -9,7 +9,7 @@ namespace Eos.Remoting;
 /// </summary>
 internal sealed class RefusalLog(ILoggingAdapter log, IClock clock)
 {
-    /// <summary>More callers than this are forgotten, and logged anew.</summary>
+    /// <summary>More callers than this are forgotten, and logged again.</summary>
     private const int MaxRemembered = 1000;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);

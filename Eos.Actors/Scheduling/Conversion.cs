@@ -5,7 +5,8 @@ using Eos.Kernel;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// How a file is to be stored anew. Its text is that of EOS's jobs: `FID:SPACE[.GROUP]#LAYOUT[~PLACEMENT]`, with 16 and
+/// How a file is to be stored again. Its text is that of EOS's jobs: `FID:SPACE[.GROUP]#LAYOUT[~PLACEMENT]`, with 16
+/// and
 /// 8 hexadecimal digits.
 /// </summary>
 /// <param name="Place">A space, or a group such as `default.3`; empty: the space where the file is.</param>

@@ -8,7 +8,7 @@ namespace Eos.Services;
 
 /// <summary>
 /// Tells the gateway when a node leaves the cluster. What its directories were asked is lost with it; by then the
-/// shard region knows that they have to be found anew, and holds what is asked until they are. The view hears of every
+/// shard region knows that they have to be found again, and holds what is asked until they are. The view hears of every
 /// node that leaves or can't be reached: nobody is sent there any more.
 /// </summary>
 internal sealed class LossWatch : ReceiveActor

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>Knobs of compaction: `eos.upkeep` in eos.reference.conf.</summary>
+/// <summary>Settings of compaction: `eos.upkeep` in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpkeepSettings
 {

@@ -7,7 +7,7 @@ namespace Eos.Transfers;
 
 /// <summary>
 /// What a node does with the bytes of files, whatever protocol its clients speak: who holds a valid capability moves
-/// what it names. A door opens a file for reading or writing, moves bytes, and closes it.
+/// what it names. An endpoint opens a file for reading or writing, moves bytes, and closes it.
 /// </summary>
 /// <remarks>
 /// What may go wrong is a <see cref="TransferRefusal"/>. Exceptions are faults of ours, cancellation by the caller, and

@@ -6,7 +6,7 @@ namespace Eos.Transfers;
 
 /// <remarks>
 /// An upload can outlast the head of its chain. The other servers drop their bytes, and get them again from the head's
-/// disk. The head of an erasure-coded file has one stripe only, so such an upload begins anew.
+/// disk. The head of an erasure-coded file has one stripe only, so such an upload begins again.
 /// </remarks>
 public sealed partial class FileWriter
 {

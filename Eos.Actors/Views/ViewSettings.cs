@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Views;
 
-/// <summary>Knobs of the view: `eos.views` in eos.reference.conf.</summary>
+/// <summary>Settings of the view: `eos.views` in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ViewSettings
 {

@@ -39,7 +39,7 @@ internal sealed partial class FileCopier
     }
 
     /// <summary>
-    /// A file of the namespace is stored anew, first what it had and then what comes: it is the old one or the whole
+    /// A file of the namespace is stored again, first what it had and then what comes: it is the old one or the whole
     /// new one at any time.
     /// </summary>
     private async Task<Copied> AppendAsync(

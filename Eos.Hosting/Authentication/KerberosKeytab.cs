@@ -6,7 +6,7 @@ namespace Eos.Host.Authentication;
 
 /// <summary>The key of this node's principal, by which it reads what clients of Kerberos send.</summary>
 /// <remarks>
-/// Each call opens library and file anew: they are small, several may run at once, and all changes are seen.
+/// Each call opens library and file again: they are small, several may run at once, and all changes are seen.
 /// </remarks>
 /// <param name="Principal">As clients must name it: `host/node1.example.org@EXAMPLE.ORG`.</param>
 internal sealed record KerberosKeytab(string Path, string Principal)

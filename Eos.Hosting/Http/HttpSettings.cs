@@ -6,7 +6,7 @@ using Eos.Transfers;
 
 namespace Eos.Host.Http;
 
-/// <summary>Knobs of the HTTP ports: `eos.http`. Sizes in bytes.</summary>
+/// <summary>Settings of the HTTP ports: `eos.http`. Sizes in bytes.</summary>
 /// <param name="Bind">Address that both ports listen on.</param>
 /// <param name="MgmPort">Port of the namespace; 0: any free.</param>
 /// <param name="FstPort">Port of the data; 0: any free.</param>

@@ -5,7 +5,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host.Local;
 
-/// <summary>Knobs of the Unix socket: `eos.socket`.</summary>
+/// <summary>Settings of the Unix socket: `eos.socket`.</summary>
 /// <param name="Path">The file; `data`: `socket` in the data folder; `off`: none.</param>
 /// <param name="TicketLife">How long a ticket counts.</param>
 /// <param name="MaxClients">Connections at a time.</param>

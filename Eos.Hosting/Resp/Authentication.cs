@@ -7,7 +7,7 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>The password of the door, and who needs none.</summary>
+/// <summary>The password of the endpoint, and who needs none.</summary>
 internal sealed class Password
 {
     private const int Least = 32;
@@ -33,7 +33,8 @@ internal sealed class Password
     public bool IsSet => _secret is not null;
 
     /// <summary>
-    /// Whether a client from there may come at all: without a password only those on this machine, unless the door is
+    /// Whether a client from there may come at all: without a password only those on this machine, unless the endpoint
+    /// is
     /// said to be open.
     /// </summary>
     public bool Serves(EndPoint? remote) => IsSet || _open || IsLocal(remote);

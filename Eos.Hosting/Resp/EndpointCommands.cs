@@ -9,7 +9,7 @@ internal enum CommandNeeds
     Authentication,
 }
 
-/// <summary>A command that the door knows.</summary>
+/// <summary>A command that the endpoint knows.</summary>
 /// <param name="Data">Set for commands of the machine, which run there.</param>
 /// <param name="WhileSubscribed">Allowed to a subscriber of version 2.</param>
 /// <param name="RunsInTransaction">Not queued between MULTI and EXEC but done.</param>

@@ -18,7 +18,7 @@ internal sealed class FlushTurn(IGroup group, Connection connection, ClearBounds
     private volatile string? _error;
     private volatile bool _done;
 
-    /// <summary>What the door does for FLUSHALL in place of gathering it with other writes.</summary>
+    /// <summary>What the endpoint does for FLUSHALL in place of gathering it with other writes.</summary>
     public static FlushTurn Begin(Session session, Request request)
     {
         session.Server.Statistics.Count(Access.Write);

@@ -5,7 +5,9 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>What the door asks of the replicated group, through the member of this node. Nothing here waits.</summary>
+/// <summary>
+/// What the endpoint asks of the replicated group, through the member of this node. Nothing here waits.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroup
 {

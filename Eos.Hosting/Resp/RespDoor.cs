@@ -10,7 +10,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// The Redis door of a node: its port is open first, so that the member of the group can tell others where it is, and
+/// The Redis endpoint of a node: its port is open first, so that the member of the group can tell others where it is,
+/// and
 /// answers "unavailable" until the member is there.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

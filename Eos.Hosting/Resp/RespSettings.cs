@@ -5,7 +5,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host.Resp;
 
-/// <summary>Knobs of the Redis door: `eos.resp`. Sizes in bytes.</summary>
+/// <summary>Settings of the Redis endpoint: `eos.resp`. Sizes in bytes.</summary>
 /// <param name="Bind">Address to listen on.</param>
 /// <param name="Port">Port to listen on; 0: any free.</param>
 /// <param name="Limits">Bounds of one request.</param>

@@ -9,7 +9,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Resp;
 
-/// <summary>TLS of the Redis door: `eos.resp.ssl`, when `enable-ssl` is on.</summary>
+/// <summary>TLS of the Redis endpoint: `eos.resp.ssl`, when `enable-ssl` is on.</summary>
 /// <param name="CertificatePath">A PKCS#12 file with certificate and private key; further certificates in it are
 ///     sent with it.</param>
 /// <param name="HandshakeTimeout">A client that has not finished its handshake by then is let go.</param>

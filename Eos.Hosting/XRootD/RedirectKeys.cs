@@ -18,7 +18,7 @@ internal static class RedirectKeys
     /// <summary>Which of <see cref="OpenOptions.FirstOnly"/> a writer has given.</summary>
     public const string Purpose = "mgm.for";
 
-    /// <summary>The file of an upload that begins anew. It may have been stored: then it is replaced.</summary>
+    /// <summary>The file of an upload that begins again. It may have been stored: then it is replaced.</summary>
     public const string File = "mgm.file";
 
     /// <summary>The version that a reader has opened; see <see cref="PinnedReads"/>.</summary>

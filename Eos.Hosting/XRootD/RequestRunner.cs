@@ -15,7 +15,7 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
         ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
 
     /// <summary>
-    /// A client that hears nothing for a minute connects anew and repeats its request, which would then happen twice.
+    /// A client that hears nothing for a minute connects again and repeats its request, which would then happen twice.
     /// So an answer that takes long is announced.
     /// </summary>
     public async Task AnswerAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)

@@ -35,7 +35,7 @@ internal sealed class RootListener
 
     public int Port { get; }
 
-    /// <summary>Closes the port. Requests that run are answered until the patience ends.</summary>
+    /// <summary>Closes the port. Requests that run are answered until the timeout ends.</summary>
     public async Task StopAsync(CancellationToken timeout)
     {
         await _stopping.CancelAsync();

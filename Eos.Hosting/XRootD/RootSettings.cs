@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Knobs of `root://`: `eos.root`.</summary>
+/// <summary>Settings of `root://`: `eos.root`.</summary>
 /// <param name="Port">Port for names; 0: any free.</param>
 /// <param name="FstPort">Port for contents of files; 0: any free.</param>
 /// <param name="MaxConnections">Connections at one port at once.</param>

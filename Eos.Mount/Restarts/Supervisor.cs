@@ -33,7 +33,7 @@ internal sealed class Supervisor(
     /// <summary>From any thread: the mount stores its changes, and ends.</summary>
     public void Stop() => _isStopping = true;
 
-    /// <summary>From any thread: the program is started anew, and takes over.</summary>
+    /// <summary>From any thread: the program is started again, and takes over.</summary>
     public void Upgrade() => _wantsUpgrade = true;
 
     /// <returns>The exit code of the last worker.</returns>

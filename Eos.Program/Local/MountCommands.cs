@@ -154,7 +154,7 @@ internal static class MountCommands
         return server.ExitCode;
     }
 
-    /// <summary>Runs workers one after the other. SIGHUP starts the program anew.</summary>
+    /// <summary>Runs workers one after the other. SIGHUP starts the program again.</summary>
     private static async Task<int> SuperviseAsync(string folder, string[] args, Messages messages)
     {
         var program = ThisProgram.Arguments;

@@ -96,7 +96,7 @@ public sealed class Relay : IDisposable
         }
     }
 
-    /// <summary>Whether somebody listens behind: a system that is just being started anew does not.</summary>
+    /// <summary>Whether somebody listens behind: a system that is just being started again does not.</summary>
     private async Task<bool> Reaches(TcpClient up)
     {
         try

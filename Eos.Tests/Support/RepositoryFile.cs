@@ -1,7 +1,7 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Files of the repository that tests compare with. `EOS_ACCEPT=1` writes them anew, for a person to read the
+/// Files of the repository that tests compare with. `EOS_ACCEPT=1` writes them again, for a person to read the
 /// difference.
 /// </summary>
 public static class RepositoryFile

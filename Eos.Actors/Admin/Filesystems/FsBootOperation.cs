@@ -8,7 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `fs boot`: filesystems look at their mounts anew, and with `--syncdisk` at all that lies there. They say how it went
+/// `fs boot`: filesystems look at their mounts again, and with `--syncdisk` at all that lies there. They say how it
+/// went
 /// in their reports.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

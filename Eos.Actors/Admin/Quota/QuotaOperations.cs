@@ -28,7 +28,7 @@ public sealed class QuotaChangeOperation(
     }
 }
 
-/// <summary>Lets all directories of a tree count their entries anew, the deepest first.</summary>
+/// <summary>Lets all directories of a tree count their entries again, the deepest first.</summary>
 /// <param name="depth">So many levels below the first; 0: all.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecountOperation(

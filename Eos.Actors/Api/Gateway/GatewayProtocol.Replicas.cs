@@ -23,7 +23,7 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// Lets filesystems read what they have of a file; bad replicas are made anew. Root only. Answered
+    /// Lets filesystems read what they have of a file; bad replicas are made again. Root only. Answered
     /// <see cref="Arranged"/>.
     /// </summary>
     /// <param name="Fs">One of its places; null: all.</param>

@@ -70,7 +70,7 @@ public static partial class GatewayProtocol
     public sealed record Abandon(OpId Op);
 
     /// <summary>A part of a walk.</summary>
-    /// <param name="Run">Another one than before: the walk was begun anew, elsewhere or later.</param>
+    /// <param name="Run">Another one than before: the walk was begun again, elsewhere or later.</param>
     /// <param name="Sequence">1, 2 and so on within a run.</param>
     /// <param name="At">What the walk had reached: <see cref="Find.After"/> of one that goes on from here.</param>
     /// <param name="Files">Found or done since the run began.</param>

@@ -49,13 +49,14 @@ public static partial class GatewayProtocol
         public string Key { get; init; } = "";
 
         /// <summary>
-        /// The signed word of a door of a node that has seen who the caller is: counts instead of
+        /// The signed word of an endpoint of a node that has seen who the caller is: counts instead of
         /// what is claimed. Empty: none.
         /// </summary>
         public string Ticket { get; init; } = "";
 
         /// <summary>
-        /// By what door the caller comes that has no ticket, and is believed nothing: `unix`, `http`. Empty: it holds
+        /// By what endpoint the caller comes that has no ticket, and is believed nothing: `unix`, `http`. Empty: it
+        /// holds
         /// the client key, which is a proof.
         /// </summary>
         public string Door { get; init; } = "";

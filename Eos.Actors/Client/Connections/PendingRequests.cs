@@ -110,7 +110,7 @@ internal sealed class PendingRequests(
         _pending.Clear();
     }
 
-    /// <summary>Parts of one run count once and in order. Another run begins anew.</summary>
+    /// <summary>Parts of one run count once and in order. Another run begins again.</summary>
     private void ReceivePart(TreePart part)
     {
         if (!_pending.TryGetValue(part.Op, out var asked))

@@ -10,7 +10,7 @@ namespace Eos.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SocketLink
 {
-    /// <summary>A link by one socket. It connects at once, and anew for as long as it is there.</summary>
+    /// <summary>A link by one socket. It connects at once, and again for as long as it is there.</summary>
     public static GatewayLink To(string path) => To([path], null);
 
     /// <summary>A link by the first of some sockets that answers, then by the next one.</summary>

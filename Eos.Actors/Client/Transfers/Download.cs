@@ -7,7 +7,8 @@ namespace Eos.Client;
 
 /// <summary>
 /// Fetches one file, or a part of it: where one replica breaks off, the next one goes on. A whole file must have its
-/// checksum in the end; if it has not, because the replica that broke off had given wrong bytes, it is fetched anew, if
+/// checksum in the end; if it has not, because the replica that broke off had given wrong bytes, it is fetched again,
+/// if
 /// the target can be set back.
 /// </summary>
 /// <param name="ask">Asks where to read, but for these filesystems.</param>

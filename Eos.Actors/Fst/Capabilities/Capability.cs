@@ -13,7 +13,7 @@ public enum CapabilityOperation
     Delete = 3,
 
     /// <summary>
-    /// Never signed: what a server does when it makes one of its replicas anew from others, as a write without a
+    /// Never signed: what a server does when it makes one of its replicas again from others, as a write without a
     /// client.
     /// </summary>
     Restore = 4,

@@ -4,7 +4,8 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// One mount that keeps replicas: the only door to it. All calls may block; all failures are <see cref="DiskFault"/>.
+/// One mount that keeps replicas: the only endpoint to it. All calls may block; all failures are
+/// <see cref="DiskFault"/>.
 /// Safe for concurrent use; one file is written by one upload at a time because an open has its own temporary name.
 /// </summary>
 public interface IDisk

@@ -79,7 +79,7 @@ public sealed partial class FolderDisk
     }
 
     /// <summary>
-    /// Both files or none: a label that may be lost is written anew when the mount is attached again.
+    /// Both files or none: a label that may be lost is written again when the mount is attached again.
     /// </summary>
     private void WriteLabel(string uuid, string id)
     {

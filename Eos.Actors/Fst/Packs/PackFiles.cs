@@ -63,7 +63,7 @@ internal sealed class PackFiles(FolderDisk disk)
             return _tags.TryGetValue(number, out var tag) ? new PackName(number, tag) : null;
     }
 
-    /// <summary>Reads the names anew.</summary>
+    /// <summary>Reads the names again.</summary>
     public void Load()
     {
         var names = Volume.Exists(Folder) ? Volume.List(Folder).Select(entry => PackName.Parse(entry.Name)) : [];

@@ -95,7 +95,7 @@ internal sealed class PackLog
             throw new DiskFault(why, $"the index of packs will be made anew: {damage}");
     }
 
-    /// <summary>Reads the index, or makes it anew from all packs. That takes long: it is for a boot.</summary>
+    /// <summary>Reads the index, or makes it again from all packs. That takes long: it is for a boot.</summary>
     public void Open()
     {
         lock (_writing)
@@ -260,7 +260,7 @@ internal sealed class PackLog
         _index = null;
     }
 
-    /// <summary>Marks that wait outlast an index that is made anew.</summary>
+    /// <summary>Marks that wait outlast an index that is made again.</summary>
     private PackIndex Load(bool fromScratch)
     {
         var index = _recovery.Load(fromScratch, _marks);

@@ -14,7 +14,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
 
     private string IndexPath => Path.Combine(files.Folder, "index");
 
-    /// <summary>A <see cref="DiskFault.IsDamage"/> says that the index must be made anew.</summary>
+    /// <summary>A <see cref="DiskFault.IsDamage"/> says that the index must be made again.</summary>
     /// <param name="fromScratch">Its file is known to be of no use.</param>
     /// <param name="waiting">Marks that count, and are not written yet.</param>
     public PackIndex Load(bool fromScratch, IEnumerable<PackFrame> waiting)

@@ -169,7 +169,7 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
             ? use.Items
             : throw IRowFile.Damage($"it does not know all of pack {pack}");
 
-    /// <summary>An index that is made anew needs each mark for as long as its item is in a pack.</summary>
+    /// <summary>An index that is made again needs each mark for as long as its item is in a pack.</summary>
     private void CarryIfNeeded(PackIndex index, PackFrame mark, uint compacted)
     {
         var kept = index.Find(mark.File);

@@ -82,7 +82,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     ulong? IDisk.CountReplicas() => _folder.Census.Read() + _log.CountKept();
 
-    /// <remarks>An index that was made anew may show items whose marks are damaged.</remarks>
+    /// <remarks>An index that was made again may show items whose marks are damaged.</remarks>
     ulong? IDisk.TakeCleanStop() =>
         FolderDisk.Guarded(() => _folder.Stop.Take() is { } replicas && !HasUnsettledItems ? replicas : (ulong?)null);
 

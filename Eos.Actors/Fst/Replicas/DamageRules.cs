@@ -82,7 +82,7 @@ internal static class DamageRules
     }
 
     /// <summary>A filesystem that does not serve says so: what it can't find may be there all the same.</summary>
-    /// <remarks>An order that mends may follow one to boot, and can only start a repair, which looks again.</remarks>
+    /// <remarks>An order that repairs may follow one to boot, and can only start a repair, which looks again.</remarks>
     public static FilesystemStep OnOrder(FilesystemState s, ReplicaOrder order)
     {
         if (s.Booted || order.IsRepair)

@@ -23,7 +23,7 @@ internal sealed class ReplicaCensus(FolderDisk disk)
     private volatile bool _isDoubted = true;
     private bool _isNews;
 
-    /// <summary>Files may have come or gone by another hand. They are counted anew.</summary>
+    /// <summary>Files may have come or gone by another hand. They are counted again.</summary>
     public void Doubt() => _isDoubted = true;
 
     /// <summary>Makes or removes the bytes of a file.</summary>

@@ -11,7 +11,7 @@ namespace Eos.Fst;
 /// In format 1 the block table is field 9. Format 2 is for large files and those with holes: the length of the head
 /// (field 14), the head, the packed checksums of the blocks (field 22), and the closing field. The head is a record of
 /// format 1 that only describes its table (field 21), so a reader needs no more than the head and the checksums of what
-/// it reads. Earlier releases take such a record for one without a table, and make the table anew.
+/// it reads. Earlier releases take such a record for one without a table, and make the table again.
 /// </remarks>
 internal static class ReplicaRecordWire
 {

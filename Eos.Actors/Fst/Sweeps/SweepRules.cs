@@ -18,7 +18,7 @@ public abstract record SweepEffect
 
     public sealed record Keep(ImmutableArray<FstProtocol.Held> Opens) : SweepEffect;
 
-    /// <summary>The filesystem's actor does it: it knows which files are being made anew.</summary>
+    /// <summary>The filesystem's actor does it: it knows which files are being made again.</summary>
     public sealed record Delete(FilesystemProtocol.Unwanted Found) : SweepEffect;
 
     public sealed record Ask(FstProtocol.WhoOwns Question) : SweepEffect;

@@ -69,7 +69,7 @@ public sealed class SqliteFile : IDisposable
         return _queries[sql] = Prepare(sql);
     }
 
-    /// <summary>Pragmas are prepared anew each time: SQLite carries some of them out while it prepares them.</summary>
+    /// <summary>Pragmas are prepared again each time: SQLite carries some of them out while it prepares them.</summary>
     public void Run(string sql)
     {
         if (!sql.StartsWith("PRAGMA ", StringComparison.Ordinal))
@@ -149,7 +149,7 @@ public sealed class SqliteFile : IDisposable
     }
 
     /// <summary>
-    /// Writes the file anew without gaps. SQLite's temporary file lies beside it: its usual place may be small, or
+    /// Writes the file again without gaps. SQLite's temporary file lies beside it: its usual place may be small, or
     /// memory.
     /// </summary>
     public void Vacuum()

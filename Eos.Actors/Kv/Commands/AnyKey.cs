@@ -69,7 +69,7 @@ internal static class AnyKey
     }
 
     /// <summary>
-    /// Everything but the configuration goes, at once: within a transaction. Outside of one the door asks for it in
+    /// Everything but the configuration goes, at once: within a transaction. Outside of one the endpoint asks for it in
     /// parts (<see cref="KvProtocol.ClearKeys"/>).
     /// </summary>
     private static Reply FlushAll(UserSpace space, Request r)

@@ -9,7 +9,7 @@ namespace Eos.Kv;
 /// </summary>
 /// <remarks>
 /// Each element that is there during the whole scan is returned at least once. If the key is gone and this member did
-/// not give the cursor, the scan begins anew and returns elements twice, which Redis allows.
+/// not give the cursor, the scan begins again and returns elements twice, which Redis allows.
 /// </remarks>
 internal sealed class ScanCursors
 {

@@ -147,7 +147,7 @@ internal static class StateCare
         }
     }
 
-    /// <summary>Writes the file anew without gaps, on the connection that writes.</summary>
+    /// <summary>Writes the file again without gaps, on the connection that writes.</summary>
     /// <returns>Null, or why it was left as it is.</returns>
     public static string? Compact(SqliteFile db)
     {

@@ -45,7 +45,7 @@ internal sealed class StateReader : IDisposable
 
     /// <summary>
     /// Ends the moment that is being read, so that the next read sees what was committed, and the write-ahead file may
-    /// begin anew.
+    /// begin again.
     /// </summary>
     public void Release()
     {

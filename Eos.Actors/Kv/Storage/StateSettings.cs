@@ -4,7 +4,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Kv;
 
-/// <summary>Knobs of a member's state on disk: `eos.qdb.state`.</summary>
+/// <summary>Settings of a member's state on disk: `eos.qdb.state`.</summary>
 /// <param name="PageSize">Bytes of a page of a new file.</param>
 /// <param name="CacheBytes">Rows that are held in memory besides those that wait to be written.</param>
 /// <param name="PageCacheBytes">Pages that SQLite holds for the thread that applies.</param>

@@ -13,7 +13,7 @@ internal sealed record StateFlush(List<ChangedRow> Rows, StateMark Mark, bool Ke
 /// <param name="Kept">It is on stable storage.</param>
 /// <param name="Disk">The disk refuses, or works again (null).</param>
 /// <param name="Lost">The disk may have lost some of what was written since the last that was kept: the file must be
-/// closed, and opened anew once the disk works.</param>
+/// closed, and opened again once the disk works.</param>
 /// <param name="Failed">The file can't be gone on with.</param>
 internal sealed record StateWriterEvents(
     Action<StateFlush> Written,
@@ -121,7 +121,7 @@ internal sealed class StateWriter : IDisposable
             givenUp
         );
 
-    /// <summary>Writes the file anew without gaps. Flushes wait meanwhile.</summary>
+    /// <summary>Writes the file again without gaps. Flushes wait meanwhile.</summary>
     /// <param name="done">Null, or why it is as it was.</param>
     public void Compact(Action<string?> done) =>
         Do(

@@ -33,7 +33,7 @@ public readonly record struct QuotaSubject(QuotaKind Kind, uint Id) : IComparabl
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaLimit(ulong Volume, ulong Inodes);
 
-/// <summary>What is added to the sums of somebody's files until they are counted anew.</summary>
+/// <summary>What is added to the sums of somebody's files until they are counted again.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaCorrection(long Files, long Logical, long Physical);
 

@@ -43,7 +43,7 @@ public static class QuotaProtocol
             QuotaRules.EndQuotaNode(directory, this, facts);
     }
 
-    /// <summary>Lets somebody's usage be this until it is counted anew; null: as it is. Root only.</summary>
+    /// <summary>Lets somebody's usage be this until it is counted again; null: as it is. Root only.</summary>
     public sealed record CorrectQuota(
         DirectoryId Directory,
         Call Call,
@@ -64,7 +64,7 @@ public static class QuotaProtocol
             QuotaRules.RecountQuota(directory, this, facts);
     }
 
-    /// <summary>Counts the directory's own entries anew, and tells the parent again. Root only.</summary>
+    /// <summary>Counts the directory's own entries again, and tells the parent again. Root only.</summary>
     public sealed record RecountTotals(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
@@ -164,7 +164,7 @@ public static class QuotaProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    /// <summary>What the directory's own files and opens take, counted anew.</summary>
+    /// <summary>What the directory's own files and opens take, counted again.</summary>
     public sealed record TotalsRecounted(Stamp Stamp, DirectoryCounts Counts, ImmutableArray<OwnerUsage> Own)
         : IDoneEvent
     {

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Knobs of totals: `eos.namespace.totals` in eos.reference.conf.</summary>
+/// <summary>Settings of totals: `eos.namespace.totals` in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TotalsSettings
 {

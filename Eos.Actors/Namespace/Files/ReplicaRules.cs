@@ -54,7 +54,7 @@ public static class ReplicaRules
 
     /// <summary>
     /// Size and checksum become what a replica has: an administrator said so. The other replicas are wrong from then
-    /// on, and mended when somebody meets them.
+    /// on, and repaired when somebody meets them.
     /// </summary>
     public static Decision CorrectFile(DirectoryState s, FstProtocol.CorrectFile c, Facts facts)
     {

@@ -6,7 +6,7 @@ namespace Eos.Namespace;
 public static partial class DirectoryProtocol
 {
     /// <summary>
-    /// Opens a file for its own bytes in another layout: its places are written anew and take over at the commit, if
+    /// Opens a file for its own bytes in another layout: its places are written again and take over at the commit, if
     /// nobody has written the file meanwhile. Answered <see cref="FileOpened"/>; EBUSY while it is being written. Root
     /// only.
     /// </summary>

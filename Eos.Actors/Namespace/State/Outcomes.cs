@@ -8,7 +8,7 @@ namespace Eos.Namespace;
 /// What became of operations whose client may ask again: kept until it is known that the client has the answer, or for
 /// <see cref="Keep"/> of event time.
 /// Part of the directory's state and of its snapshots. Refusals are not in it: they change nothing, so that a
-/// repetition may be judged anew, as an operation that came a moment later.
+/// repetition may be judged again, as an operation that came a moment later.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Outcomes

@@ -5,7 +5,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Namespace;
 
-/// <summary>Knobs of the memory of a node's directories: `eos.namespace.memory`.</summary>
+/// <summary>Settings of the memory of a node's directories: `eos.namespace.memory`.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemorySettings
 {

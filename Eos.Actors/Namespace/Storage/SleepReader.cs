@@ -49,7 +49,7 @@ public sealed class SleepReader : ReceiveActor
     /// <summary>Directories of the shard that are read at a time; others wait.</summary>
     private const int MaxConcurrent = 8;
 
-    /// <summary>How often one that changes while it is read is read anew.</summary>
+    /// <summary>How often one that changes while it is read is read again.</summary>
     private const int MaxTries = 5;
 
     private readonly DirectoryParts _parts;

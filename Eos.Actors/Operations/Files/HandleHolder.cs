@@ -55,7 +55,7 @@ internal sealed record HandleHolder(VirtualIdentity Who)
     public static HandleHolder Read(HandleTerms terms) => Codec.Decode(Base64Url.DecodeFromChars(terms.Holder));
 
     /// <summary>
-    /// For whom a data server asks. What comes through a door is refused: there an expired capability counts for
+    /// For whom a data server asks. What comes through an endpoint is refused: there an expired capability counts for
     /// nothing.
     /// </summary>
     public static Mapped Identify(HandleProtocol.IForHolder request, CapabilityKeys keys)

@@ -13,7 +13,7 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Opening a file whose bytes are changed in place. The replicas that serve change together; those that are left behind
-/// are given up with the commit, and made anew. The directory hears of a handle only when it commits.
+/// are given up with the commit, and made again. The directory hears of a handle only when it commits.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who, OperationFacts facts)
@@ -206,7 +206,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             _ => replacing is Unknown,
         };
 
-    /// <summary>Looks at the file anew, and orders copies in place of those that do not serve.</summary>
+    /// <summary>Looks at the file again, and orders copies in place of those that do not serve.</summary>
     /// <param name="drained">Filesystems that count as lost, although they may serve.</param>
     private Task<IFinal> ReplaceLostAsync(EosPath file, ImmutableArray<FsId> drained)
     {

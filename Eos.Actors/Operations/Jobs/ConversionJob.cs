@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Stores a file anew, in another layout or at other places. The old copies serve until all new ones are stored and
+/// Stores a file again, in another layout or at other places. The old copies serve until all new ones are stored and
 /// have the file's checksum. What is done already is no failure.
 /// </summary>
 internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart start) : JobOperation(item, start)

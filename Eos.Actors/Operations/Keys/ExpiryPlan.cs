@@ -22,7 +22,7 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
             && HasExpired(_before.Key, lone)
         )
             changes.Add((_before.Key, Removal(lone, ObjectAttributes.IdOf(lone.Id))));
-        // a listing begins a key anew when the version before its page is gone
+        // a listing begins a key again when the version before its page is gone
         _newer = before is null || row!.IsLatest ? 0 : _newer + (_before!.IsLatest ? 0 : 1);
         _before = row;
         if (row is not { File: { } file })

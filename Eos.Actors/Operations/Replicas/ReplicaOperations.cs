@@ -12,7 +12,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// `file adjustreplica`. Replicas that serve are looked at too: one whose bytes are gone is made anew by its
+/// `file adjustreplica`. Replicas that serve are looked at too: one whose bytes are gone is made again by its
 /// filesystem.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -92,7 +92,7 @@ public static class Election
     }
 
     /// <summary>Two that stand at the same time split the votes: whoever would elect another waits a little before it
-    /// stands itself. Of two that ask each other with equal logs only one does, or both would begin anew.</summary>
+    /// stands itself. Of two that ask each other with equal logs only one does, or both would begin again.</summary>
     private static RaftState LetGoFirst(RaftState s, MemberId other, AskPreVote m, Instant now)
     {
         if (s.Role is RoleKind.Candidate or RoleKind.Leader)

@@ -11,7 +11,7 @@ namespace Eos.Raft;
 /// likewise. Callbacks run on that thread: they hand on and return.
 /// </summary>
 /// <remarks>
-/// A transaction whose fsync failed may be on the disk or not. The file is then opened anew, which finds out and syncs
+/// A transaction whose fsync failed may be on the disk or not. The file is then opened again, which finds out and syncs
 /// what is there; if the transaction is in it, that is told, else it is done again. So its writes stay together until
 /// then, and new ones wait behind them.
 /// </remarks>
@@ -281,7 +281,7 @@ public sealed class RaftLog : IDisposable
         }
     }
 
-    /// <summary>After anything worse than a full disk the file is opened anew.</summary>
+    /// <summary>After anything worse than a full disk the file is opened again.</summary>
     private void Undo(Exception failure, RaftLogRows.Ends before)
     {
         _rows.Forget(before);

@@ -17,7 +17,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>What the runner is given by its node.</summary>
-/// <param name="Services">Makes them anew for each master.</param>
+/// <param name="Services">Makes them again for each master.</param>
 /// <param name="Started">
 /// When the node started: until it has learned, a filesystem that it has not heard is not away.
 /// </param>

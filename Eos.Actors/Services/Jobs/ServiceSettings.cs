@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>Knobs of the services: `eos.services` in eos.reference.conf.</summary>
+/// <summary>Settings of the services: `eos.services` in eos.reference.conf.</summary>
 internal sealed record ServiceSettings(
     TimeSpan Tick,
     TimeSpan Interval,

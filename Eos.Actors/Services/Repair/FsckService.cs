@@ -10,7 +10,7 @@ namespace Eos.Services;
 /// <summary>
 /// Asks the filesystems of every file whether they have what the namespace says, and stores what differs as findings.
 /// It also lists all disks, for copies that the namespace does not name.
-/// With `repair` on it also mends them, and wrong numbers of copies without waiting for the grace time.
+/// With `repair` on it also repairs them, and wrong numbers of copies without waiting for the grace time.
 /// </summary>
 internal sealed class FsckService : IService
 {

@@ -85,7 +85,7 @@ internal sealed class DraftWriter
     private bool MayCommitEarly =>
         _draft.Basis.IsStored || (!IsAllOrNothing && (ulong)Length >= _capability.Content.MinSize);
 
-    /// <summary>A new name shows an empty file at once. Who loses a race for it asks anew.</summary>
+    /// <summary>A new name shows an empty file at once. Who loses a race for it asks again.</summary>
     public async Task BeginAsync(CancellationToken cancel)
     {
         if (_draft.Basis.IsStored)

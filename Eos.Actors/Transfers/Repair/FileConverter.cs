@@ -5,7 +5,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Stores the bytes of a file anew, in another layout and under the same number: this server reads them as it would for
+/// Stores the bytes of a file again, in another layout and under the same number: this server reads them as it would
+/// for
 /// a client, and writes them as the head of the new places. They must have the checksum that the file has, also if
 /// it gets another.
 /// </summary>

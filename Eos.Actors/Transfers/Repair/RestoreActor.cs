@@ -7,7 +7,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Compares replicas and makes bad or missing ones anew, a few at a time. Child `restorer` of the filesystem's actor,
+/// Compares replicas and makes bad or missing ones again, a few at a time. Child `restorer` of the filesystem's actor,
 /// in memory only: what is lost with the process is asked for again by whoever meets it. A queue that is full takes
 /// nothing more. What is refused for the moment (the filesystem boots, or still deletes the replica that was there
 /// before) is tried again.

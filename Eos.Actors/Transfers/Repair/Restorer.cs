@@ -110,7 +110,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         (ulong)stored.Length == stored.Head.Size && await FaultOfBytesAsync(stored, 0, cancel) == CopyFault.None;
 
     /// <summary>
-    /// Reads what is there, writes its record anew, and says what the directory is to be told; null: nothing.
+    /// Reads what is there, writes its record again, and says what the directory is to be told; null: nothing.
     /// </summary>
     public async Task<FstProtocol.CorrectFile?> CorrectAsync(RestoreJob job, OpId op)
     {

@@ -15,7 +15,7 @@ internal static class VersionsCommand
     public static IEnumerable<Command> All(Session session) => [Version(session), Versions(session), Purge(session)];
 
     /// <summary>
-    /// The bytes pass through this process: the file gets the same content anew, and what it was becomes a version.
+    /// The bytes pass through this process: the file gets the same content again, and what it was becomes a version.
     /// </summary>
     private static Command Version(Session session)
     {

@@ -82,7 +82,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
             await StoreAsync(_last with { Holder = null }, limit.Token);
     }
 
-    /// <summary>The check has ended: the next one begins anew.</summary>
+    /// <summary>The check has ended: the next one begins again.</summary>
     public async Task RemoveAsync(CancellationToken cancel)
     {
         await _storing;

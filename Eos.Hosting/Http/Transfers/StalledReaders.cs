@@ -60,7 +60,7 @@ internal sealed class StalledReaders : IAsyncDisposable
         await _looking;
     }
 
-    /// <summary>A machine that is gone is noticed after twice the patience.</summary>
+    /// <summary>A machine that is gone is noticed after twice the timeout.</summary>
     private void KeepAlive(Socket socket)
     {
         const int probes = 4;

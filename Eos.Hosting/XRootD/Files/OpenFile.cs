@@ -18,7 +18,7 @@ internal sealed record OpenFile(ServedFile File, RootPath Path)
 
     /// <summary>
     /// Tells the client why bytes are not stored. If that is because a further server of a new file was lost, the
-    /// client begins anew instead.
+    /// client begins again instead.
     /// </summary>
     /// <param name="names">The port for names; null: nobody has said.</param>
     public Reply Refuse(TransferRefusal refusal, (string Host, int Port)? names)

@@ -120,7 +120,7 @@ internal sealed partial class NameRequests
     }
 
     /// <summary>
-    /// An upload that begins anew may have been stored by the server that was lost: then the file is the client's own.
+    /// An upload that begins again may have been stored by the server that was lost: then the file is the client's own.
     /// </summary>
     private static async Task<GatewayProtocol.Redirect> OpenWholeAsync(
         EosClient caller,

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Redis doors before a real group: what clients see of leaders, followers and members.</summary>
+/// <summary>Redis endpoints before a real group: what clients see of leaders, followers and members.</summary>
 [Collection(ClustersCollection.Name)]
 public class RespEndpointTests
 {

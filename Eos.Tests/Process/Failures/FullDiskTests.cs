@@ -137,7 +137,7 @@ public sealed class FullDiskTests
         )
             await Eventually.Is(() => line.RunAsync(args), said => said.Code == 0, string.Join(' ', args));
         var filler = mount.Fill();
-        // asked while the writes go on: the node begins anew when it could not renew its session for long
+        // asked while the writes go on: the node begins again when it could not renew its session for long
         var said = Task.WhenAll(
             Eventually.Is(
                 () => InfoAsync(node),

@@ -46,7 +46,7 @@ public class SlowLinksTests(ITestOutputHelper output)
             $"the quickest of five times 1000 writes took {took.Min()}, one after the other 100 s"
         );
 
-        // each direction stalls in turn, for longer than heartbeats take and shorter than a leader's patience
+        // each direction stalls in turn, for longer than heartbeats take and shorter than a leader's timeout
         foreach (var link in group.Links.All)
         {
             link.Cut();

@@ -88,7 +88,7 @@ internal static class Boot
 
     /// <summary>
     /// Sets keys in an order that looks like chance, many commands under way. Goes on where it was if the node begins
-    /// anew meanwhile.
+    /// again meanwhile.
     /// </summary>
     private static async Task LoadAsync(QdbProcess node, int keys)
     {

@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Clients that make small files in all directories, some through each node: for each directory and each door one
+/// Clients that make small files in all directories, some through each node: for each directory and each endpoint one
 /// maker, which makes one file after the other. What each was told stands in the directory's <see cref="CreateBook"/>.
 /// Now and then somebody tries who may not.
 /// </summary>
@@ -44,7 +44,7 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
         );
     }
 
-    /// <summary>The makers of that door finish what they have begun.</summary>
+    /// <summary>The makers of that endpoint finish what they have begun.</summary>
     public async Task CloseAsync(int endpoint)
     {
         if (!_gateways.Remove(endpoint, out var open))

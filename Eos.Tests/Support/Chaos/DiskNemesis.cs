@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>Harms the disks of running nodes behind their backs, and waits until the harm is mended.</summary>
+/// <summary>Harms the disks of running nodes behind their backs, and waits until the harm is repaired.</summary>
 internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
 {
     private const int Megabytes = 200;
@@ -96,7 +96,7 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
 
     public void Dispose() => _disks.ForEach(disk => disk.Mount.Dispose());
 
-    /// <param name="harm">Harms one copy, and says how to see that it is mended.</param>
+    /// <param name="harm">Harms one copy, and says how to see that it is repaired.</param>
     private async Task HarmAsync(int oneOf, Func<string, Func<bool>> harm)
     {
         var (fs, mount) = _disks[chance.Next(_disks.Count)];

@@ -13,7 +13,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
 
     public string Folder => folder;
 
-    /// <summary>Where its Redis door is.</summary>
+    /// <summary>Where its Redis endpoint is.</summary>
     public int Redis => redis;
 
     public bool Up => _process is not null;

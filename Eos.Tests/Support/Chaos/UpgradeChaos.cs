@@ -5,7 +5,9 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>`./eos chaos --upgrade`: three nodes are upgraded as docs/guides/upgrade.md says, while users work.</summary>
+/// <summary>
+/// `./eos chaos --upgrade`: three nodes are upgraded as docs/guides/upgrade.md says, while users work.
+/// </summary>
 internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeChaos.Step step, Action<string> say)
 {
     /// <summary>The node programs before and after the upgrade. The newer one has one format more.</summary>

@@ -39,7 +39,7 @@ internal static class Chromium
 /// <summary>A page with cookies of its own, used as people do: by the words that they see.</summary>
 internal sealed class BrowserTab : IAsyncDisposable
 {
-    /// <summary>Finds and clicks in one step, because the page may be drawn anew at any time.</summary>
+    /// <summary>Finds and clicks in one step, because the page may be drawn again at any time.</summary>
     private const string Click = """
         (label, row) => {
           const top = [...document.querySelectorAll('dialog[open]')].at(-1) ?? document;

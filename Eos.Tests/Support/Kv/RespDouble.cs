@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A Redis door before a group in memory.</summary>
+/// <summary>A Redis endpoint before a group in memory.</summary>
 internal sealed class RespDouble : IAsyncDisposable
 {
     private RespDouble(LocalGroup group, RespServer server, MovedClock clock)

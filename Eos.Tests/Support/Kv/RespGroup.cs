@@ -7,7 +7,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A member of a group with a Redis door, in an actor system of its own.</summary>
+/// <summary>A member of a group with a Redis endpoint, in an actor system of its own.</summary>
 internal sealed class RespMember(int port, string folder, string hocon) : IAsyncDisposable
 {
     private static ulong _seed;
@@ -71,7 +71,7 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
     }
 }
 
-/// <summary>Members with Redis doors on loopback.</summary>
+/// <summary>Members with Redis endpoints on loopback.</summary>
 internal sealed class RespGroup : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();

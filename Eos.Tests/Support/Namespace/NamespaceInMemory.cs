@@ -90,7 +90,7 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Happens while data ports are tried.</summary>
     public Action Probing { get; set; } = () => { };
 
-    /// <summary>Directories that answer nobody who has no patience.</summary>
+    /// <summary>Directories that answer nobody who has no timeout.</summary>
     public HashSet<DirectoryId> Silent { get; } = [];
 
     /// <summary>A node `node1` and so on with one filesystem of the group default.0.</summary>

@@ -159,7 +159,7 @@ public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
     /// <summary>What the directory says to a commit; null: yes.</summary>
     public Func<ReplicaRecord, EosException?> Verdict { get; set; } = _ => null;
 
-    /// <summary>What the door hears after the directory has accepted; null: that it has.</summary>
+    /// <summary>What the endpoint hears after the directory has accepted; null: that it has.</summary>
     public Func<ReplicaRecord, EosException?> AfterCommit { get; set; } = _ => null;
 
     /// <summary>What the actor says to a transfer; null: yes.</summary>

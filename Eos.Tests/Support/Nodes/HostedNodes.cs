@@ -6,7 +6,8 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Whole nodes in this process, with a network between them that can be cut; they begin anew by themselves as real ones
+/// Whole nodes in this process, with a network between them that can be cut; they begin again by themselves as real
+/// ones
 /// do.
 /// </summary>
 internal sealed class HostedNodes : IAsyncDisposable

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Resp;
 
-/// <summary>FLUSHALL through the door: in parts, so that others are served meanwhile.</summary>
+/// <summary>FLUSHALL through the endpoint: in parts, so that others are served meanwhile.</summary>
 public class FlushTests
 {
     private const int Keys = 100_000;

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Unit.Resp;
 
 /// <summary>
-/// What the door holds of replies, transactions and channels is bounded, and those who do not read hurt themselves
+/// What the endpoint holds of replies, transactions and channels is bounded, and those who do not read hurt themselves
 /// only.
 /// </summary>
 public class ReplyBoundTests
@@ -239,7 +239,7 @@ public class ReplyBoundTests
         }
     }
 
-    /// <summary>The most that the door held while another client was served a few hundred times.</summary>
+    /// <summary>The most that the endpoint held while another client was served a few hundred times.</summary>
     private static async Task<long> WatchAsync(RespDouble endpoint, RespClient other)
     {
         var max = 0L;

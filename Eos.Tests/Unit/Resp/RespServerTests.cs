@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Resp;
 
-/// <summary>The door before a group in memory: what each connection command answers, and in which order.</summary>
+/// <summary>The endpoint before a group in memory: what each connection command answers, and in which order.</summary>
 public class RespServerTests
 {
     [Fact]

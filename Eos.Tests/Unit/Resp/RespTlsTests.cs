@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Resp;
 
-/// <summary>The door with TLS.</summary>
+/// <summary>The endpoint with TLS.</summary>
 public sealed class RespTlsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -81,7 +81,7 @@ public sealed class RightsTableTests
         Assert.Equal(untold.Order(StringComparer.Ordinal), ForEverybody.Keys.Order(StringComparer.Ordinal));
     }
 
-    /// <summary>`EOS_ACCEPT=1 dotnet test --filter RightsTable` writes it anew.</summary>
+    /// <summary>`EOS_ACCEPT=1 dotnet test --filter RightsTable` writes it again.</summary>
     [Fact]
     public void The_page_says_what_is_tried()
     {
