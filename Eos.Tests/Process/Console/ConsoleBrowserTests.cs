@@ -98,6 +98,21 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
+    public async Task Tokens_can_be_revoked_twice_from_the_same_page()
+    {
+        await using var tab = await eos.LogInAsync();
+        await tab.GoAsync("people");
+        await tab.SeesAsync("Revoke all");
+        foreach (var seconds in (long[])[1_700_000_001, 1_700_000_002])
+        {
+            await tab.Page.EvaluateExpressionAsync($"void (Date.now = () => {seconds}000)");
+            await tab.ClickAsync("Revoke all");
+            await tab.SubmitAsync();
+            Assert.Contains($"{seconds}", await eos.EosAsync("space", "status", "default"));
+        }
+    }
+
+    [ChromiumFact]
     public async Task A_disk_is_drained_to_its_end_and_used_again()
     {
         await eos.EosAsync("mkdir", "/eos/dev/drained");

@@ -152,7 +152,13 @@ function tokens() {
             },
         },
     });
-    const revoke = action("Revoke all", "tokens/revoke", { given: { value: `${now()}` } });
+    // Each revocation needs a new generation, so the time is read when the request is sent.
+    const generation = {
+        get value() {
+            return `${now()}`;
+        },
+    };
+    const revoke = action("Revoke all", "tokens/revoke", { given: generation });
     return h(
         "section",
         h("div.head", h("h2", "Tokens"), h("div.tools", [issue, revoke])),
