@@ -46,7 +46,7 @@ internal static class HealthRules
                 HealthLevel.Fail,
                 "files",
                 $"{Files(lost)} lost",
-                "List them with 'eos health files lost', and restore them from a backup."
+                "List them with 'eos health files lost'. Bring their disks back, or upload them again."
             );
         if (report.FilesThatAre(FileState.Offline) is > 0 and var offline)
             yield return new(
