@@ -53,7 +53,7 @@ internal static class ArgumentTexts
         ["user"] = "A user name or uid.",
         ["uuid"] = "The UUID of the filesystem.",
         ["value"] = "The new value.",
-        ["words"] = "Ignored.",
+        ["arguments"] = "Ignored.",
         ["fs clone source"] = "The id of the source filesystem.",
         ["fs clone target"] = "The id of the destination filesystem.",
         ["fs compare source"] = "A filesystem id.",

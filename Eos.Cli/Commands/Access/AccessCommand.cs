@@ -63,6 +63,6 @@ internal static class AccessCommand
             "access",
             verb,
             description,
-            [new Argument<string[]>("words") { Arity = ArgumentArity.OneOrMore, Description = usage }]
+            [new Argument<string[]>("arguments") { Arity = ArgumentArity.OneOrMore, Description = usage }]
         );
 }

@@ -74,7 +74,7 @@ internal static class VidCommand
             "vid",
             verb,
             description,
-            [new Argument<string[]>("words") { Arity = ArgumentArity.OneOrMore, Description = usage }]
+            [new Argument<string[]>("arguments") { Arity = ArgumentArity.OneOrMore, Description = usage }]
         );
 
     private static Option<bool> Flag(string name, string description) => new(name) { Description = description };

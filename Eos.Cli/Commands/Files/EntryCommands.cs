@@ -116,7 +116,7 @@ internal static class EntryCommands
     private static Command Tag(Session session)
     {
         var path = new Argument<string>("path");
-        var place = new Argument<string>("place")
+        var place = new Argument<string>("location")
         {
             Description = "+fsid registers a replica, -fsid unregisters it, and ~fsid deletes it.",
         };

@@ -17,7 +17,7 @@ internal static class NsCheckCommand
             Description = "Resume an interrupted check from this position.",
             HelpName = "position",
         };
-        var restart = new Option<bool>("--anew")
+        var restart = new Option<bool>("--restart", "--anew")
         {
             Description = "Start from the root instead of resuming an interrupted check.",
         };

@@ -65,7 +65,11 @@ internal static class NsCommand
             "Cancel running jobs and release their files. The services retry the jobs later."
         );
         Reports.Fill(session, clear, "ns", "tracker clear", [], [Name()]);
-        var arguments = new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = "`list`." };
+        var arguments = new Argument<string[]>("arguments")
+        {
+            Arity = ArgumentArity.ZeroOrMore,
+            Description = "`list`.",
+        };
         var tracker = Reports.Verb(
             session,
             "ns",
@@ -90,6 +94,6 @@ internal static class NsCommand
             "ns",
             verb,
             description,
-            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = args }]
+            [new Argument<string[]>("arguments") { Arity = ArgumentArity.ZeroOrMore, Description = args }]
         );
 }

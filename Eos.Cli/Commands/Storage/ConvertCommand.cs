@@ -21,7 +21,7 @@ internal static class ConvertCommand
                 "config",
                 "Show or change converter settings.",
                 [
-                    new Argument<string[]>("words")
+                    new Argument<string[]>("arguments")
                     {
                         Arity = ArgumentArity.OneOrMore,
                         Description = "`list`, or `set KEY=VALUE`.",
@@ -39,7 +39,7 @@ internal static class ConvertCommand
     private static Command OfFile(Session session, string name, Func<string, string> say)
     {
         var path = new Argument<string>("path");
-        var arguments = new Argument<string[]>("how")
+        var arguments = new Argument<string[]>("target")
         {
             Arity = new ArgumentArity(0, 4),
             Description =

@@ -26,5 +26,5 @@ internal static class GeoschedCommand
         };
 
     private static Argument<string[]> Arguments(string description) =>
-        new("words") { Arity = ArgumentArity.OneOrMore, Description = description };
+        new("arguments") { Arity = ArgumentArity.OneOrMore, Description = description };
 }

@@ -98,7 +98,7 @@ internal static class QuotaCommand
                 "ns",
                 "update_quotanode",
                 "Override the recorded usage of a user or group.",
-                [new Argument<string[]>("words") { Arity = ArgumentArity.OneOrMore }]
+                [new Argument<string[]>("arguments") { Arity = ArgumentArity.OneOrMore }]
             ),
         ];
 

@@ -74,7 +74,7 @@ internal static class SpaceCommand
                 "space",
                 "config",
                 "Configure a space or all its filesystems.",
-                [new Argument<string[]>("words") { Arity = ArgumentArity.OneOrMore }]
+                [new Argument<string[]>("arguments") { Arity = ArgumentArity.OneOrMore }]
             ),
             Reports.Verb(
                 session,
@@ -133,7 +133,7 @@ internal static class SpaceCommand
             "space",
             verb,
             description,
-            [new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore, Description = args }],
+            [new Argument<string[]>("arguments") { Arity = ArgumentArity.ZeroOrMore, Description = args }],
             [
                 new Option<bool>("--detail") { Description = "Print one line per group or filesystem." },
                 new Option<bool>("--all", "--failed") { Description = ArgumentTexts.NoEffect },

@@ -60,6 +60,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     }
 
     [Theory]
+    [InlineData("--restart")]
     [InlineData("--anew")]
     [InlineData("old")]
     [InlineData("unreadable")]
@@ -72,7 +73,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
         if (why == "unreadable")
             await new EosClient(this, Claim.Nobody).SetAttributesAsync("/", [new(CheckProgress.Key, "{\"At\":7")]);
 
-        Assert.Equal(whole, await CheckAsync(null, why == "--anew" ? [why] : []));
+        Assert.Equal(whole, await CheckAsync(null, why[0] == '-' ? [why] : []));
         Assert.Equal("", _begunAfter[^1]);
         Assert.DoesNotContain(CheckProgress.Key, (await new EosClient(this, Claim.Nobody).AttributesAsync("/")).Keys);
     }
