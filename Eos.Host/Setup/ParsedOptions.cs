@@ -24,9 +24,9 @@ internal sealed class ParsedOptions
         var command = new Command("eos") { operands };
         foreach (var option in _options.Values)
             command.Add(option);
-        // The parser drops a first argument that equals the command's name, as in `eos mount eos`.
-        _result = command.Parse([command.Name, .. args], Literal);
-        Operands = _result.GetValue(operands) ?? [];
+        // The parser would drop a first argument such as `eos` or `[x]`, so a placeholder goes first.
+        _result = command.Parse(["-", .. args], Literal);
+        Operands = _result.GetRequiredValue(operands)[1..];
         // The parser would read `--flag=false` as the flag and an operand.
         Unknown = args.FirstOrDefault(IsFlagWithValue)
             ?? Operands.Where((operand, i) => i >= maxOperands || operand.StartsWith('-')).FirstOrDefault();
