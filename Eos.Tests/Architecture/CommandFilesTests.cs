@@ -23,9 +23,9 @@ public class CommandFilesTests
             [
                 "Eos.Actors/Api/Gateway/GatewayProtocol.Entries.cs", // the request: its fields, its names, its bytes
                 "Eos.Actors/Client/EosClient.Entries.cs", // the method of the client
+                "Eos.Actors/Namespace/Entries/EntryRules.cs", // when the command is allowed
                 "Eos.Actors/Namespace/Protocol/DirectoryProtocol.Entries.cs", // command and event: fields, needs, bytes
                 "Eos.Actors/Namespace/State/DirectoryState.Entries.cs", // what the event changes
-                "Eos.Actors/Namespace/Entries/EntryRules.cs", // when the command is allowed
                 "Eos.Actors/Operations/EntryOperations.cs", // how the gateway carries the request out
                 "Eos.Cli/Commands/Files/EntryCommands.cs", // the words and options of `eos`
             ],

@@ -1,11 +1,14 @@
+using Eos.Tests.Support;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
 namespace Eos.Tests.Architecture;
 
-/// <summary>The floor plan: which room, a folder of the product, may use which.</summary>
+/// <summary>Checks the layering of the modules, which are the top-level folders of each project.</summary>
 public class FloorPlanTests
 {
     /// <summary>
-    /// The rooms from the ground up. Each uses only those before it, so there are no circles. What lies beside the
-    /// folders of a project puts them together, and stands above them.
+    /// The modules from the lowest up. Each uses only those before it, so there are no cycles. The files in a
+    /// project's root combine its modules and come after them.
     /// </summary>
     private static readonly string[] Order =
     [
@@ -77,44 +80,111 @@ public class FloorPlanTests
     ];
 
     /// <summary>
-    /// Rooms that use less than the order lets them, by how their names begin: of Eos.Actors only these.
+    /// Modules with these name prefixes may use only the listed modules of Eos.Actors.
     /// </summary>
-    private static readonly (string Rooms, string[] Uses)[] Limits =
+    private static readonly (string Modules, string[] Uses)[] Limits =
     [
         // a command line loads nothing else
         ("Eos.Actors/Api", ["Kernel", "Wire"]),
         ("Eos.Cli", ["Kernel", "Api", "Client"]),
     ];
 
-    private static readonly Lazy<IReadOnlyList<RoomUse>> Uses = new(() =>
-        new Rooms("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Mount", "Eos.Program").Uses
-    );
+    /// <summary>The partial types that are longer than one file may be. Their limits only go down.</summary>
+    private static readonly Dictionary<string, int> OversizedTypes = new()
+    {
+        ["Eos.Api.GatewayWire"] = 850,
+        ["Eos.Client.EosClient"] = 900,
+        ["Eos.Fst.FolderDisk"] = 900,
+        ["Eos.Gateway.GatewayActor"] = 600,
+        ["Eos.Gateway.RequestWorker"] = 600,
+        ["Eos.Host.XRootD.DataRequests"] = 650,
+        ["Eos.Host.XRootD.NameRequests"] = 650,
+        ["Eos.Journal.KvClientActor"] = 450,
+        ["Eos.Kv.KvEngine"] = 700,
+        ["Eos.Namespace.DirectoryActor"] = 650,
+        ["Eos.Namespace.DirectoryState"] = 750,
+        ["Eos.Operations.DirectoryClient"] = 1000,
+        ["Eos.Raft.RaftLogRows"] = 500,
+        ["Eos.Raft.RaftNodeActor"] = 450,
+    };
+
+    private static readonly Lazy<FolderGraph> Graph = new(() => new FolderGraph(SourceTree.Product));
+
+    private static readonly Lazy<IReadOnlyList<FolderUse>> Uses = new(() => Graph.Value.Uses);
 
     [Fact]
-    public void Every_room_has_its_place_in_the_order() =>
+    public void Every_module_has_its_place_in_the_order() =>
         Assert.Equal(
             Order.Order(StringComparer.Ordinal),
             SourceTree
-                .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Mount", "Eos.Program")
-                .Select(file => Rooms.RoomOf(file.Path))
+                .Of(SourceTree.Product)
+                .Select(file => ModuleOf(FolderGraph.FolderOf(file.Path)))
                 .Distinct()
                 .Order(StringComparer.Ordinal)
         );
 
     [Fact]
-    public void Rooms_use_only_rooms_below_them() =>
-        Assert.Empty(
-            Uses.Value.Where(use => Array.IndexOf(Order, use.Other) > Array.IndexOf(Order, use.Room)).ToList()
-        );
+    public void Modules_use_only_modules_below_them() =>
+        Assert.Empty(Uses.Value.Where(use => LayerOf(use.Other) > LayerOf(use.Folder)).ToList());
 
     [Fact]
     public void What_clients_need_loads_nothing_else() =>
         Assert.Empty(
             from limit in Limits
             from use in Uses.Value
-            where use.Room.StartsWith(limit.Rooms, StringComparison.Ordinal)
-            where use.Other.StartsWith("Eos.Actors", StringComparison.Ordinal)
-            where !limit.Uses.Contains(use.Other.Split('/')[^1])
+            let other = ModuleOf(use.Other)
+            where use.Folder.StartsWith(limit.Modules, StringComparison.Ordinal)
+            where other != limit.Modules && other.StartsWith("Eos.Actors", StringComparison.Ordinal)
+            where !limit.Uses.Contains(Path.GetFileName(other))
             select use
         );
+
+    [Fact]
+    public void Sub_folders_of_a_module_use_each_other_only_as_listed()
+    {
+        var lines =
+            from use in Uses.Value
+            let module = ModuleOf(use.Folder)
+            where ModuleOf(use.Other) == module && use.Folder != module && use.Other != module
+            group Path.GetRelativePath(module, use.Other) by use.Folder into used
+            select $"{used.Key}: {string.Join(' ', used.Distinct().Order(StringComparer.Ordinal))}\n";
+        RepositoryFile.MustEqual("Eos.Tests/Golden/floor-plan.txt", string.Concat(lines.Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public void No_folder_has_more_than_40_source_files() =>
+        Assert.Empty(
+            SourceTree
+                .Of([.. SourceTree.Product, "Eos.Benchmarks", "Eos.Tests"])
+                .CountBy(file => FolderGraph.FolderOf(file.Path))
+                .Where(folder => folder.Value > 40)
+                .ToList()
+        );
+
+    /// <summary>The exception is public, and has client messages in Api and server messages in Fst.</summary>
+    [Fact]
+    public void The_parts_of_a_partial_type_are_in_one_folder() =>
+        Assert.Equal(
+            ["Eos.Fst.FstProtocol"],
+            from parts in Graph.Value.PartialTypes
+            where parts.DistinctBy(FolderGraph.FolderOf).Count() > 1
+            select parts.Key
+        );
+
+    /// <summary>Nested types, such as the messages of a protocol, are types of their own.</summary>
+    [Fact]
+    public void The_parts_of_a_partial_type_have_at_most_400_lines_together() =>
+        Assert.Empty(
+            from parts in Graph.Value.PartialTypes
+            let members = parts
+                .SelectMany(part => part.Members)
+                .Where(member => member is not BaseTypeDeclarationSyntax)
+            let lines = members.Sum(member => member.ToFullString().Count(c => c == '\n'))
+            where lines > OversizedTypes.GetValueOrDefault(parts.Key, 400)
+            select $"{parts.Key} {lines}"
+        );
+
+    private static string ModuleOf(string folder) => string.Join('/', folder.Split('/').Take(2));
+
+    private static int LayerOf(string folder) => Array.IndexOf(Order, ModuleOf(folder));
 }

@@ -6,16 +6,7 @@ namespace Eos.Tests.Architecture;
 
 public class HouseTests
 {
-    private static readonly string[] Product =
-    [
-        "Eos.Actors",
-        "Eos.Hosting",
-        "Eos.Host",
-        "Eos.Cli",
-        "Eos.Mount",
-        "Eos.Program",
-        "Eos.Benchmarks",
-    ];
+    private static readonly string[] Product = [.. SourceTree.Product, "Eos.Benchmarks"];
 
     [Fact]
     public void The_actor_library_carries_its_reference_configuration()

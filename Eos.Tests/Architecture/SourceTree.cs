@@ -7,6 +7,16 @@ internal static class SourceTree
 {
     public static readonly string Root = FindRoot();
 
+    public static readonly string[] Product =
+    [
+        "Eos.Actors",
+        "Eos.Hosting",
+        "Eos.Host",
+        "Eos.Cli",
+        "Eos.Mount",
+        "Eos.Program",
+    ];
+
     /// <summary>Every C# file of a project, by its path from the root.</summary>
     public static IEnumerable<(string Path, string Text)> Of(params string[] projects) =>
         from project in projects

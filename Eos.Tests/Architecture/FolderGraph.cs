@@ -4,27 +4,27 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>A file that names a type of another room.</summary>
-internal sealed record RoomUse(string Room, string File, string Type, string Other)
+/// <summary>A file that names a type of another folder.</summary>
+internal sealed record FolderUse(string Folder, string File, string Type, string Other)
 {
-    public override string ToString() => $"{Room} must not use {Other}: {File} uses {Type}";
+    public override string ToString() => $"{Folder} must not use {Other}: {File} uses {Type}";
 }
 
 /// <summary>
-/// What the rooms of the product, its folders, use of each other. A type belongs to the folder that declares it,
-/// whatever its namespace is.
+/// Finds the dependencies between source folders. A type belongs to the folder that declares it, whatever its
+/// namespace is.
 /// </summary>
 /// <remarks>
 /// The compiler's own rules say which type a name means. Bodies are not bound, so that it takes seconds: what is
-/// reached by members alone (`a.B.C`) belongs to a room that the declaring room of a member names.
+/// reached by members alone (`a.B.C`) belongs to a folder that the declaring folder of a member names.
 /// </remarks>
-internal sealed class Rooms
+internal sealed class FolderGraph
 {
     private readonly CSharpCompilation _sources;
     private readonly ILookup<string, string> _types;
     private readonly Dictionary<string, MethodDeclarationSyntax> _extensions;
 
-    public Rooms(params string[] projects)
+    public FolderGraph(params string[] projects)
     {
         var options = new CSharpParseOptions(LanguageVersion.Latest, DocumentationMode.None);
         var trees = SourceTree
@@ -32,33 +32,43 @@ internal sealed class Rooms
             .AsParallel()
             .Select(file => CSharpSyntaxTree.ParseText(file.Text, options, file.Path))
             .ToList();
-        _sources = CSharpCompilation.Create("rooms", trees);
+        _sources = CSharpCompilation.Create("folders", trees);
         var declared = trees.SelectMany(tree => tree.GetRoot().DescendantNodes(IsAroundMembers)).ToList();
         _types = declared
             .Where(node => node is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax)
-            .ToLookup(NameOf, RoomOf, StringComparer.Ordinal);
+            .ToLookup(NameOf, FolderOf, StringComparer.Ordinal);
         var methods = declared.OfType<MethodDeclarationSyntax>().ToLookup(IsExtension);
         var plain = methods[false].Select(NameOf).ToHashSet(StringComparer.Ordinal);
         _extensions = methods[true]
             .Where(method => !plain.Contains(NameOf(method)))
             .GroupBy(NameOf)
-            .Where(group => group.Select(RoomOf).Distinct().Count() == 1)
+            .Where(group => group.Select(FolderOf).Distinct().Count() == 1)
             .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
     }
 
     /// <summary>Each type once a file.</summary>
-    public IReadOnlyList<RoomUse> Uses =>
+    public IReadOnlyList<FolderUse> Uses =>
         [.. _sources.SyntaxTrees.AsParallel().SelectMany(UsesOf).Distinct().OrderBy(use => use.ToString())];
 
-    /// <summary>`Eos.Actors/Kernel`; of what lies beside the folders: `Eos.Actors`.</summary>
-    private static string RoomOf(SyntaxNode node) => RoomOf(node.SyntaxTree.FilePath);
+    /// <summary>The declarations of each top-level type that is split over several files.</summary>
+    public IEnumerable<IGrouping<string, TypeDeclarationSyntax>> PartialTypes =>
+        _sources
+            .SyntaxTrees.SelectMany(tree => tree.GetRoot().DescendantNodes(IsAroundMembers))
+            .OfType<TypeDeclarationSyntax>()
+            .Where(type =>
+                type.Parent is BaseNamespaceDeclarationSyntax && type.Modifiers.Any(SyntaxKind.PartialKeyword)
+            )
+            .GroupBy(type => $"{((BaseNamespaceDeclarationSyntax)type.Parent!).Name}.{NameOf(type)}")
+            .Where(parts => parts.Count() > 1);
 
-    public static string RoomOf(string file) => string.Join('/', file.Split('/')[..^1].Take(2));
+    public static string FolderOf(SyntaxNode node) => FolderOf(node.SyntaxTree.FilePath);
 
-    private IEnumerable<RoomUse> UsesOf(SyntaxTree tree)
+    public static string FolderOf(string file) => Path.GetDirectoryName(file)!;
+
+    private IEnumerable<FolderUse> UsesOf(SyntaxTree tree)
     {
         var model = _sources.GetSemanticModel(tree);
-        var here = RoomOf(tree.FilePath);
+        var here = FolderOf(tree.FilePath);
         var known = new Dictionary<(int, string, bool), ISymbol?>();
         foreach (var name in tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>())
         {
@@ -67,10 +77,10 @@ internal sealed class Rooms
             {
                 if (
                     _extensions.TryGetValue(text, out var method)
-                    && RoomOf(method) != here
+                    && FolderOf(method) != here
                     && Sees(model, name, method)
                 )
-                    yield return new RoomUse(here, tree.FilePath, text, RoomOf(method));
+                    yield return new FolderUse(here, tree.FilePath, text, FolderOf(method));
                 continue;
             }
             if (!IsLookedUp(name))
@@ -83,12 +93,12 @@ internal sealed class Rooms
                 symbol = Follow(space, name);
             if (symbol is not INamedTypeSymbol type || type.DeclaringSyntaxReferences.IsEmpty)
                 continue;
-            var rooms = type.DeclaringSyntaxReferences.Select(part => RoomOf(part.SyntaxTree.FilePath)).ToList();
-            if (rooms.Contains(here))
+            var folders = type.DeclaringSyntaxReferences.Select(part => FolderOf(part.SyntaxTree.FilePath)).ToList();
+            if (folders.Contains(here))
                 continue;
-            foreach (var other in NestedRooms(type, name) ?? rooms)
+            foreach (var other in NestedFolders(type, name) ?? folders)
                 if (other != here)
-                    yield return new RoomUse(here, tree.FilePath, type.Name, other);
+                    yield return new FolderUse(here, tree.FilePath, type.Name, other);
         }
     }
 
@@ -128,10 +138,10 @@ internal sealed class Rooms
         };
 
     /// <summary>
-    /// Of a type whose parts lie in several rooms: where the nested type is declared that is meant. Null: it is in one
-    /// room, or it is not said which is meant.
+    /// Of a type whose parts lie in several folders: where the nested type is declared that is meant. Null: it is in one
+    /// folder, or it is not said which is meant.
     /// </summary>
-    private static IEnumerable<string>? NestedRooms(INamedTypeSymbol type, SyntaxNode name)
+    private static IEnumerable<string>? NestedFolders(INamedTypeSymbol type, SyntaxNode name)
     {
         if (type.DeclaringSyntaxReferences.Length == 1)
             return null;
@@ -139,7 +149,7 @@ internal sealed class Rooms
             return name.FirstAncestorOrSelf<UsingDirectiveSyntax>() is null ? null : [];
         return type.GetMembers(nested.Identifier.ValueText)
             .SelectMany(member => member.DeclaringSyntaxReferences)
-            .Select(part => RoomOf(part.SyntaxTree.FilePath))
+            .Select(part => FolderOf(part.SyntaxTree.FilePath))
             .Distinct();
     }
 
