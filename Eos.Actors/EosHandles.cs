@@ -5,10 +5,10 @@ using Eos.Traffic;
 
 namespace Eos;
 
-/// <summary>The part of Eos that runs in one actor system, and where to reach it.</summary>
-/// <param name="Directories">Takes messages for any directory.</param>
-/// <param name="Views">Where filesystems of this node send their reports.</param>
-/// <param name="Gateway">Null without the role mgm.</param>
+/// <summary>Holds references to the Eos actors that run in one actor system.</summary>
+/// <param name="Directories">The actor that accepts messages for any directory.</param>
+/// <param name="Views">The actor to which the filesystems of this node send their reports.</param>
+/// <param name="Gateway">The gateway actor, or null if the node does not have the mgm role.</param>
 public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRef? Gateway)
 {
     /// <summary>Tells the configuration of the instance.</summary>
@@ -33,5 +33,5 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
     internal Func<int> Format { get; init; } = () => Kernel.Levels.OfThisBuild.Formats.Highest;
 }
 
-/// <summary>One filesystem that runs in this process: its actor, and what a data endpoint sees of it.</summary>
+/// <summary>Refers to a filesystem running in this process: its actor and its interface for data endpoints.</summary>
 public sealed record EosFilesystem(IActorRef Actor, IFilesystemGate Gate);

@@ -27,9 +27,9 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>
-/// One life of a node's actor system, in the order in which it comes up: endpoints, which refuse; the member of the
-/// group;
-/// session and cluster, or the uplink; keys, directories and gateway; the filesystems. It ends with the actor system.
+/// Manages one run of a node's actor system and ends with it. It starts, in order: the endpoints, which initially
+/// reject requests; the Raft member; the session and cluster, or the uplink; the keys, directories and gateway; and the
+/// filesystems.
 /// </summary>
 internal sealed class Incarnation(
     ActorSystem system,

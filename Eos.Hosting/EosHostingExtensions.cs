@@ -12,7 +12,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Hosting;
 
-/// <summary>Eos in applications that use Akka.Hosting.</summary>
+/// <summary>Provides extension methods that add Eos to applications that use Akka.Hosting.</summary>
 public static class EosHostingExtensions
 {
     /// <summary>
@@ -21,13 +21,13 @@ public static class EosHostingExtensions
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Adds a node of Eos to the application's actor system: directories, a filesystem in the data folder, and the
-    /// data port. It starts and stops with the host. What the application says of remoting, clustering and
-    /// persistence counts, before and after this call; without a word on remoting the system listens for this machine
-    /// only, at any port.
+    /// Adds an Eos node to the application's actor system, with directories, a filesystem in the data folder and the
+    /// data port. The node starts and stops with the host. The application's remoting, clustering and persistence
+    /// settings apply whether they are made before or after this call. If remoting is not configured, the system
+    /// accepts only local connections, on any free port.
     /// </summary>
-    /// <param name="dataFolder">Holds everything that the node owns; made if it is not there.</param>
-    /// <exception cref="ConfigurationException">The actor system has Eos already.</exception>
+    /// <param name="dataFolder">The folder that holds all of the node's data. It is created if it is missing.</param>
+    /// <exception cref="ConfigurationException">The actor system already has an Eos node.</exception>
     public static AkkaConfigurationBuilder WithEos(
         this AkkaConfigurationBuilder builder,
         string dataFolder,
@@ -48,9 +48,9 @@ public static class EosHostingExtensions
     }
 
     /// <summary>
-    /// Lets an <see cref="EosClient"/> be injected, which acts as root in the node that <see cref="WithEos"/> adds;
-    /// <see cref="EosClient.As(GatewayProtocol.Claim)"/> gives one for somebody else. Requests that are made before the
-    /// node serves wait for it.
+    /// Registers an <see cref="EosClient"/> for dependency injection. It acts as root on the node that
+    /// <see cref="WithEos"/> adds; use <see cref="EosClient.As(GatewayProtocol.Claim)"/> to act as another user.
+    /// Requests made before the node is ready wait for it.
     /// </summary>
     public static IServiceCollection AddEosClient(this IServiceCollection services)
     {

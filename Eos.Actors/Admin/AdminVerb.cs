@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Who may run an administrator's command, as in EOS.</summary>
+/// <summary>Specifies who may run an administrative command, as in EOS.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AdminRight
 {
@@ -24,7 +24,7 @@ public enum AdminRight
     Root = 3,
 }
 
-/// <summary>What an administrator's command is decided by.</summary>
+/// <summary>Holds the context in which an administrative command is evaluated.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdminFacts(
     Administer Request,
@@ -52,7 +52,7 @@ public sealed record AdminFacts(
     public string Option(string option) => Request.Options.GetValueOrDefault(option, "");
 }
 
-/// <summary>What an administrator's command comes to.</summary>
+/// <summary>Represents the outcome of evaluating an administrative command.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record AdminVerdict
 {
@@ -127,7 +127,9 @@ public abstract record AdminVerdict
     }
 }
 
-/// <summary>One row of the table: what may be asked, by whom, and the pure rule that decides it.</summary>
-/// <param name="Verb">Empty: the noun alone.</param>
+/// <summary>
+/// Defines one row of the command table: a command, who may run it, and the pure rule that evaluates it.
+/// </summary>
+/// <param name="Verb">The verb, or an empty string if the command is the noun alone.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdminVerb(string Noun, string Verb, AdminRight Right, Func<AdminFacts, AdminVerdict> Decide);

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>Numeric owner and group.</summary>
+/// <summary>Holds the numeric user id and group id of an owner.</summary>
 public readonly record struct Owner(uint Uid, uint Gid);
 
 /// <summary>Changed: anything; modified: the content (a directory's: its names); born: never again.</summary>
@@ -46,9 +46,9 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
 }
 
 /// <summary>
-/// All that is known of a file except its name. <paramref name="Mode"/>: permission bits only (07777).
+/// Holds all metadata of a file except its name. <paramref name="Mode"/> contains only the permission bits (07777).
 /// </summary>
-/// <param name="Open">The open that wrote the bytes.</param>
+/// <param name="Open">The open that wrote the contents.</param>
 public sealed record FileRecord(
     FileId Id,
     OpenId Open,
@@ -115,7 +115,8 @@ public sealed record FileRecord(
 internal readonly record struct SpecialFile(uint Type, uint Device);
 
 /// <summary>
-/// A directory's own attributes; its name is in its parent. <paramref name="Mode"/>: permission bits only (07777).
+/// Holds the metadata of a directory, except its name, which its parent stores. <paramref name="Mode"/> contains only
+/// the permission bits (07777).
 /// </summary>
 public sealed record DirectoryRecord(
     DirectoryId Id,

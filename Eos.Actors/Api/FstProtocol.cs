@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>What clients see of filesystems: the words of their data ports, and what they report.</summary>
+/// <summary>Defines what clients see of filesystems: the names used by data ports, and the reported state.</summary>
 public static partial class FstProtocol
 {
     /// <summary>Query key of the capability in data URLs: `http://host:port/eos/dev/x?cap=…`.</summary>
@@ -103,9 +103,10 @@ public static partial class FstProtocol
         public static readonly FsSystem None = new(0, 0, 0, 0, "", "", "", Instant.Epoch, TimeSpan.Zero);
     }
 
-    /// <param name="Host">Name by which clients reach the data port.</param>
-    /// <param name="Port">The data port (HTTP).</param>
-    /// <param name="Group">`space.index`.</param>
+    /// <summary>Describes a filesystem by its id, address, path, space, group and geotag.</summary>
+    /// <param name="Host">The host name at which clients reach the data port.</param>
+    /// <param name="Port">The HTTP data port.</param>
+    /// <param name="Group">The group name, in the form `space.index`.</param>
     public sealed record FsIdentity(
         FsId Id,
         string Uuid,
@@ -177,8 +178,8 @@ public static partial class FstProtocol
     }
 
     /// <summary>
-    /// What the administrator wants of a filesystem; the order is EOS's: each grants more than the one before. Append
-    /// only.
+    /// Specifies the status that an administrator configured for a filesystem. As in EOS, each value allows more than
+    /// the previous one. New values may only be appended.
     /// </summary>
     public enum ConfigStatus
     {
@@ -193,7 +194,9 @@ public static partial class FstProtocol
         ReadWrite = 7,
     }
 
-    /// <summary>How far a filesystem came in starting. Append only.</summary>
+    /// <summary>
+    /// Specifies how far the startup of a filesystem has progressed. New values may only be appended.
+    /// </summary>
     public enum BootStatus
     {
         OperationError = -2,

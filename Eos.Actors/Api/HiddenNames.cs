@@ -5,9 +5,9 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>
-/// Names that Eos makes itself: `.sys.v#.NAME` is the directory of the versions of NAME, `CTIME.FXID` a version in it,
-/// `.sys.a#.NAME.UUID` what an unfinished atomic upload of other programs of EOS leaves. Ours leave none: a file has no
-/// name before its commit.
+/// Builds and recognizes the names that Eos generates. `.sys.v#.NAME` is the version directory of NAME, and
+/// `CTIME.FXID` is a version in it. `.sys.a#.NAME.UUID` is left by an unfinished atomic upload of other EOS programs.
+/// Eos's own uploads leave no such entry, because a file has no name until it is committed.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HiddenNames

@@ -4,15 +4,17 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>Links, empty files, and what is said of a file's places.</summary>
+/// <remarks>Entry methods manage links, empty files and the recorded locations of a file.</remarks>
 public sealed partial class EosClient
 {
-    /// <summary>Makes a symbolic link; <paramref name="replace"/>: in place of a file or link that is there.</summary>
+    /// <summary>
+    /// Creates a symbolic link. If <paramref name="replace"/> is true, it replaces an existing file or link.
+    /// </summary>
     public Task LinkAsync(string path, string target, bool replace = false, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new MakeLink(head, path, target, replace), cancel);
 
-    /// <summary>Gives a file the present time, or makes an empty one.</summary>
-    /// <param name="placed">A new file has the layout of the directory's files; else a plain one.</param>
+    /// <summary>Sets the modification time of a file to the current time, or creates an empty file.</summary>
+    /// <param name="placed">Whether a new file gets the directory's file layout instead of a plain one.</param>
     public Task TouchAsync(
         string path,
         bool placed = true,
@@ -20,11 +22,11 @@ public sealed partial class EosClient
         CancellationToken cancel = default
     ) => AskAsync<Done>(head => new TouchFile(head, path, placed, truncate), cancel);
 
-    /// <summary>Moves a file into another directory and leaves a symbolic link of its name.</summary>
+    /// <summary>Moves a file to another directory and leaves a symbolic link under its old name.</summary>
     public Task RenameWithLinkAsync(string path, string directory, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new RenameWithLink(head, path, directory), cancel);
 
-    /// <summary>Says that a filesystem has a file or does not; no byte is moved.</summary>
+    /// <summary>Records whether a filesystem holds a file, without moving any data.</summary>
     public Task TagAsync(string path, FsId fs, PlaceTag tag, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new TagPlace(head, path, fs, tag), cancel);
 }

@@ -3,14 +3,17 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>Mode, owner, rules and attributes.</summary>
+/// <remarks>Ownership methods manage modes, owners, ACLs and extended attributes.</remarks>
 public sealed partial class EosClient
 {
-    /// <summary>Permission bits; a directory inherits unless 04000 is among them.</summary>
+    /// <summary>Sets the permission bits. A directory has inheritance enabled unless they include 04000.</summary>
     public Task ChangeModeAsync(string path, uint mode, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new ChangeMode(head, path, mode), cancel);
 
-    /// <summary>Names or numbers as the instance knows them; empty: stays.</summary>
+    /// <summary>
+    /// Changes the owner and group, given as names or ids known to the instance. An empty string keeps the current
+    /// value.
+    /// </summary>
     public Task ChangeOwnerAsync(
         string path,
         string user,
@@ -19,8 +22,10 @@ public sealed partial class EosClient
         CancellationToken cancel = default
     ) => AskAsync<Done>(head => new ChangeOwner(head, path, user, group, ofLink), cancel);
 
-    /// <summary>Changes one rule, as `u:ann=rwx`, where it is.</summary>
-    /// <param name="ofUser">`user.acl`, or `sys.acl`; null: what the caller may change.</param>
+    /// <summary>Edits one ACL rule in place, for example `u:ann=rwx`.</summary>
+    /// <param name="ofUser">
+    /// True for `user.acl`, false for `sys.acl`, or null for the one the caller may change.
+    /// </param>
     public Task EditAclAsync(
         string path,
         string edit,
@@ -30,8 +35,8 @@ public sealed partial class EosClient
     ) => AskAsync<Done>(head => new EditAcl(head, path, edit, ofUser, position), cancel);
 
     /// <summary>
-    /// The same of all directories below too, and of files where it applies to them. <paramref name="take"/> hears what
-    /// failed; without it, that is an exception in the end.
+    /// Applies the change recursively to all directories of a tree, and to files where applicable. Failures are passed
+    /// to <paramref name="take"/>; if it is null, they cause an exception at the end.
     /// </summary>
     public Task<TreeDone> ChangeModeOfTreeAsync(
         string path,
@@ -61,7 +66,7 @@ public sealed partial class EosClient
     ) => ChangeAsync(head => new EditAcl(head, path, edit, ofUser, position) { Recursive = true }, take, cancel);
 
     /// <inheritdoc cref="ChangeModeOfTreeAsync"/>
-    /// <param name="removed">A key to take away; empty: none.</param>
+    /// <param name="removed">The key to remove, or an empty string for none.</param>
     public Task<TreeDone> ChangeAttributesOfTreeAsync(
         string path,
         IEnumerable<KeyValuePair<string, string>> set,
@@ -85,16 +90,19 @@ public sealed partial class EosClient
             cancel
         );
 
+    /// <summary>Gets the access control lists of a file or directory.</summary>
     public Task<AclListing> AclAsync(string path, CancellationToken cancel = default) =>
         AskAsync<AclListing>(head => new ReadAcl(head, path), cancel);
 
-    /// <summary>Attributes that count, as far as the caller may see them.</summary>
+    /// <summary>Gets the effective extended attributes that the caller is allowed to see.</summary>
     public async Task<ImmutableSortedDictionary<string, string>> AttributesAsync(
         string path,
         CancellationToken cancel = default
     ) => (await AskAsync<AttributeList>(head => new ReadAttributes(head, path), cancel)).Attributes;
 
-    /// <summary>Sets attributes; <paramref name="onlyNew"/>: EEXIST if one is there.</summary>
+    /// <summary>
+    /// Sets extended attributes. If <paramref name="onlyNew"/> is true, an existing key causes EEXIST.
+    /// </summary>
     public Task SetAttributesAsync(
         string path,
         IEnumerable<KeyValuePair<string, string>> attributes,
@@ -112,15 +120,14 @@ public sealed partial class EosClient
             cancel
         );
 
+    /// <summary>Removes an extended attribute, or fails with ENODATA if it does not exist.</summary>
     public Task RemoveAttributeAsync(string path, string key, CancellationToken cancel = default) =>
         AskAsync<Done>(
             head => new ChangeAttributes(head, path, ImmutableSortedDictionary<string, string>.Empty, key, false),
             cancel
         );
 
-    /// <summary>
-    /// Takes away what a directory has as its own although the one that it is linked to has the same.
-    /// </summary>
+    /// <summary>Removes the attributes of a directory that duplicate those of the directory it is linked to.</summary>
     public Task FoldAttributesAsync(string path, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new FoldAttributes(head, path), cancel);
 }

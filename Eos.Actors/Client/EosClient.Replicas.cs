@@ -5,11 +5,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <remarks>Where the bytes of files lie, and in which layout. For root.</remarks>
+/// <remarks>Replica methods manage the locations and layouts of files, and are intended for root.</remarks>
 public sealed partial class EosClient
 {
-    /// <summary>Makes missing replicas and gives up superfluous and lost ones; what was ordered happens soon.</summary>
-    /// <param name="excluded">Filesystems that get no new replica.</param>
+    /// <summary>Schedules the creation of missing replicas and the removal of excess and lost ones.</summary>
+    /// <param name="excluded">The filesystems that must not receive a new replica.</param>
     public async Task<ImmutableArray<ReplicaWork>> AdjustReplicasAsync(
         string path,
         bool keepsAll = false,
@@ -23,8 +23,8 @@ public sealed partial class EosClient
             )
         ).Work;
 
-    /// <summary>Lets one filesystem, or all that have the file, read it and repair what is wrong; soon.</summary>
-    /// <param name="glance">They see only whether it is there.</param>
+    /// <summary>Schedules a file to be read and repaired on one filesystem, or on all that hold it.</summary>
+    /// <param name="glance">Whether to check only that the replicas exist.</param>
     public async Task<ImmutableArray<ReplicaWork>> VerifyReplicasAsync(
         string path,
         FsId? fs = null,
@@ -46,8 +46,8 @@ public sealed partial class EosClient
         ).Work;
 
     /// <summary>
-    /// Makes a further replica from that of the source; with <paramref name="moves"/> the source is then given up.
-    /// Soon.
+    /// Schedules a copy of the replica on the source filesystem. If <paramref name="moves"/> is true, the source
+    /// replica is dropped afterwards.
     /// </summary>
     public async Task<ImmutableArray<ReplicaWork>> CopyReplicaAsync(
         string path,
@@ -57,7 +57,9 @@ public sealed partial class EosClient
         CancellationToken cancel = default
     ) => (await AskAsync<Arranged>(head => new CopyReplica(head, path, source, target, moves), cancel)).Work;
 
-    /// <summary>Gives a file another layout; what is null stays. No byte is moved.</summary>
+    /// <summary>
+    /// Changes the layout of a file without moving any data. A null argument keeps the current value.
+    /// </summary>
     public Task ChangeLayoutAsync(
         string path,
         int? stripes = null,
@@ -67,8 +69,8 @@ public sealed partial class EosClient
     ) => AskAsync<Done>(head => new ChangeLayout(head, path, stripes, type, checksum), cancel);
 
     /// <summary>
-    /// Has the bytes of a file stored in another layout, under the same number. Returns when it is done, or after some
-    /// seconds while it goes on.
+    /// Rewrites the contents of a file in another layout, keeping its id. The task completes when the conversion
+    /// finishes, or after a few seconds while the conversion continues.
     /// </summary>
     public async Task<ImmutableArray<ReplicaWork>> ConvertAsync(
         string path,
@@ -76,10 +78,11 @@ public sealed partial class EosClient
         CancellationToken cancel = default
     ) => (await AskAsync<Arranged>(head => new ConvertFile(head, path, layout), cancel)).Work;
 
+    /// <summary>Drops the replica of a file on the specified filesystem.</summary>
     public Task DropReplicaAsync(string path, FsId fs, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new DropReplica(head, path, fs), cancel);
 
-    /// <summary>Asks the server of every replica what it has, without moving bytes.</summary>
+    /// <summary>Queries the server of each replica for its state, without transferring file contents.</summary>
     public async Task<ImmutableArray<ReplicaState>> CheckReplicasAsync(
         FileInformation file,
         CancellationToken cancel = default

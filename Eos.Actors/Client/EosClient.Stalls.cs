@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>What is heard besides the answer: rules that hold the caller up, and warnings.</summary>
+/// <remarks>Besides responses, the client handles warnings and stall rules, which delay the caller.</remarks>
 public sealed partial class EosClient
 {
     /// <summary>

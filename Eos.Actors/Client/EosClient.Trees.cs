@@ -4,15 +4,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>
-/// What is asked of whole trees. It has no time limit: it takes as long as it takes, and ends when it is cancelled.
-/// </summary>
+/// <remarks>Operations on whole trees have no timeout: they run until they finish or are canceled.</remarks>
 public sealed partial class EosClient
 {
     /// <summary>
-    /// Finds what is below <paramref name="path"/> and fits, in the order of a walk by names. The walk waits for
-    /// whoever takes its parts; cut off by the loss of a gateway, it goes on where it was. Counts in the parts are of
-    /// the whole walk.
+    /// Finds the matching entries below <paramref name="path"/>, traversing in name order. The traversal waits for the
+    /// consumer of its parts, and resumes where it stopped if a gateway is lost. The counts in each part cover the
+    /// whole traversal.
     /// </summary>
     public Task<TreeDone> FindAsync(
         string path,
@@ -22,8 +20,9 @@ public sealed partial class EosClient
     ) => WalkAsync((head, after) => new Find(head, path, after, query), "", take, cancel);
 
     /// <summary>
-    /// Removes all below and including <paramref name="path"/>. What can't be removed stays, with all above it;
-    /// <paramref name="take"/> hears of it, and where there is nobody to hear, it is an exception in the end.
+    /// Removes <paramref name="path"/> and everything below it. An entry that cannot be removed remains, together with
+    /// its ancestors. Failures are passed to <paramref name="take"/>; if it is null, they cause an exception at the
+    /// end.
     /// </summary>
     public async Task<TreeDone> RemoveTreeAsync(
         string path,
@@ -42,14 +41,14 @@ public sealed partial class EosClient
         ChangeAsync(head => new RemoveTree(head, path) { KeepsHistory = true }, take, cancel);
 
     /// <summary>
-    /// Compares everything with what is said of it elsewhere: <paramref name="take"/> hears of each difference.
+    /// Cross-checks all records of the namespace and passes each inconsistency to <paramref name="take"/>.
     /// </summary>
     public Task<TreeDone> CheckNamespaceAsync(Action<TreePart> take, CancellationToken cancel = default) =>
         ResumeNamespaceCheckAsync("", take, cancel);
 
     /// <summary>
-    /// The same after the <see cref="TreePart.At"/> of an earlier check. The rows of its parts are directories whose
-    /// totals are on their way. `A-B@` begins a check of the slots from A to B.
+    /// Resumes a namespace check after the <see cref="TreePart.At"/> position of an earlier one. The rows of its parts
+    /// are directories whose totals are still propagating. The position `A-B@` starts a check of slots A to B.
     /// </summary>
     public Task<TreeDone> ResumeNamespaceCheckAsync(
         string after,

@@ -7,11 +7,13 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// Talks to an Eos instance: what the CLI and embedding applications use. Every method gives its result or throws
-/// <see cref="EosException"/> with the errno and text of the refusal (ENONET when no gateway answered in time). Safe
-/// for concurrent use.
+/// Provides access to an Eos instance for the CLI and for embedding applications. Each method returns its result or
+/// throws <see cref="EosException"/> with an errno and a message (ENONET if no gateway responded in time). This class
+/// is thread-safe.
 /// </summary>
-/// <param name="timeout">For each namespace operation; null: for ever. Transfers take as long as they take.</param>
+/// <param name="timeout">
+/// The timeout of each namespace operation, or null for none. It does not apply to transfers.
+/// </param>
 public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? timeout = null) : IAsyncDisposable
 {
     private const int MaxOpens = 3;
@@ -31,13 +33,14 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         Verify = origin.Verify;
     }
 
+    /// <summary>Gets the identity that this client states in its requests.</summary>
     public Claim Claim => claim;
 
     internal IGatewayLink Link => link;
 
     /// <summary>
-    /// Told why a change that was made can't have its effect now: a directory, say, wants more replicas of new files
-    /// than there are nodes. On any thread.
+    /// Gets or sets a callback that is told why a successful change cannot take effect yet, for example when a
+    /// directory requires more replicas of new files than there are nodes. It may be called on any thread.
     /// </summary>
     public Action<string>? Warned { get; set; }
 
@@ -57,26 +60,33 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     private Func<Claim, CancellationToken, Task<Claim>>? Verify { get; init; }
 
     /// <summary>
-    /// A client for somebody else over the same link, which stays this one's: the other is not to be disposed.
+    /// Creates a client that acts as another user over the same connection. This client still owns the connection, so
+    /// do not dispose the returned client.
     /// </summary>
     public EosClient As(Claim other) => As(other, Prove);
 
-    /// <summary>The same with proofs that end.</summary>
-    /// <param name="prove">Adds a proof to the claim of each request.</param>
+    /// <summary>
+    /// Creates a client that acts as another user with credentials that expire. It shares this client's connection, so
+    /// do not dispose it.
+    /// </summary>
+    /// <param name="prove">A function that adds credentials to the claim of each request.</param>
     public EosClient As(Claim other, Func<Claim, Claim> prove) => new(this, link, other, timeout) { Prove = prove };
 
     /// <summary>The same with a proof that takes time, and that may be refused.</summary>
     internal EosClient AsVerified(Claim other, Func<Claim, CancellationToken, Task<Claim>> verify) =>
         new(this, link, other, timeout) { Verify = verify };
 
-    /// <summary>The same client, whose removals cause no events if it is a sudoer.</summary>
+    /// <summary>
+    /// Returns a copy of this client whose removals raise no workflow events if the user is a sudoer.
+    /// </summary>
     public EosClient WithoutWorkflows() => new(this, link, claim, timeout) { SkipsWorkflows = true };
 
-    /// <summary>The same client, which waits for an answer as long as that takes.</summary>
+    /// <summary>Returns a copy of this client that waits indefinitely for responses.</summary>
     public EosClient WithoutTimeout() => new(this, link, claim, timeout: null);
 
     /// <summary>
-    /// Makes a directory; with <paramref name="parents"/> also what is missing above it. Mode null: as the parent's.
+    /// Creates a directory and, if <paramref name="parents"/> is true, any missing parents. If the mode is null, the
+    /// parent's mode is used.
     /// </summary>
     public Task MakeDirectoryAsync(
         string path,
@@ -89,7 +99,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal Task MakeDirectoriesAsync(string path, uint? mode, CancellationToken cancel) =>
         AskAsync<Done>(head => new MakeDirectory(head, path, Parents: true, mode) { IsModeForParents = true }, cancel);
 
-    /// <summary>All names of a directory in order, page by page; of a file, itself.</summary>
+    /// <summary>
+    /// Lists all entries of a directory in order, page by page. For a file, it lists the file itself.
+    /// </summary>
     public async IAsyncEnumerable<Entry> ListAsync(
         string path,
         bool detailed = false,
@@ -108,6 +120,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         }
     }
 
+    /// <summary>Gets the type, size and other basic metadata of the entry at a path.</summary>
     public async Task<Entry> StatAsync(string path, CancellationToken cancel = default) =>
         (await AskAsync<Status>(head => new Stat(head, path), cancel)).Entry;
 
@@ -115,27 +128,34 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal async Task<Entry> StatStoredAsync(string path, CancellationToken cancel) =>
         (await AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, cancel)).Entry;
 
-    /// <summary>The whole record: a <see cref="FileInformation"/> or a <see cref="DirectoryInformation"/>.</summary>
+    /// <summary>
+    /// Gets the full metadata of an entry as a <see cref="FileInformation"/> or a <see cref="DirectoryInformation"/>.
+    /// </summary>
     public Task<IFinal> InfoAsync(string path, CancellationToken cancel = default) =>
         AskAsync<IFinal>(head => new Inform(head, path), cancel);
 
-    /// <param name="forced">Past the recycle bin; root only.</param>
+    /// <summary>Removes a file.</summary>
+    /// <param name="forced">Whether to bypass the recycle bin, which only root may do.</param>
     public Task RemoveAsync(string path, bool forced = false, CancellationToken cancel = default) =>
         AskAsync<Done>(
             head => new RemoveFile(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
             cancel
         );
 
-    /// <summary>Removes the path only while it is that file: ESTALE if it is another one by now.</summary>
+    /// <summary>
+    /// Removes a path only if it still refers to the specified file. If it refers to another file, the call fails with
+    /// ESTALE.
+    /// </summary>
     public Task RemoveAsync(string path, FileId only, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new RemoveFile(head, path) { Only = only }, cancel);
 
+    /// <summary>Removes an empty directory.</summary>
     public Task RemoveDirectoryAsync(string path, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new RemoveDirectory(head, path), cancel);
 
     /// <summary>
-    /// Another name, in the same directory or another; <paramref name="overwrite"/>: as `mv` does, over a file and into
-    /// a directory that is there.
+    /// Renames an entry within its directory or into another. If <paramref name="overwrite"/> is true, it acts like
+    /// `mv`: it replaces an existing file, or moves the entry into an existing directory.
     /// </summary>
     public Task RenameAsync(string from, string to, bool overwrite = false, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new Rename(head, from, to, overwrite), cancel);
@@ -144,8 +164,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal Task RenameOverAsync(string from, string to, CancellationToken cancel) =>
         AskAsync<Done>(head => new Rename(head, from, to, Overwrite: true) { IsExact = true }, cancel);
 
-    /// <summary>Where to read; not from the filesystems that are excluded.</summary>
-    /// <param name="options">EOS's query keys, as `eos.excludefsid`.</param>
+    /// <summary>Gets the location from which to read a file, avoiding the excluded filesystems.</summary>
+    /// <param name="options">EOS query parameters, such as `eos.excludefsid`.</param>
     public Task<Redirect> OpenReadAsync(
         string path,
         ImmutableArray<FsId>? excluded = null,
@@ -157,7 +177,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
             cancel
         );
 
-    /// <summary>Where to write; not to the filesystems that are excluded.</summary>
+    /// <summary>Opens an upload and returns the location to write to, avoiding the excluded filesystems.</summary>
     public async Task<Redirect> OpenWriteAsync(
         string path,
         PutOptions options,
@@ -177,17 +197,17 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         }
     }
 
-    /// <summary>Where to change the bytes of a file that is there.</summary>
+    /// <summary>Opens an update of an existing file and returns the location to write to.</summary>
     public Task<Redirect> OpenUpdateAsync(string path, CancellationToken cancel = default) =>
         OpenUpdateAsync(path, Opening.Transfer, cancel);
 
     internal Task<Redirect> OpenUpdateAsync(string path, Opening opening, CancellationToken cancel) =>
         AskAsync<Redirect>(head => new OpenUpdate(head, path) { Opening = opening }, cancel);
 
-    /// <summary>Opens a file that is there, to read and change it at any offset.</summary>
+    /// <summary>Opens an existing file for reading and writing at any offset.</summary>
     public OpenedFile Open(string path) => new(this, _transfer.Value, path, link.Transfer.Replay);
 
-    /// <summary>Opens a file, or creates one, to read and change it at any offset.</summary>
+    /// <summary>Opens or creates a file for reading and writing at any offset.</summary>
     public async Task<OpenedFile> OpenAsync(string path, OpenIntent intent, CancellationToken cancel = default)
     {
         var file = Open(path);
@@ -196,9 +216,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     }
 
     /// <summary>
-    /// Stores all of <paramref name="source"/> under <paramref name="path"/>: complete and durable when it returns, or
-    /// not there at all. When a server fails, other places are tried, as long as the source can be set back or not much
-    /// was taken of it.
+    /// Uploads all of <paramref name="source"/> to <paramref name="path"/> atomically: the file is either complete and
+    /// durable on return, or not stored at all. If a server fails, other locations are tried, provided that the source
+    /// is seekable or little of it has been read.
     /// </summary>
     public async Task<Stored> PutAsync(
         string path,
@@ -222,10 +242,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     }
 
     /// <summary>
-    /// Writes the bytes of <paramref name="path"/> to <paramref name="target"/>; returns how many. Where a replica
-    /// breaks off, the next one goes on.
+    /// Downloads <paramref name="path"/> to <paramref name="target"/> and returns the number of bytes written. If a
+    /// replica fails midway, the download continues from the next one.
     /// </summary>
-    /// <param name="options">EOS's query keys, as `eos.excludefsid`.</param>
+    /// <param name="options">EOS query parameters, such as `eos.excludefsid`.</param>
     public Task<long> GetAsync(
         string path,
         Stream target,
@@ -237,39 +257,50 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         DownloadBy(excluded => OpenReadAsync(path, excluded, options, cancel))
             .RunAsync(path, target, range, progress, cancel);
 
+    /// <summary>Lists the filesystems of the instance.</summary>
     public Task<Filesystems> FilesystemsAsync(CancellationToken cancel = default) =>
         AskAsync<Filesystems>(head => new ListFilesystems(head), cancel);
 
+    /// <summary>Lists the storage nodes of the instance.</summary>
     public Task<Nodes> NodesAsync(CancellationToken cancel = default) =>
         AskAsync<Nodes>(head => new ListNodes(head), cancel);
 
+    /// <summary>Lists the filesystem groups of the instance.</summary>
     public Task<Groups> GroupsAsync(CancellationToken cancel = default) =>
         AskAsync<Groups>(head => new ListGroups(head), cancel);
 
+    /// <summary>Lists the spaces of the instance.</summary>
     public Task<Spaces> SpacesAsync(CancellationToken cancel = default) =>
         AskAsync<Spaces>(head => new ListSpaces(head), cancel);
 
+    /// <summary>Gets the statistics of the instance.</summary>
     public Task<Statistics> StatisticsAsync(CancellationToken cancel = default) =>
         AskAsync<Statistics>(head => new AskStatistics(head), cancel);
 
-    /// <summary>Gives the master role to that node, by name or "host:port"; done when it has it.</summary>
+    /// <summary>
+    /// Moves the master role to a node, given by name or as "host:port". The task completes when that node holds the
+    /// role.
+    /// </summary>
     public Task<MasterMoved> MoveMasterAsync(string node, CancellationToken cancel = default) =>
         AskAsync<MasterMoved>(head => new MoveMaster(head, node), cancel);
 
-    /// <summary>Whether standbys take the master role by themselves when it is free.</summary>
+    /// <summary>Sets whether standby nodes automatically take the master role when it is vacant.</summary>
     public Task SetMasterFailoverAsync(bool on, CancellationToken cancel = default) =>
         AskAsync<Done>(head => new SetMasterFailover(head, on), cancel);
 
+    /// <summary>Clears the master log.</summary>
     public Task ClearMasterLogAsync(CancellationToken cancel = default) =>
         AskAsync<Done>(head => new ClearMasterLog(head), cancel);
 
+    /// <summary>Reads the master log.</summary>
     public Task<MasterLog> MasterLogAsync(CancellationToken cancel = default) =>
         AskAsync<MasterLog>(head => new ReadMasterLog(head), cancel);
 
+    /// <summary>Gets the version information of the instance.</summary>
     public Task<InstanceVersion> VersionAsync(CancellationToken cancel = default) =>
         AskAsync<InstanceVersion>(head => new AskVersion(head), cancel);
 
-    /// <summary>An administrator's command; long reports are fetched part by part.</summary>
+    /// <summary>Runs an administrative command. A long report is fetched in parts.</summary>
     public async Task<Report> AdministerAsync(
         string noun,
         string verb,
@@ -295,6 +326,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         return whole;
     }
 
+    /// <summary>Releases the client's transfer resources and closes its connection.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_transfer.IsValueCreated)
@@ -359,7 +391,7 @@ public sealed record ReplicaState(FsId Fs, ulong Size, Checksum Checksum, Refusa
     public string? Item { get; init; }
 }
 
-/// <summary>What was stored.</summary>
+/// <summary>Reports the file id, size and checksum of a committed upload.</summary>
 public sealed record Stored(FileId File, ulong Size, Checksum Checksum);
 
 /// <summary>Bytes from <paramref name="First"/> to <paramref name="Last"/>, both included; null: to the end.</summary>

@@ -1,6 +1,6 @@
 namespace Eos.Client;
 
-/// <summary>What a file is opened for.</summary>
+/// <summary>Specifies whether opening a file creates, updates or replaces it.</summary>
 public sealed class OpenIntent
 {
     private OpenIntent(bool isWhole, bool overwrites)
@@ -9,13 +9,13 @@ public sealed class OpenIntent
         Overwrites = overwrites;
     }
 
-    /// <summary>To change a file that is there.</summary>
+    /// <summary>Gets the intent to modify an existing file.</summary>
     public static OpenIntent Update { get; } = new(isWhole: false, overwrites: false);
 
-    /// <summary>To write a new file; EEXIST if the name is taken.</summary>
+    /// <summary>Gets the intent to create a file, which fails with EEXIST if the name is taken.</summary>
     public static OpenIntent Create { get; } = new(isWhole: true, overwrites: false);
 
-    /// <summary>To write a new file, which takes the place of what has the name at its first sync.</summary>
+    /// <summary>Gets the intent to write a new file that replaces any existing one at its first sync.</summary>
     public static OpenIntent Replace { get; } = new(isWhole: true, overwrites: true);
 
     internal bool IsWhole { get; }
@@ -26,10 +26,10 @@ public sealed class OpenIntent
 
     internal uint? Mode { get; private init; }
 
-    /// <summary>The same, and missing directories above a new file are made.</summary>
+    /// <summary>Returns a copy of this intent that also creates the missing parents of a new file.</summary>
     public OpenIntent WithParents() => new(IsWhole, Overwrites) { MakesParents = true, Mode = Mode };
 
-    /// <summary>The same, and a new file gets these permission bits.</summary>
+    /// <summary>Returns a copy of this intent that gives a new file the specified permission bits.</summary>
     public OpenIntent WithMode(uint mode) =>
         new(IsWhole, Overwrites) { MakesParents = MakesParents, Mode = mode & 0x1ff };
 }

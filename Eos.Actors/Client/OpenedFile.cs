@@ -7,10 +7,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// A file that is open for reading and changing at any offset, under whatever name it has by now. Changes count
-/// together when <see cref="SyncAsync"/> returns: nobody sees some of them, and after a failure the file is as it was
-/// at the last one. After a write has failed, or the first sync of a new file, nothing more is taken: open the file
-/// again. Not thread-safe.
+/// Represents a file that is open for reading and writing at any offset, even if it is renamed. Changes take effect
+/// atomically when <see cref="SyncAsync"/> returns: no reader sees only some of them, and a failure leaves the file as
+/// of the last sync. After a write or the first sync of a new file fails, further calls are rejected and the file must
+/// be opened again. This class is not thread-safe.
 /// </summary>
 public sealed class OpenedFile : IAsyncDisposable
 {
@@ -47,7 +47,8 @@ public sealed class OpenedFile : IAsyncDisposable
     }
 
     /// <summary>
-    /// Reads at the offset; less than wanted only at the end. Changes that were made are synced first.
+    /// Syncs pending changes, then reads at the specified offset. It returns fewer bytes than requested only at the end
+    /// of the file.
     /// </summary>
     public async Task<int> ReadAsync(Memory<byte> into, long offset, CancellationToken cancel = default)
     {
@@ -73,15 +74,15 @@ public sealed class OpenedFile : IAsyncDisposable
                 : _client.OpenReadAsync(_path, excluded, null, cancel);
     }
 
-    /// <summary>Writes at the offset. What is skipped behind the end is zero.</summary>
+    /// <summary>Writes at the specified offset. A gap after the end of the file is filled with zeros.</summary>
     public Task WriteAsync(ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancel = default) =>
         ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), bytes.Length, cancel);
 
-    /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
+    /// <summary>Truncates the file, or extends it with zeros.</summary>
     public Task SetLengthAsync(long length, CancellationToken cancel = default) =>
         ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), 0, cancel);
 
-    /// <summary>Returns when all changes are on stable storage, and everybody reads them.</summary>
+    /// <summary>Commits all changes and waits until they are durable and visible to all readers.</summary>
     public async Task SyncAsync(CancellationToken cancel = default)
     {
         _failure?.Throw();
@@ -102,7 +103,9 @@ public sealed class OpenedFile : IAsyncDisposable
         }
     }
 
-    /// <summary>Drops the changes since the last sync, and takes no more. Call it when your own work fails.</summary>
+    /// <summary>
+    /// Discards the changes since the last sync and rejects further ones. Call it when your own code fails.
+    /// </summary>
     public async Task AbortAsync()
     {
         _failure ??= ExceptionDispatchInfo.Capture(new InvalidOperationException($"{_path}: the file was aborted"));
@@ -110,8 +113,9 @@ public sealed class OpenedFile : IAsyncDisposable
     }
 
     /// <summary>
-    /// Syncs first, and throws what fails then. It commits nothing after a call has failed. If the token of the open or
-    /// of a pending change is cancelled, it drops the changes and throws <see cref="OperationCanceledException"/>.
+    /// Syncs pending changes and throws if the sync fails. Nothing is committed if an earlier call failed. If the token
+    /// of the open or of a pending change is canceled, it discards the changes and throws
+    /// <see cref="OperationCanceledException"/>.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

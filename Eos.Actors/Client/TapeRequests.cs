@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>What clients ask about workflows and tape.</summary>
+/// <summary>Provides client extension methods for workflow and tape requests.</summary>
 public static class TapeRequests
 {
     private const int AtOnce = 16;

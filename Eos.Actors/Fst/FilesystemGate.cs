@@ -4,8 +4,8 @@ using Eos.Traffic;
 namespace Eos.Fst;
 
 /// <summary>
-/// What a data endpoint (HTTP, later XRootD) sees of one filesystem: the disk for the bytes, and the actor, which says
-/// whether a transfer may begin and brings a complete upload to the directory. Refusals are <see cref="EosException"/>.
+/// Gives a data endpoint (HTTP or XRootD) access to one filesystem: to its disk for the data, and to its actor, which
+/// admits transfers and submits complete uploads to the directory. Rejections are thrown as <see cref="EosException"/>.
 /// </summary>
 public interface IFilesystemGate
 {

@@ -6,24 +6,22 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// What one filesystem's actor is told within its process, and what it remembers. What it says to directories and views
-/// is in <see cref="FstProtocol"/>.
+/// Defines the in-process messages and the stored events of a filesystem actor. Its messages to directories and views
+/// are defined in <see cref="FstProtocol"/>.
 /// <para>
-/// A data endpoint asks <see cref="Begin"/> and is answered <see cref="Begun"/> or <see cref="NotBegun"/>. A read, and
-/// a
-/// write that left nothing, ends with <see cref="End"/>. A write whose bytes are on stable storage ends with
-/// <see cref="Finish"/>, answered <see cref="Stored"/> or <see cref="NotStored"/> when the directory has spoken; if the
-/// endpoint does not wait so long, the actor goes on until it knows.
+/// A data endpoint sends <see cref="Begin"/> and receives <see cref="Begun"/> or <see cref="NotBegun"/>. A read, or a
+/// write that left no data, ends with <see cref="End"/>. A write whose data is durable ends with <see cref="Finish"/>;
+/// the response is <see cref="Stored"/> or <see cref="NotStored"/> once the directory has decided. If the endpoint
+/// stops waiting, the actor continues until it knows the outcome.
 /// </para>
 /// <para>
-/// A filesystem that is not the head of an upload ends with <see cref="Hold"/> instead, answered <see cref="Holding"/>:
-/// the bytes wait for <see cref="Settle"/>, which the head's endpoint sends by the data port when the directory has
-/// spoken.
-/// If it does not come, the directory is asked, and the open ended, so that it can't be committed any more.
+/// A filesystem that is not the head of an upload ends with <see cref="Hold"/> instead, and the response is
+/// <see cref="Holding"/>. The data then waits for <see cref="Settle"/>, which the head's endpoint sends through the
+/// data port once the directory has decided. If it does not arrive, the directory is queried and the open is ended so
+/// that it can no longer be committed.
 /// </para>
 /// <para>
-/// Orders to delete are remembered durably before anything is deleted, and until the directory has noted that the bytes
-/// are gone.
+/// Deletion orders are persisted before anything is deleted, and kept until the directory has recorded the deletion.
 /// </para>
 /// </summary>
 public static class FilesystemProtocol

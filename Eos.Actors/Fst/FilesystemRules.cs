@@ -24,7 +24,7 @@ public sealed record FilesystemFacts(
     public ulong HeadroomOf(FilesystemState s) => s.Configured.Headroom ?? Settings.Headroom;
 }
 
-/// <summary>Something for the shell to do, after the events of the step are stored.</summary>
+/// <summary>Represents an action that the filesystem actor performs after a step's events are stored.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FilesystemEffect
 {
@@ -70,7 +70,9 @@ public abstract record FilesystemEffect
     public sealed record SumBlocks : FilesystemEffect;
 }
 
-/// <summary>The state that follows, what to store, what to do then.</summary>
+/// <summary>
+/// Holds the result of a filesystem rule: the next state, the events to store and the effects to run afterwards.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemStep(
     FilesystemState State,

@@ -66,9 +66,9 @@ public sealed record Awaiting(Instant At, OpId? Asked)
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Notice(FstProtocol.ReplicaDropped Message, Instant Sent);
 
-/// <summary>Everything that a filesystem's actor knows.</summary>
-/// <param name="Deleting">Replicas whose deletion runs, or is done and waits to be noted.</param>
-/// <param name="Sent">When each commit was last sent, and whether that was not the first time.</param>
+/// <summary>Holds the complete state of a filesystem actor.</summary>
+/// <param name="Deleting">The replicas whose deletion is in progress, or finished but not yet acknowledged.</param>
+/// <param name="Sent">The time at which each commit was last sent, and whether that was a retry.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemState(
     FilesystemMemory Memory,

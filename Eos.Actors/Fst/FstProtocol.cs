@@ -5,19 +5,19 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// What directories, filesystems and views say to each other.
+/// Defines the messages exchanged by directories, filesystems and views.
 /// <para>
-/// A filesystem server (FST) that holds all bytes of an upload, on stable storage, sends <see cref="CommitFile"/> to
-/// the directory (by sharding) and repeats it, with the same operation id, until it is answered <see cref="Committed"/>
-/// or <see cref="CommitRefused"/>; then it keeps or deletes the bytes. Silence or <see cref="CommitUnknown"/> means:
-/// repeat. Of several replicas the first filesystem, the head, commits for all; the others hold their bytes until it
-/// tells them what became of the open, and ask the directory (<see cref="WhoOwns"/>) if it does not. An upload that
-/// fails is told by <see cref="AbandonOpen"/>, once, as a courtesy: opens expire.
+/// Once an upload is complete and durable, the filesystem server (FST) sends <see cref="CommitFile"/> to the directory
+/// through sharding. It retries with the same operation id until it receives <see cref="Committed"/> or
+/// <see cref="CommitRefused"/>, and then keeps or deletes the data. No response or <see cref="CommitUnknown"/> means
+/// that it must retry. With several replicas, the first filesystem (the head) commits for all. The others hold their
+/// data until the head reports the outcome, and query the directory (<see cref="WhoOwns"/>) if it does not. A failed
+/// upload is reported once with <see cref="AbandonOpen"/>; this is best effort, because opens expire.
 /// </para>
 /// <para>
-/// A directory that unlinks a replica remembers it until <see cref="ReplicaDropped"/> and sends
-/// <see cref="DropReplicas"/>, through the view, now and then. Lost orders cost time only: the FST's sweep asks each
-/// directory <see cref="WhoOwns"/> about what it found on disk. All messages may be repeated.
+/// A directory tracks an unlinked replica until it receives <see cref="ReplicaDropped"/>, and periodically sends
+/// <see cref="DropReplicas"/> through the view. A lost order only causes a delay, because the FST's sweep sends
+/// <see cref="WhoOwns"/> to each directory for what it finds on disk. All messages may be repeated.
 /// </para>
 /// </summary>
 public static partial class FstProtocol
@@ -141,7 +141,7 @@ public static partial class FstProtocol
         internal bool IsDeletionPaused { get; init; }
     }
 
-    /// <summary>What becomes of a replica. Append only.</summary>
+    /// <summary>Specifies what a filesystem must do with a replica. New values may only be appended.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public enum Ownership
     {

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Identity;
 
-/// <summary>What a rule can say about. `d` and `u` can be denied and re-allowed only.</summary>
+/// <summary>Specifies the permissions in an ACL rule. `d` and `u` can only be denied and re-allowed.</summary>
 [Flags]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AclFlags

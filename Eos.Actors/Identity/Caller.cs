@@ -4,7 +4,8 @@ using System.ComponentModel;
 namespace Eos.Identity;
 
 /// <summary>
-/// Who asks, as far as permission depends on it: what a gateway hands to directories with every question.
+/// Holds the parts of a caller's identity that determine permissions. A gateway passes it to directories with every
+/// request.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Caller(uint Uid, uint Gid)

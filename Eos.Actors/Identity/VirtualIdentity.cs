@@ -4,7 +4,7 @@ using Eos.Api;
 
 namespace Eos.Identity;
 
-/// <summary>How an identity was proved. Append only.</summary>
+/// <summary>Specifies how an identity was authenticated. New values may only be appended.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Proof
 {
@@ -49,7 +49,7 @@ public enum Proof
     Console = 20,
 }
 
-/// <summary>Who a request is run as: what permission depends on, and what is shown and logged of it.</summary>
+/// <summary>Represents the identity under which a request runs, for permission checks, display and logging.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Proof Proof)
 {

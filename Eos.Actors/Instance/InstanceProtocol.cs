@@ -5,10 +5,10 @@ using Eos.Kernel;
 namespace Eos.Instance;
 
 /// <summary>
-/// The configuration of the instance on one node. Readers subscribe once and get the whole state, now and whenever it
-/// has changed. Whoever wants a change sends the rule that makes it, which is asked about the newest state, perhaps
-/// several times; a change that is asked for again under its operation happens once. Nodes tell each other of changes,
-/// and any of that may be lost: each node also looks by itself.
+/// Defines the messages that read and change the instance configuration on one node. A reader subscribes once and
+/// receives the whole state immediately and after each change. A writer sends a function that is evaluated against the
+/// latest state, possibly several times; a change retried with the same operation id is applied once. Nodes notify each
+/// other of changes, and also poll because notifications may be lost.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceProtocol

@@ -4,14 +4,13 @@ using System.ComponentModel;
 namespace Eos.Instance;
 
 /// <summary>
-/// The configuration of the instance as one node knows it: texts by section and key, as EOS writes them
-/// (`map:/store/`). Immutable; a change made through any node makes a new one on every node.
+/// Holds one node's copy of the instance configuration, as strings by section and key in EOS's notation
+/// (`map:/store/`). It is immutable: a change through any node produces a new state on every node.
 /// </summary>
-/// <param name="Version">Of the group's whole configuration; 0 before anything was set.</param>
-/// <param name="Sections">Keys of each section that has any, sorted ordinally.</param>
-/// <param name="Changes">How many changes there were: the number of the last row of the change log.</param>
-/// <param name="Recent">The operations of the last changes, the newest last: one that is asked for again has
-///     happened.</param>
+/// <param name="Version">The version of the Raft group's whole configuration, or 0 before anything is set.</param>
+/// <param name="Sections">The keys and values of each non-empty section, in ordinal order.</param>
+/// <param name="Changes">The number of changes, which is also the number of the change log's last row.</param>
+/// <param name="Recent">The operation ids of the latest changes, newest last, used to detect retries.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceState(
     ulong Version,

@@ -5,10 +5,12 @@ using Eos.Kernel;
 namespace Eos.Instance;
 
 /// <summary>
-/// What a change makes of the configuration it finds: values by `section:key` (null: taken away), or a refusal. Pure
-/// data.
+/// Describes the result of a configuration change as plain data: either new values by `section:key`, where null removes
+/// a key, or an error.
 /// </summary>
-/// <param name="Rows">Rows beside the configuration, by <see cref="InstanceRows"/>: copies that were put by.</param>
+/// <param name="Rows">
+/// The rows kept beside the configuration for saved copies, keyed by <see cref="InstanceRows"/>.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Revision(
     ImmutableSortedDictionary<string, string?> Values,

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Why something was refused: Linux error numbers as EOS uses them. Append only; the numbers are the interface and the
-/// exit codes of the CLI.
+/// Specifies why a request failed, using Linux error numbers as EOS does. New values may only be appended, because the
+/// numbers are part of the interface and are the CLI's exit codes.
 /// </summary>
 public enum Errno
 {

@@ -2,9 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Kernel;
 
-/// <summary>
-/// A message for the actor of one directory, wherever it runs: sharding reads the number and delivers.
-/// </summary>
+/// <summary>Represents a message that sharding routes by directory id to that directory's actor, on any node.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IForDirectory
 {

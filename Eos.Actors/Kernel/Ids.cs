@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Eos.Kernel;
 
-/// <summary>Number of a file: unique for ever, never reused, not ordered in time across nodes. 0 is no file.</summary>
+/// <summary>
+/// Identifies a file within the instance. Ids are never reused and are not ordered by time across nodes. The value 0
+/// means no file.
+/// </summary>
 public readonly record struct FileId(ulong Value) : IComparable<FileId>
 {
     /// <summary>EOS's inode: the id shifted by 28 bits, or, if too large for that, with the highest bit set.</summary>
@@ -14,7 +17,10 @@ public readonly record struct FileId(ulong Value) : IComparable<FileId>
     public override string ToString() => Value.ToString("x8", CultureInfo.InvariantCulture);
 }
 
-/// <summary>Number of a directory: unique for ever. 1 is the root, 0 is no directory (detached).</summary>
+/// <summary>
+/// Identifies a directory within the instance. Ids are never reused. The value 1 is the root, and 0 means no directory
+/// (detached).
+/// </summary>
 public readonly record struct DirectoryId(ulong Value) : IComparable<DirectoryId>
 {
     /// <summary>The directory `/`.</summary>
@@ -26,7 +32,7 @@ public readonly record struct DirectoryId(ulong Value) : IComparable<DirectoryId
     public override string ToString() => Value.ToString("x16", CultureInfo.InvariantCulture);
 }
 
-/// <summary>Number of a filesystem, 1 to 65534 as in EOS. 0 is no filesystem.</summary>
+/// <summary>Identifies a filesystem by a number from 1 to 65534, as in EOS. The value 0 means no filesystem.</summary>
 public readonly record struct FsId(uint Value) : IComparable<FsId>
 {
     public int CompareTo(FsId other) => Value.CompareTo(other.Value);
@@ -34,7 +40,9 @@ public readonly record struct FsId(uint Value) : IComparable<FsId>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>Names one operation of one client, so that a repeated request is answered as the first try was.</summary>
+/// <summary>
+/// Identifies one operation of one client, so that a retry gets the same response as the first attempt.
+/// </summary>
 public readonly record struct OpId(Guid Client, ulong Number)
 {
     /// <summary>`client/number`: 32 hexadecimal digits, a slash, a decimal number.</summary>
@@ -55,7 +63,7 @@ public readonly record struct OpId(Guid Client, ulong Number)
 }
 
 /// <summary>
-/// Names one opening of a file for writing: the operation that asked for it. A repeated request finds the same open.
+/// Identifies one open of a file for writing by the operation that requested it, so that a retry finds the same open.
 /// </summary>
 public readonly record struct OpenId(OpId Op)
 {

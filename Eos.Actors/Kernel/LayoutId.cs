@@ -21,8 +21,9 @@ public enum LayoutType
 }
 
 /// <summary>
-/// EOS's layout id. Bits 0-3 checksum, 4-7 type, 8-15 stripes - 1, 16-19 block size code, 20-23 block checksum,
-/// 24-27 excess replicas, 28-30 parity stripes. `00100112` is two replicas with adler32.
+/// Encodes the layout of a file as EOS does. Bits 0-3 hold the checksum, 4-7 the type, 8-15 the stripe count minus one,
+/// 16-19 the block size code, 20-23 the block checksum, 24-27 the excess replicas and 28-30 the parity stripes. For
+/// example, `00100112` means two replicas with adler32.
 /// </summary>
 public readonly record struct LayoutId(uint Value)
 {

@@ -19,10 +19,10 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 }
 
 /// <summary>
-/// What a build can exchange with other nodes, and what it can store. docs/guides/upgrade.md has the rules.
+/// Describes the message levels and storage formats that a build supports. See docs/guides/upgrade.md for the rules.
 /// </summary>
-/// <param name="Messages">Levels of the messages between nodes.</param>
-/// <param name="Formats">Formats of everything that is stored: rows, events, records of replicas.</param>
+/// <param name="Messages">The supported levels of messages between nodes.</param>
+/// <param name="Formats">The supported formats of all stored data: rows, events and replica records.</param>
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
     /// <summary>The first format with packs, and with opens that are stored together with their commits.</summary>

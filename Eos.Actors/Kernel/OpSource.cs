@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Kernel;
 
-/// <summary>Hands out operation ids of one client, each once. Thread-safe.</summary>
+/// <summary>Generates unique operation ids for one client. This class is thread-safe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpSource(Guid client)
 {

@@ -1,10 +1,11 @@
 namespace Eos.Kernel;
 
-/// <summary>The rules said no and nothing changed: the number for programs, the text for people.</summary>
+/// <summary>Describes why a request was rejected without any change, with an errno and a readable message.</summary>
 public sealed record Refusal(Errno Why, string Text);
 
 /// <summary>
-/// How <see cref="Client.EosClient"/> and the edges report a refusal or an outcome that cannot be known.
+/// Represents a rejected request or an unknown outcome, as reported by <see cref="Client.EosClient"/> and the
+/// endpoints.
 /// </summary>
 public class EosException(Errno why, string text) : Exception(text)
 {

@@ -4,8 +4,8 @@ using Akka.Configuration;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Reads one section of the configuration. A missing or unreadable key is a <see cref="ConfigurationException"/> that
-/// names it: all defaults are in eos.reference.conf, none in the code.
+/// Reads one section of the configuration. A missing or invalid key causes a <see cref="ConfigurationException"/> that
+/// names the key. All defaults are in eos.reference.conf, not in code.
 /// </summary>
 public sealed class Settings
 {

@@ -3,10 +3,10 @@ using System.Buffers.Binary;
 namespace Eos.Kv;
 
 /// <summary>
-/// Where things lie in a key space. User space: `k` key = descriptor (strings and leases whole), `f` key field = value
-/// (hash, set, deque, versioned hash), `d` key hint field = value and `i` key field = hint (locality hash), `e`
-/// deadline key (leases that will end), `c` key = value (configuration). Keys before another part have their length
-/// first (4 bytes), so that no key's rows mix with another's.
+/// Builds the row keys of the user key space. The layouts are: `k` key = descriptor (which holds a whole string or
+/// lease); `f` key field = value (hash, set, deque, versioned hash); `d` key hint field = value and `i` key field =
+/// hint (locality hash); `e` deadline key (expiring leases); `c` key = value (configuration). A key that precedes
+/// another component has a 4-byte length prefix, so that the rows of different keys never interleave.
 /// </summary>
 internal static class Keys
 {

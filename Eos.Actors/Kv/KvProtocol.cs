@@ -5,12 +5,13 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// What an entry of the log can ask of the machine, and what comes of it. Everything that the outcome depends on is in
-/// the entry, in its index or in its log time.
+/// Defines the log entries that the state machine applies, and their outcomes. Every input to an outcome is in the
+/// entry, its index or its log time.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvProtocol
 {
+    /// <summary>Represents a log entry that the key-value state machine applies.</summary>
     public interface IEntry;
 
     /// <summary>A question that changes nothing and needs no entry.</summary>

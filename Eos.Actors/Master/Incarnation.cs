@@ -4,11 +4,11 @@ using System.Globalization;
 namespace Eos.Master;
 
 /// <summary>
-/// One run of a node's actor system. A node that comes back, also in the same process, is another incarnation; none of
-/// them ever comes back itself.
+/// Identifies one run of a node's actor system. Each restart, even within the same process, is a new incarnation, and
+/// an earlier one never returns.
 /// </summary>
-/// <param name="Place">Where it is reached: "host:port" of remoting.</param>
-/// <param name="Uid">Tells it from the others that ran at the same place.</param>
+/// <param name="Place">The remoting address, as "host:port".</param>
+/// <param name="Uid">The id that distinguishes this run from others at the same address.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Incarnation(string Place, int Uid)
 {

@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>What a directory's rules need of the world, read once a turn.</summary>
+/// <summary>Holds the external context that a directory's rules need, read once per message.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Facts(Instant Now, DirectorySettings Settings)
 {
@@ -44,7 +44,10 @@ public abstract record Effect
     public sealed record FileArrived(ulong Handover) : Effect;
 }
 
-/// <summary>What the rules decided: events to store, then the reply (null: none), then effects.</summary>
+/// <summary>
+/// Holds the result of a directory rule, in processing order: the events to store, the reply (null for none) and the
+/// effects.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Decision(
     ImmutableArray<DirectoryProtocol.IEvent> Events,

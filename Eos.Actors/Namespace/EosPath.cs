@@ -5,7 +5,9 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>An absolute, normalised path: no empty, `.` or `..` components. The root has none.</summary>
+/// <summary>
+/// Represents an absolute, normalized path without empty, `.` or `..` components. The root has no components.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EosPath
 {

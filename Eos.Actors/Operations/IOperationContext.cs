@@ -13,8 +13,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Whom an operation may ask. Each task completes when the answer arrives, and the operation goes on within that turn:
-/// all that it does is single-threaded. If the request is given up, the tasks stay open and nothing more happens.
+/// Provides the services that an operation can query. Each task completes when its response arrives, and the operation
+/// continues in the same actor turn, so it is single-threaded. If the request is abandoned, the tasks never complete
+/// and the operation does nothing more.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IOperationContext

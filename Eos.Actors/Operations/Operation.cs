@@ -10,8 +10,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// One request from its first question to its answer, as an async method. It knows nothing of actors: whoever runs it
-/// completes its questions (<see cref="IOperationContext"/>), a worker in the cluster or a test in memory.
+/// Processes one request, from its first query to its response, as an async method. It does not depend on actors: a
+/// cluster worker or an in-memory test completes its queries through <see cref="IOperationContext"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Operation(Head head, VirtualIdentity who, OperationFacts facts)

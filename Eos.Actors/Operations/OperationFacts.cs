@@ -10,9 +10,9 @@ using Eos.Views;
 
 namespace Eos.Operations;
 
-/// <summary>What operations know without asking anybody. The moment is that of the request's arrival.</summary>
-/// <param name="NewOp">A fresh operation id of this gateway, for queries.</param>
-/// <param name="Sign">Makes the text of a capability.</param>
+/// <summary>Holds the context that is available to operations without a query, as of the request's arrival.</summary>
+/// <param name="NewOp">A function that returns a new operation id of this gateway, for queries.</param>
+/// <param name="Sign">A function that returns the signed text of a capability.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OperationFacts(
     GatewaySettings Settings,

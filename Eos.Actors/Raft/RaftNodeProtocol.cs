@@ -4,14 +4,14 @@ using System.ComponentModel;
 namespace Eos.Raft;
 
 /// <summary>
-/// What a member's actor, `/user/qdb/&lt;group&gt;`, can be told and asked by others.
+/// Defines the messages that a Raft member's actor, `/user/qdb/&lt;group&gt;`, accepts.
 /// <para>
-/// <see cref="Submit"/> and <see cref="Ask"/> stay in the process and are not answered by messages: each submission and
-/// each reading is answered itself, once. What reaches an actor that has ended is answered by nobody; who cares watches
-/// it. All else is a question whose answer goes to its sender. <see cref="Hello"/> and <see cref="DigestTold"/> travel
-/// between members: the first is said by both sides when they meet and again and again after that, so that either may
-/// restart, be cut off or come late; whoever said nothing, or the wrong thing, is no peer, and what it sends is not
-/// heard.
+/// <see cref="Submit"/> and <see cref="Ask"/> are in-process and have no reply messages: each submission and each read
+/// is completed directly, once. Messages to a stopped actor get no response, so a sender that needs one must watch the
+/// actor. All other messages are queries whose response goes to the sender. <see cref="Hello"/> and
+/// <see cref="DigestTold"/> are sent between members. Both sides send the former on contact and periodically
+/// afterwards, so that either may restart, be disconnected or join late. A sender without a valid greeting is not a
+/// peer, and its messages are ignored.
 /// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -5,12 +5,13 @@ using Eos.Kernel;
 namespace Eos.Raft;
 
 /// <summary>
-/// What members say to each other, what a member's shell tells its rules, and what the rules tell the shell to do.
+/// Defines the messages between Raft members, the inputs that a member's actor passes to its rules, and the effects
+/// that the rules return.
 /// <para>
-/// Peer messages may be lost, repeated, delayed and reordered. A follower answers <see cref="Append"/> only after what
-/// it acknowledges is on its disk. <see cref="Heartbeat"/> travels apart from entries, so that a flood of appends can't
-/// cost the leadership. A leader counts its contact with a follower from the moment at which the message that was
-/// answered had been <i>sent</i>, which is why messages carry that moment and answers return it.
+/// Peer messages may be lost, duplicated, delayed and reordered. A follower responds to <see cref="Append"/> only after
+/// the acknowledged entries are on its disk. <see cref="Heartbeat"/> is sent separately from entries, so that a flood
+/// of appends cannot cause a loss of leadership. A leader measures contact with a follower from the time at which the
+/// acknowledged message was <i>sent</i>, so messages carry that time and responses echo it.
 /// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace Eos.Raft;
 
-/// <summary>An election period; grows only.</summary>
+/// <summary>Represents a Raft election term, which only increases.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Term(ulong Value) : IComparable<Term>
 {
@@ -22,7 +22,7 @@ public readonly record struct Term(ulong Value) : IComparable<Term>
     public override string ToString() => Value.ToString();
 }
 
-/// <summary>A place in the log; the first entry has 1, 0 is before it.</summary>
+/// <summary>Represents an index in the Raft log. The first entry has index 1, and 0 precedes it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
 {
@@ -51,7 +51,7 @@ public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
     public override string ToString() => Value.ToString();
 }
 
-/// <summary>The name of a member: "host:port", as the endpoint list has it.</summary>
+/// <summary>Identifies a Raft member by its "host:port" in the endpoint list.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MemberId(string Value) : IComparable<MemberId>
 {
@@ -61,7 +61,8 @@ public readonly record struct MemberId(string Value) : IComparable<MemberId>
 }
 
 /// <summary>
-/// A place in the log and the term that wrote it. The later term, then the longer log, is the newer (paper §5.4.1).
+/// Identifies a log entry by its index and the term that wrote it. The position with the later term, or with the higher
+/// index in the same term, is newer (Raft paper, §5.4.1).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogPosition(Term Term, LogIndex Index) : IComparable<LogPosition>
@@ -89,13 +90,15 @@ public enum BatchKind
     Membership = 2,
 }
 
-/// <summary>Entries that were proposed together and live together: one row of the log. It is never split, so any two
-/// members that have a batch with the same first index and term have the same batch.</summary>
-/// <param name="First">Index of the first entry.</param>
-/// <param name="Count">Number of entries, at least 1.</param>
-/// <param name="LogTime">Replicated time at which it was proposed; never less than the batch before.</param>
-/// <param name="Payload">The commands; empty for a marker.</param>
-/// <param name="Membership">With <see cref="BatchKind.Membership"/> only.</param>
+/// <summary>
+/// Represents entries that are proposed together and stored as one row of the log. A batch is never split, so batches
+/// with the same first index and term are identical on all members.
+/// </summary>
+/// <param name="First">The index of the first entry.</param>
+/// <param name="Count">The number of entries, which is at least 1.</param>
+/// <param name="LogTime">The replicated time of the proposal, never earlier than the previous batch's.</param>
+/// <param name="Payload">The commands. A marker has an empty payload.</param>
+/// <param name="Membership">The membership, set only for <see cref="BatchKind.Membership"/>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogBatch(
     Term Term,
@@ -112,7 +115,9 @@ public sealed record LogBatch(
     public LogPosition Position => new(Term, Last);
 }
 
-/// <summary>Who votes, and who only listens. Changes by one member at a time; each change has the next epoch.</summary>
+/// <summary>
+/// Lists the voters and non-voting observers of a Raft group. Each change affects one member and increments the epoch.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Membership(
     ulong Epoch,

@@ -5,9 +5,9 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Roster;
 
-/// <summary>What a node tells the others of itself. It stays in the group while the node is away.</summary>
-/// <param name="Node">The run that has written it.</param>
-/// <param name="Version">Of its program, for people.</param>
+/// <summary>Describes a node to the other nodes. The Raft group keeps it while the node is offline.</summary>
+/// <param name="Node">The incarnation that wrote this record.</param>
+/// <param name="Version">The version of the node's program, for display.</param>
 internal sealed record NodeInfo(Incarnation Node, string Name, string Version, Levels Levels)
 {
     /// <summary>The name of the node in `eos node ls`: its data port. Empty: it has no filesystems.</summary>

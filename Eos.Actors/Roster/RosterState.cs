@@ -9,10 +9,14 @@ using Rows = System.Collections.Immutable.ImmutableSortedDictionary<string, stri
 
 namespace Eos.Roster;
 
-/// <summary>The nodes of the instance, running or away, with its format and its keys, as the group has them.</summary>
-/// <param name="Version">Of the group's configuration. A change counts only on the version that it has seen.</param>
-/// <param name="NodeInfos">Sorted by name.</param>
-/// <param name="Living">The runs of nodes whose sessions hold, and on a gateway those whose uplinks do.</param>
+/// <summary>
+/// Holds the instance's nodes, online or offline, its format and its keys, as stored by the Raft group.
+/// </summary>
+/// <param name="Version">
+/// The version of the group's configuration. A change applies only to the version it was based on.
+/// </param>
+/// <param name="NodeInfos">The nodes, sorted by name.</param>
+/// <param name="Living">The incarnations with a live session and, on a gateway, those with a live uplink.</param>
 internal sealed record RosterState(
     ulong Version,
     ImmutableArray<NodeInfo> NodeInfos,

@@ -50,10 +50,9 @@ public sealed record LayoutQuestion(
 public sealed record SpaceFacts(ImmutableDictionary<string, string> Policies, bool IsFull, bool Takes);
 
 /// <summary>
-/// What decides how a new file is stored. From the weakest to the strongest: the instance's default, what the client
-/// asks for, the policies of the space, the directory's `sys.forced.*`, the directory's `user.forced.*` unless a
-/// `nouserlayout` is set. EOS's order (`Policy::GetLayoutAndSpace`): what a space says counts only where the directory
-/// says nothing.
+/// Determines how a new file is stored. In increasing precedence, it uses the instance default, the client's request,
+/// the space policies, the directory's `sys.forced.*`, and the directory's `user.forced.*` unless a `nouserlayout` is
+/// set. As in EOS (`Policy::GetLayoutAndSpace`), a space policy applies only where the directory specifies nothing.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LayoutPolicy

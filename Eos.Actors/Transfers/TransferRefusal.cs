@@ -4,8 +4,8 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Why a transfer does not go on, as its client is told.</summary>
-/// <param name="Failed">The filesystem of another node that could not do its part.</param>
+/// <summary>Describes the error that stops a transfer, as it is reported to the client.</summary>
+/// <param name="Failed">The filesystem on another node that failed, if any.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null)
 {

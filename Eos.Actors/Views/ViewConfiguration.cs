@@ -9,11 +9,11 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>
-/// What administrators have configured for spaces, groups, nodes and filesystems. In section `global` under
-/// `/config/eos&lt;instance&gt;/space/default#quota`, as EOS has it, with `group` and `node` in the place of `space`;
-/// filesystems as <see cref="FsConfiguration"/> has them.
+/// Holds the settings that administrators configured for spaces, groups, nodes and filesystems. As in EOS, they are
+/// stored in the section `global` under keys such as `/config/eos&lt;instance&gt;/space/default#quota`, or with `group`
+/// or `node` instead of `space`. <see cref="FsConfiguration"/> describes the keys of filesystems.
 /// </summary>
-/// <param name="Version">Of the whole configuration.</param>
+/// <param name="Version">The version of the whole configuration.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ViewConfiguration(
     ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>> Spaces,

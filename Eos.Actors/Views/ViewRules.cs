@@ -8,7 +8,7 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>Values for listings and for placement, computed from the state.</summary>
+/// <summary>Computes the values for listings and placement from the state of a view.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewRules
 {

@@ -8,12 +8,13 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>
-/// What a node knows of all filesystems: the newest report of each, when this node got it, and what is configured.
+/// Holds a node's view of all filesystems: the latest report of each, the time it was received, and the configuration.
 /// </summary>
-/// <param name="Reported">The reports as they came.</param>
-/// <param name="Filesystems">The filesystems that are registered, as the configuration wants them: the configured
-///     ones, and those that have reported themselves.</param>
-/// <param name="Version">Grows with each report that was taken and each new configuration.</param>
+/// <param name="Reported">The reports as they were received.</param>
+/// <param name="Filesystems">
+/// The registered filesystems, both configured and self-reported, with the configuration applied.
+/// </param>
+/// <param name="Version">A counter that increases with each accepted report and each new configuration.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ViewState(
     ImmutableSortedDictionary<FsId, ViewState.Heard> Reported,

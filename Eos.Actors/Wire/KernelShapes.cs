@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Wire;
 
-/// <summary>The shapes of the values that every room uses.</summary>
+/// <summary>Provides the codecs for the values that all modules use.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KernelShapes
 {

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Wire;
 
-/// <summary>How one type is written and read, field by field. The name stands in the contract.</summary>
+/// <summary>Defines a codec that writes and reads one type field by field. Its name is in the wire contract.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Shape<T>(string Name, Action<T, FieldWriter> Write, Func<FieldReader, T> Read)
 {
@@ -18,9 +18,7 @@ public sealed record Shape<T>(string Name, Action<T, FieldWriter> Write, Func<Fi
     public T Decode(ReadOnlyMemory<byte> body) => FieldReader.Read(body, this);
 }
 
-/// <summary>
-/// One row of the table of messages: the manifest, which is for ever, and how the type is written and read.
-/// </summary>
+/// <summary>Defines one row of the message table: a type's permanent manifest name and its codec.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Manifest(string Name, Type Type)
 {

@@ -2,9 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>
-/// The options by which a command, too, can be told its form of output, and how rows are printed in each.
-/// </summary>
+/// <summary>Provides the per-command options that select an output format, and prints rows in each format.</summary>
 internal sealed class Printing
 {
     private readonly Option<bool> _monitoring = new("-m", "--monitoring") { Description = "Print key=value pairs." };

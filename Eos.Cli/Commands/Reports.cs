@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>How commands of administrators are sent, and how their reports are printed.</summary>
+/// <summary>Sends administrative commands and prints their reports.</summary>
 internal static class Reports
 {
     /// <summary>The records of a command whose one line is the option `after` for its next page.</summary>

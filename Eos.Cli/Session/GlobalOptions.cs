@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli;
 
-/// <summary>In which form a command prints what it found.</summary>
+/// <summary>Specifies the output format of a command.</summary>
 internal enum Form
 {
     Human = 0,

@@ -7,7 +7,7 @@ using Eos.Kernel;
 namespace Eos.Cli;
 
 /// <summary>
-/// A record for programs: keys and values in a fixed order, printed as `key=value …` or as a JSON object.
+/// Represents a machine-readable record of ordered key-value pairs, printed as `key=value …` or as a JSON object.
 /// </summary>
 internal sealed class Pairs
 {

@@ -6,8 +6,8 @@ using Eos.Kernel;
 namespace Eos.Cli;
 
 /// <summary>
-/// What the commands of one run share: the terminal, the options, the shell's directory and one connection, made when
-/// first needed.
+/// Holds the state shared by the commands of one CLI run: the terminal, the options, the shell's working directory and
+/// one connection, opened on first use.
 /// </summary>
 internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> connect, Names names) : IAsyncDisposable
 {

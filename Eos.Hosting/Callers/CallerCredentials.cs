@@ -3,10 +3,10 @@ using Eos.Host.Authentication;
 
 namespace Eos.Host.Callers;
 
-/// <summary>What a port has seen of a caller, and what the caller asks for with one request.</summary>
-/// <param name="Protocol">As rules name a caller without proof: `unix`, `http`, `https`.</param>
+/// <summary>Holds what an endpoint knows about a caller, and what the caller asks for in one request.</summary>
+/// <param name="Protocol">The name that rules use for an unauthenticated caller: `unix`, `http` or `https`.</param>
 /// <param name="Host">The caller's address.</param>
-/// <param name="Identity">What the login or the handshake of TLS has proved.</param>
+/// <param name="Identity">The identity that the login or the TLS handshake authenticated.</param>
 internal sealed record CallerCredentials(string Protocol, string Host, ClientIdentity Identity)
 {
     /// <summary>The token of this request, which counts instead of the login's. Empty: none.</summary>

@@ -17,8 +17,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// The ports of a node for clients without its key: the namespace (mgm) and the data (fst), each where the node has the
-/// role, and for each HTTP and `root://`.
+/// Runs a node's endpoints for clients that do not have its key. It serves the namespace (mgm) and the data (fst),
+/// according to the node's roles, each over HTTP and `root://`.
 /// </summary>
 public sealed class HttpDoors : IAsyncDisposable
 {

@@ -6,19 +6,20 @@ using Eos.Transfers;
 
 namespace Eos.Host.Http;
 
-/// <summary>Settings of the HTTP ports: `eos.http`. Sizes in bytes.</summary>
-/// <param name="Bind">Address that both ports listen on.</param>
-/// <param name="MgmPort">Port of the namespace; 0: any free.</param>
-/// <param name="FstPort">Port of the data; 0: any free.</param>
-/// <param name="BlockSize">What one read or write of socket or disk moves at most.</param>
-/// <param name="VerifyFirst">Files up to this size are checked before their first byte is sent.</param>
-/// <param name="MinRate">A client that moves less a second, after a grace of five seconds, is let go.</param>
-/// <param name="GatewayTimeout">How long a request waits for the namespace.</param>
-/// <param name="PeerTimeout">How long another data port may be silent in the middle of a transfer.</param>
-/// <param name="CommitTimeout">How long an upload waits for the directory's answer.</param>
-/// <param name="ClientTimeout">How long a client may neither give nor take a byte while the server waits for
-///     it.</param>
-/// <param name="Burst">What a transfer whose rate is limited may be ahead of it.</param>
+/// <summary>Holds the settings of the HTTP endpoints, from `eos.http`. Sizes are in bytes.</summary>
+/// <param name="Bind">The address on which both ports listen.</param>
+/// <param name="MgmPort">The namespace port, or 0 for any free port.</param>
+/// <param name="FstPort">The data port, or 0 for any free port.</param>
+/// <param name="BlockSize">The maximum size of one read or write on a socket or disk.</param>
+/// <param name="VerifyFirst">The size up to which files are verified before their first byte is sent.</param>
+/// <param name="MinRate">
+/// The rate per second below which a client is disconnected, after a five-second grace period.
+/// </param>
+/// <param name="GatewayTimeout">The maximum time that a request waits for the namespace.</param>
+/// <param name="PeerTimeout">The maximum time that another data port may be idle during a transfer.</param>
+/// <param name="CommitTimeout">The maximum time that an upload waits for the directory's response.</param>
+/// <param name="ClientTimeout">The maximum time that the server waits for a client to send or receive a byte.</param>
+/// <param name="Burst">The time by which a rate-limited transfer may run ahead of its limit.</param>
 public sealed record HttpSettings(
     string Bind,
     int MgmPort,

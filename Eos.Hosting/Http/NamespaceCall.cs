@@ -6,10 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>One request for a path.</summary>
-/// <param name="Client">Acts for its caller.</param>
-/// <param name="Path">Has a slash at its end if the URL has.</param>
-/// <param name="IsDav">It came to a port that takes and gives the bytes itself.</param>
+/// <summary>Represents one HTTP request for a namespace path.</summary>
+/// <param name="Client">The client that acts on behalf of the caller.</param>
+/// <param name="Path">The path, with a trailing slash if the URL has one.</param>
+/// <param name="IsDav">Whether the request arrived at a port that transfers file contents itself.</param>
 internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string Path, bool IsDav)
 {
     public HttpRequest Request => Http.Request;

@@ -5,8 +5,8 @@ using Eos.Kv;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// What a connection has said so far: who it is, its open transaction, its channels. Sorts requests into turns; used by
-/// the thread that reads the connection.
+/// Holds the state of a Redis connection: its identity, open transaction and channels. It groups requests into turns
+/// and is used by the thread that reads the connection.
 /// </summary>
 internal sealed class Session(RespServer server, Connection connection, long id, EndPoint? remote, EndPoint? local)
 {

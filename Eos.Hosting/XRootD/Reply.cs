@@ -4,8 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>One answer without its stream number.</summary>
-/// <param name="Data">Bytes behind the body that its length does not count: of status answers only.</param>
+/// <summary>Represents an XRootD response without its stream id.</summary>
+/// <param name="Data">
+/// The bytes that follow the body and are excluded from its length. Only status responses have them.
+/// </param>
 internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Data = default)
 {
     public static readonly Reply Done = new(ResponseStatus.Ok, default);

@@ -4,9 +4,9 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>One request: 24 bytes, and the payload that they announce.</summary>
-/// <remarks>All numbers are big-endian. Offsets count from the first of the 24 bytes.</remarks>
-/// <param name="Payload">Empty for requests that bring bytes of files: those are read piece by piece.</param>
+/// <summary>Represents an XRootD request: a 24-byte header and the payload that it announces.</summary>
+/// <remarks>All numbers are big-endian. Offsets are relative to the start of the header.</remarks>
+/// <param name="Payload">The payload. It is empty for requests that carry file data, which is streamed.</param>
 internal sealed record Request(ReadOnlyMemory<byte> Head, ReadOnlyMemory<byte> Payload)
 {
     public const int HeadLength = 24;

@@ -1,6 +1,6 @@
 namespace Eos.Host.XRootD;
 
-/// <summary>What a client may ask: the numbers of XProtocol.hh.</summary>
+/// <summary>Specifies the type of an XRootD request, using the numbers in XProtocol.hh.</summary>
 internal enum RequestCode : ushort
 {
     Auth = 3000,

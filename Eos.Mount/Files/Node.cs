@@ -3,8 +3,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>A file or directory that the kernel knows.</summary>
-/// <param name="id">The kernel's number for it.</param>
+/// <summary>Represents a file or directory that is known to the kernel.</summary>
+/// <param name="id">The id by which the kernel refers to it.</param>
 internal sealed class Node(ulong id, Entry stored)
 {
     public const uint TypeBits = 0xf000,

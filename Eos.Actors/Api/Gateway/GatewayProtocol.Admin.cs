@@ -10,9 +10,11 @@ namespace Eos.Gateway;
 /// </summary>
 public static partial class GatewayProtocol
 {
-    /// <summary>`noun verb words… --options`. Answered <see cref="Report"/>.</summary>
-    /// <param name="Verb">Empty for a noun that needs none.</param>
-    /// <param name="From">Of a long report: what its last part said comes next; 0 at first.</param>
+    /// <summary>
+    /// Requests an administrative command, `noun verb arguments… --options`. The response is a <see cref="Report"/>.
+    /// </summary>
+    /// <param name="Verb">The verb, or an empty string if the noun needs none.</param>
+    /// <param name="From">The position that the previous part of a long report returned, or 0 to start.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Administer(
         Head Head,
@@ -38,8 +40,11 @@ public static partial class GatewayProtocol
             [("args", string.Join(' ', [Noun, Verb, .. Arguments]))];
     }
 
-    /// <summary>The answer: records for programs and tables, lines for people. May have either or both.</summary>
-    /// <param name="Next">There are more rows: ask again from there. 0: that is all.</param>
+    /// <summary>
+    /// Carries the result of an administrative command as records for programs and tables, as human-readable lines, or
+    /// as both.
+    /// </summary>
+    /// <param name="Next">The position from which to request more rows, or 0 if there are none.</param>
     public sealed record Report(
         OpId Op,
         ImmutableArray<AdminRecord> Records,
@@ -67,7 +72,7 @@ public static partial class GatewayProtocol
         public Errno Why { get; init; }
     }
 
-    /// <summary>Keys and values in a fixed order.</summary>
+    /// <summary>Represents one row of a report as key-value pairs in a fixed order.</summary>
     public sealed record AdminRecord(ImmutableArray<AdminPair> Pairs)
     {
         public static readonly AdminRecord Empty = new([]);

@@ -12,8 +12,8 @@ public static partial class GatewayProtocol
     // commands
 
     /// <summary>
-    /// Makes a directory. <paramref name="Mode"/> null: the parent's. With <paramref name="Parents"/> missing parents
-    /// too, and no complaint if it exists.
+    /// Requests the creation of a directory. If <paramref name="Mode"/> is null, the parent's mode is used. If
+    /// <paramref name="Parents"/> is true, missing parents are created too, and an existing directory is not an error.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MakeDirectory(Head Head, string Path, bool Parents, uint? Mode) : IPathRequest
@@ -24,7 +24,7 @@ public static partial class GatewayProtocol
         string IRequest.Command => "Mkdir";
     }
 
-    /// <summary>Removes one file (its name at once, its bytes soon).</summary>
+    /// <summary>Requests the removal of a file. Its name is removed immediately and its contents soon after.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveFile(Head Head, string Path) : IPathRequest
     {
@@ -47,9 +47,14 @@ public static partial class GatewayProtocol
         string IRequest.Command => "RmDir";
     }
 
-    /// <summary>Gives a file or directory another name, in its directory or another. EEXIST: it is taken.</summary>
-    /// <param name="Overwrite">As `mv` does: a file is replaced, a directory takes the place of an empty one, and
-    ///     things are put into a directory that is there.</param>
+    /// <summary>
+    /// Requests that a file or directory be renamed, within its directory or into another. The request fails with
+    /// EEXIST if the name is taken.
+    /// </summary>
+    /// <param name="Overwrite">
+    /// Whether to act like `mv`: a file is replaced, a directory replaces an empty one, and the source is moved into an
+    /// existing directory.
+    /// </param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Rename(Head Head, string From, string To, bool Overwrite) : IRequest
     {
@@ -61,10 +66,10 @@ public static partial class GatewayProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", From), ("target", To)];
     }
 
-    /// <summary>Wants to store a whole file. Answered <see cref="Redirect"/>.</summary>
-    /// <param name="Size">Bytes to come, if known: a placement hint and a promise.</param>
-    /// <param name="Overwrite">False: EEXIST if the name is there.</param>
-    /// <param name="Checksum">Null: the directory's or the instance's default (adler32).</param>
+    /// <summary>Requests the upload of a whole file. The response is a <see cref="Redirect"/>.</summary>
+    /// <param name="Size">The size in bytes, if known. It guides placement, and the client must honor it.</param>
+    /// <param name="Overwrite">Whether to replace an existing file. If false, an existing name causes EEXIST.</param>
+    /// <param name="Checksum">The algorithm, or null for the directory's or the instance's default (adler32).</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OpenWrite(Head Head, string Path, ulong? Size, bool Overwrite, ChecksumType? Checksum)
         : IPathRequest
@@ -185,7 +190,8 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// Answered <see cref="FileInformation"/> or <see cref="DirectoryInformation"/>. A symbolic link is itself.
+    /// Requests the metadata of an entry without following a symbolic link. The response is a
+    /// <see cref="FileInformation"/> or a <see cref="DirectoryInformation"/>.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Inform(Head Head, string Path) : ILook, IPathRequest
@@ -195,9 +201,12 @@ public static partial class GatewayProtocol
 
     // replies
 
-    /// <summary>Do the transfer there: `http://host:port` + path, with the capability as query `cap`.</summary>
-    /// <param name="Path">Normalised, not escaped.</param>
-    /// <param name="Size">Of the file to read; 0 for a write.</param>
+    /// <summary>
+    /// Directs the client to transfer the file at `http://host:port` followed by the path, with the capability in the
+    /// query parameter `cap`.
+    /// </summary>
+    /// <param name="Path">The normalized, unescaped path.</param>
+    /// <param name="Size">The size of the file to read, or 0 for a write.</param>
     public sealed record Redirect(
         OpId Op,
         string Host,
@@ -253,6 +262,7 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Listing(OpId Op, ImmutableArray<Entry> Entries, bool More) : IFinal;
 
+    /// <summary>Carries the entry that was found at a path.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Status(OpId Op, string Path, Entry Entry) : IFinal
     {
@@ -260,9 +270,12 @@ public static partial class GatewayProtocol
         internal string RealPath { get; init; } = "";
     }
 
-    /// <param name="Path">Of a detached file: the name that it had.</param>
-    /// <param name="Parent">0: the file is detached, it was removed and waits for its replicas to be deleted.</param>
-    /// <param name="Replicas">One for each location that the view knows.</param>
+    /// <summary>Carries the metadata of a file and the state of the filesystems that store it.</summary>
+    /// <param name="Path">The path of the file, or the last name of a detached file.</param>
+    /// <param name="Parent">
+    /// The parent directory, or 0 if the file is detached: removed and awaiting the deletion of its replicas.
+    /// </param>
+    /// <param name="Replicas">One element for each location that is known to the view.</param>
     public sealed record FileInformation(
         OpId Op,
         string Path,
@@ -289,9 +302,10 @@ public static partial class GatewayProtocol
         public bool IsDetached => Parent == default;
     }
 
-    /// <param name="Files">Files in this very directory.</param>
-    /// <param name="Directories">Sub-directories in this very directory.</param>
-    /// <param name="Bytes">Sum of the sizes of these files.</param>
+    /// <summary>Carries the metadata of a directory and the totals of its direct entries.</summary>
+    /// <param name="Files">The number of files directly in the directory.</param>
+    /// <param name="Directories">The number of direct subdirectories.</param>
+    /// <param name="Bytes">The total size of the files directly in the directory.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DirectoryInformation(
         OpId Op,
@@ -308,7 +322,7 @@ public static partial class GatewayProtocol
 
     // values
 
-    /// <summary>What kind of thing a name is. Append only.</summary>
+    /// <summary>Specifies the type of a directory entry. New values may only be appended.</summary>
     public enum EntryKind
     {
         File = 1,
@@ -318,10 +332,10 @@ public static partial class GatewayProtocol
         Link = 3,
     }
 
-    /// <summary>One name and what `ls -l` shows of it.</summary>
-    /// <param name="Id">File id or directory id, by <paramref name="Kind"/>.</param>
-    /// <param name="Size">A file's bytes; the bytes of all files below a directory.</param>
-    /// <param name="Replicas">Locations of a file; 1 for a directory.</param>
+    /// <summary>Describes a directory entry with the details that `ls -l` shows.</summary>
+    /// <param name="Id">The file id or directory id, depending on <paramref name="Kind"/>.</param>
+    /// <param name="Size">The size of a file, or the total size of all files below a directory, in bytes.</param>
+    /// <param name="Replicas">The number of locations of a file, or 1 for a directory.</param>
     public sealed record Entry(
         string Name,
         EntryKind Kind,

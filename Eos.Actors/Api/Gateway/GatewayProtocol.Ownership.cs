@@ -59,9 +59,9 @@ public static partial class GatewayProtocol
         string IRequest.Command => "Acl";
     }
 
-    /// <summary>Sets extended attributes, or takes one away.</summary>
-    /// <param name="Removed">A key, ENODATA if it is not there; empty: none.</param>
-    /// <param name="OnlyNew">EEXIST if one of the keys is there.</param>
+    /// <summary>Requests that extended attributes be set, or that one be removed.</summary>
+    /// <param name="Removed">The key to remove, or an empty string for none. A missing key causes ENODATA.</param>
+    /// <param name="OnlyNew">Whether to fail with EEXIST if one of the keys already exists.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeAttributes(
         Head Head,

@@ -117,7 +117,7 @@ public static partial class GatewayProtocol
 
     public sealed record TreeFault(string Path, Errno Why, string Text);
 
-    /// <summary>What is looked for. All that is given must hold.</summary>
+    /// <summary>Holds the criteria of a search. An entry must meet all criteria that are specified.</summary>
     public sealed record FindQuery
     {
         public static readonly FindQuery Everything = new();

@@ -5,14 +5,14 @@ using Eos.Kernel;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Everything a client may say to `/user/gateway` and be answered.
+/// Defines the requests that a client sends to `/user/gateway`, and their responses.
 /// <para>
-/// The client speaks first. Any message may be lost: a client repeats an unanswered request, with the same operation
-/// id, for as long as it cares; changes then happen once. Each request has one last answer (<see cref="IFinal"/>): what
-/// it asked for, <see cref="Refused"/> (nothing changed) or <see cref="Unknown"/> (repeat with the same operation id).
-/// Before it, requests about trees stream <see cref="TreePart"/>s, a few at a time, until they are taken (
-/// <see cref="Acknowledge"/>). Lists come in pages: the client asks for the next one with the last name it got, which
-/// works across changes.
+/// The client starts each exchange. Any message may be lost, so a client retries an unanswered request with the same
+/// operation id for as long as it needs the result; a change is still applied only once. Each request has one final
+/// response (<see cref="IFinal"/>): the result, <see cref="Refused"/> (nothing changed) or <see cref="Unknown"/> (retry
+/// with the same operation id). Before that, tree requests stream <see cref="TreePart"/> messages, a few at a time, and
+/// wait for <see cref="Acknowledge"/>. Listings are paged: the client requests the next page with the last name it
+/// received, which works across concurrent changes.
 /// </para>
 /// </summary>
 public static partial class GatewayProtocol
@@ -30,7 +30,8 @@ public static partial class GatewayProtocol
     >(StringComparer.Ordinal);
 
     /// <summary>
-    /// Who the caller says it is. A holder of the cluster's client key is believed; others are nobody (99, 99).
+    /// Holds the identity that a caller states. It is trusted if the caller has the cluster's client key;
+    /// unauthenticated callers are mapped to nobody (99, 99).
     /// </summary>
     public sealed record Claim(uint Uid, uint Gid, string Name, string Host, string App)
     {
@@ -72,8 +73,8 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// What every request has. All operations of this client below <paramref name="AnsweredBelow"/> have had their
-    /// answer.
+    /// Represents the header of every request. The client has received responses to all of its operations numbered
+    /// below <paramref name="AnsweredBelow"/>.
     /// </summary>
     public sealed record Head(OpId Op, ulong AnsweredBelow, Claim Claim)
     {
@@ -81,6 +82,7 @@ public static partial class GatewayProtocol
         internal ImmutableArray<Api.Anchor> Anchors { get; init; } = [];
     }
 
+    /// <summary>Represents a request from a client to a gateway.</summary>
     public interface IRequest
     {
         Head Head { get; }
@@ -112,7 +114,7 @@ public static partial class GatewayProtocol
         OpId Op { get; }
     }
 
-    /// <summary>Ends the conversation about its operation.</summary>
+    /// <summary>Represents the final response to a request, which ends the exchange for its operation.</summary>
     public interface IFinal : IReply;
 
     /// <summary>A change was made. Its warning says what keeps it from having its effect now; empty: nothing.</summary>
@@ -122,17 +124,18 @@ public static partial class GatewayProtocol
         string Warning { get; }
     }
 
+    /// <summary>Indicates that a request succeeded.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Done(OpId Op) : IMade
     {
         public string Warning { get; init; } = "";
     }
 
-    /// <summary>The rules said no; nothing changed.</summary>
+    /// <summary>Indicates that a request was rejected and nothing was changed.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Refused(OpId Op, Errno Why, string Text) : IFinal;
 
-    /// <summary>Nobody can say whether it happened: repeat with the same operation id.</summary>
+    /// <summary>Indicates that the outcome is unknown. The client should retry with the same operation id.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Unknown(OpId Op, string Text) : IFinal;
 }

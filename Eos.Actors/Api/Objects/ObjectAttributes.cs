@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>The attributes in which S3 keeps what it knows of a file or directory.</summary>
+/// <summary>Defines the extended attributes that store the S3 metadata of a file or directory.</summary>
 internal static class ObjectAttributes
 {
     public const string System = "sys.s3.",

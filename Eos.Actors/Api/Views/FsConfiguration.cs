@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>
-/// What administrators have configured for one filesystem: texts by EOS's keys, in section `fs` of the configuration
-/// under `id#key`.
+/// Holds the settings that administrators configured for one filesystem, as strings under EOS's keys. They are stored
+/// as `id#key` in the configuration section `fs`.
 /// </summary>
 public sealed record FsConfiguration(ImmutableSortedDictionary<string, string> Values)
 {

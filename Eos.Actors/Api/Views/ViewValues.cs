@@ -5,7 +5,9 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>Whether a filesystem or node serves: EOS's `active`. Append only.</summary>
+/// <summary>
+/// Indicates whether a filesystem or node is in service, like EOS's `active`. New values may only be appended.
+/// </summary>
 public enum Activity
 {
     Undefined = 0,

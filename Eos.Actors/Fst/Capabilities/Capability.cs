@@ -5,7 +5,7 @@ using Eos.Traffic;
 
 namespace Eos.Fst;
 
-/// <summary>What a capability allows. Append only.</summary>
+/// <summary>Specifies the operation that a capability allows. New values may only be appended.</summary>
 public enum CapabilityOperation
 {
     Read = 1,
@@ -20,13 +20,14 @@ public enum CapabilityOperation
 }
 
 /// <summary>
-/// What a directory lets the bearer do with the bytes of one file; a data server knows of no users and obeys only this.
-/// It travels signed (<see cref="SignedCapability"/>) in the URL that the client is redirected to.
+/// Describes the access to the contents of one file that a directory grants to the bearer. A data server has no notion
+/// of users and authorizes by capability alone. The capability is signed (<see cref="SignedCapability"/>) and sent in
+/// the URL to which the client is redirected.
 /// </summary>
-/// <param name="Open">A write: the open to commit. A read: the open whose bytes are meant.</param>
-/// <param name="Directory">Whom to ask for the commit.</param>
-/// <param name="Path">For people only: logs and listings.</param>
-/// <param name="Places">The filesystems of the file in the order of the chain; the first is the head.</param>
+/// <param name="Open">The open to commit for a write, or the open that wrote the contents for a read.</param>
+/// <param name="Directory">The directory that receives the commit.</param>
+/// <param name="Path">The path, used only in logs and listings.</param>
+/// <param name="Places">The filesystems of the file in chain order, starting with the head.</param>
 public sealed record Capability(
     CapabilityOperation Operation,
     OpenId Open,
@@ -155,7 +156,7 @@ public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)
     internal bool IsEncrypted { get; init; }
 }
 
-/// <summary>A capability as it travels, and the place in its chain that is meant; -1: none of them.</summary>
+/// <summary>Holds a capability, its transmitted text and the addressed position in its chain (-1 for none).</summary>
 public sealed record ChainGrant(Capability Capability, string Text, int Position)
 {
     public ReplicaPlace Place => Capability.Places[Position];

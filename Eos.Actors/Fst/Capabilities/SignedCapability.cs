@@ -8,12 +8,12 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>One secret and the number it goes by. At least 32 bytes.</summary>
+/// <summary>Holds a secret of at least 32 bytes that signs capabilities, and the id of that secret.</summary>
 public sealed record CapabilityKey(uint Id, ImmutableArray<byte> Secret);
 
 /// <summary>
-/// The secret that signs, and its predecessor, whose signatures are still honoured so that a change of keys breaks no
-/// transfer.
+/// Holds the current signing key and the previous one, whose signatures are still accepted so that key rotation does
+/// not interrupt transfers.
 /// </summary>
 public sealed record CapabilityKeys(CapabilityKey Current, CapabilityKey? Previous)
 {
@@ -29,12 +29,13 @@ public sealed record CapabilityKeys(CapabilityKey Current, CapabilityKey? Previo
 public readonly record struct CapabilityCheck(Capability? Capability, Refusal? Refusal);
 
 /// <summary>
-/// Signs and opens capabilities: <c>key-id . body . mac</c>, where body is protobuf wire format in base64url and mac is
-/// HMAC-SHA256 of all before it.
+/// Signs and verifies capabilities. The format is <c>key-id . body . mac</c>, where body is base64url-encoded protobuf
+/// and mac is the HMAC-SHA256 of everything before it.
 /// </summary>
 /// <remarks>
-/// Pure; the moment comes in as data. The mac is compared as text and in constant time, so that no second spelling of a
-/// genuine text exists. Answers: EPERM forged or unreadable, EKEYEXPIRED too old, EACCES for another operation.
+/// The methods are pure; the time is passed in. The MAC is compared as text and in constant time, so a genuine
+/// capability has only one valid encoding. Verification returns EPERM for a forged or unreadable capability,
+/// EKEYEXPIRED for an expired one, and EACCES for one that grants another operation.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedCapability

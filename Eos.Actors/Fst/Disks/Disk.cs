@@ -4,9 +4,9 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// One mount that keeps replicas: the only endpoint to it. All calls may block; all failures are
-/// <see cref="DiskFault"/>.
-/// Safe for concurrent use; one file is written by one upload at a time because an open has its own temporary name.
+/// Provides the only access to a mount that stores replicas. Any call may block, and all failures are thrown as
+/// <see cref="DiskFault"/>. Implementations are thread-safe. Each open has its own temporary name, so only one upload
+/// writes to a file at a time.
 /// </summary>
 public interface IDisk
 {

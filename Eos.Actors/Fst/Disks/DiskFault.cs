@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>A disk said no: the errno and a text for people.</summary>
+/// <summary>Represents a failed disk operation, with an errno and a human-readable message.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DiskFault(Errno why, string text, Exception? inner = null) : IOException(text, inner)
 {

@@ -4,11 +4,11 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>A mount that is a folder of the operating system.</summary>
+/// <summary>Stores replicas in a folder of the operating system.</summary>
 /// <remarks>
-/// docs/internals/data-path.md lists its files. The record of an open says that its bytes are complete.
-/// Keeping renames the bytes, then the record; a crash in between leaves the open's record without its bytes, which
-/// says that the file's bytes are that open's.
+/// docs/internals/data-path.md lists its files. The record of an open marks its data as complete. Keeping an upload
+/// renames the data first and the record second. A crash in between leaves the open's record without its data, which
+/// shows that the file's data belongs to that open.
 /// </remarks>
 public sealed partial class FolderDisk(string root) : IDisk
 {

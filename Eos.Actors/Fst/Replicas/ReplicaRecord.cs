@@ -2,12 +2,12 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>What a filesystem knows of one of its replicas; it lies beside the bytes.</summary>
-/// <param name="Directory">Whom to ask whether the replica may stay.</param>
-/// <param name="Size">Bytes that lie there: all of the file, or one stripe.</param>
-/// <param name="Checksum">Of these bytes.</param>
-/// <param name="Modified">Modification time that goes to the namespace.</param>
-/// <param name="Uid">For whom it was written; for people only.</param>
+/// <summary>Holds a filesystem's metadata for one replica, which is stored next to the data.</summary>
+/// <param name="Directory">The directory that decides whether the replica is kept.</param>
+/// <param name="Size">The number of bytes stored, for the whole file or for one stripe.</param>
+/// <param name="Checksum">The checksum of the stored bytes.</param>
+/// <param name="Modified">The modification time that is reported to the namespace.</param>
+/// <param name="Uid">The user for whom the replica was written. It is informational only.</param>
 public sealed record ReplicaRecord(
     FileId File,
     DirectoryId Directory,

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>What a sweep does next.</summary>
+/// <summary>Represents the next action of a sweep.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record SweepEffect
 {

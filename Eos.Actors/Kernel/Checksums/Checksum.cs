@@ -2,7 +2,9 @@ using System.ComponentModel;
 
 namespace Eos.Kernel;
 
-/// <summary>The checksum algorithms of EOS. The numbers are those of the layout id; append only.</summary>
+/// <summary>
+/// Specifies an EOS checksum algorithm by its number in the layout id. New values may only be appended.
+/// </summary>
 public enum ChecksumType
 {
     None = 1,
@@ -18,7 +20,10 @@ public enum ChecksumType
     Hwh64 = 11,
 }
 
-/// <summary>A checksum of a whole file: lower-case hexadecimal, empty for <see cref="ChecksumType.None"/>.</summary>
+/// <summary>
+/// Represents the checksum of a whole file in lowercase hexadecimal, which is empty for
+/// <see cref="ChecksumType.None"/>.
+/// </summary>
 public sealed record Checksum(ChecksumType Type, string Hex)
 {
     public static readonly Checksum None = new(ChecksumType.None, "");

@@ -7,10 +7,10 @@ using Blake3;
 
 namespace Eos.Kernel;
 
-/// <summary>
-/// A checksum that is fed a stream of bytes piece by piece; how the stream is cut does not change the value.
-/// </summary>
-/// <remarks>Not thread-safe: one stream, one instance. Make it with <see cref="Create(ChecksumType)"/>.</remarks>
+/// <summary>Computes a checksum incrementally. The result does not depend on how the input is split.</summary>
+/// <remarks>
+/// This class is not thread-safe. Create one instance per stream with <see cref="Create(ChecksumType)"/>.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ChecksumStream(ChecksumType type) : IDisposable
 {

@@ -3,7 +3,7 @@ using SQLitePCL;
 
 namespace Eos.Kernel;
 
-/// <summary>One open SQLite file with its prepared statements. Used by one thread at a time.</summary>
+/// <summary>Wraps an open SQLite file and its prepared statements. Only one thread may use it at a time.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteFile : IDisposable
 {

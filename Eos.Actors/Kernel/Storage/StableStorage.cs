@@ -5,15 +5,14 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Makes files and folders survive a power cut, or says that it could not. .NET's own calls
-/// (<c>RandomAccess.FlushToDisk</c>, <c>FileStream.Flush(true)</c>) return normally when fsync fails, so product code
-/// never uses them.
+/// Makes files and folders durable against power loss, and reports any failure to do so. Product code never uses
+/// <c>RandomAccess.FlushToDisk</c> or <c>FileStream.Flush(true)</c>, because they return normally when fsync fails.
 /// </summary>
 /// <remarks>
-/// Linux reports lost bytes once. It then takes them for written: the next fsync of the same file succeeds although
-/// they are on no disk. On ext4 even the same bytes written again in the same place are lost, without an error, as long
-/// as the system remembers the failed ones: the space that was taken for them stays marked as empty. So after a failure
-/// the bytes go to a new file, or <see cref="Forget(string)"/> comes first.
+/// Linux reports a lost write once and then treats the data as written, so the next fsync of the file succeeds although
+/// the data is not on disk. On ext4, even rewriting the same data at the same offset is silently lost while the failed
+/// pages are cached, because their allocated space stays marked as unwritten. After a failure, write to a new file or
+/// call <see cref="Forget(string)"/> first.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class StableStorage

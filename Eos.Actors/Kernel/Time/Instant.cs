@@ -1,6 +1,6 @@
 namespace Eos.Kernel;
 
-/// <summary>A moment: nanoseconds since 1970-01-01 UTC. The range ends in the year 2262.</summary>
+/// <summary>Represents a point in time as nanoseconds since 1970-01-01 UTC, up to the year 2262.</summary>
 public readonly record struct Instant(long Nanoseconds) : IComparable<Instant>
 {
     public static readonly Instant Epoch = new(0);
@@ -35,13 +35,13 @@ public readonly record struct Instant(long Nanoseconds) : IComparable<Instant>
     public override string ToString() => $"{Seconds}.{NanosecondOfSecond:d9}";
 }
 
-/// <summary>The only source of time: shells read it once a turn and hand the moment to rules as data.</summary>
+/// <summary>Provides the only source of time. Actors read it once per message and pass the value to rules.</summary>
 public interface IClock
 {
     Instant Now { get; }
 }
 
-/// <summary>The clock of the machine.</summary>
+/// <summary>Provides the system time of the machine.</summary>
 public sealed class SystemClock : IClock
 {
     public static readonly SystemClock Instance = new();

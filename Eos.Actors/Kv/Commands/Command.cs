@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Kv;
 
-/// <summary>Whether a command goes through the log.</summary>
+/// <summary>Specifies whether a command is a read, or a write that goes through the Raft log.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Access
 {
@@ -10,7 +10,9 @@ public enum Access
     Write = 2,
 }
 
-/// <summary>How many words a command may have, its name included: from Min to Max in steps.</summary>
+/// <summary>
+/// Specifies how many arguments a command accepts, counting its name: from Min to Max in increments of Step.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Arity(int Min, int Max, int Step)
 {

@@ -7,7 +7,7 @@ using System.Text;
 
 namespace Eos.Kv;
 
-/// <summary>A reply as the Redis protocol knows them. Equal by content.</summary>
+/// <summary>Represents a Redis protocol reply. Replies are compared by value.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Reply
 {

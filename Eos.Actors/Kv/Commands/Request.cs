@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Eos.Kv;
 
-/// <summary>A command of the Redis protocol: its name and its arguments, as bytes.</summary>
+/// <summary>Represents a Redis protocol command, with its name and arguments as bytes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Request(ImmutableArray<ReadOnlyMemory<byte>> Words)
 {

@@ -3,7 +3,7 @@ using Eos.Raft;
 
 namespace Eos.Kv;
 
-/// <summary>A key and its value. Whoever holds it must not change the bytes.</summary>
+/// <summary>Holds a key and its value. Callers must not modify the bytes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KvRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value);
 

@@ -4,11 +4,11 @@ using System.Text;
 namespace Eos.Kv;
 
 /// <summary>
-/// Where things lie in the system space. `l` lease; `n` client = session, `o` client number = outcome, `x` time client
-/// = when to look at a session; `j` slot id = end of a journal, `e` slot id number = event; `p` slot id number time =
-/// snapshot, `q` slot id number time chunk = its bytes, `g` slot id key = a page of snapshots; `i` and `I` = rows of
-/// indexes (<see cref="IIndexForm"/>); `k` counter; `c` key = configuration, `v` = its version. Texts are UTF-8,
-/// numbers big-endian; an id before another part has its length first.
+/// Builds the row keys of the system key space. The layouts are: `l` lease; `n` client = session; `o` client number =
+/// outcome; `x` time client = when to check a session; `j` slot id = end of a journal; `e` slot id number = event; `p`
+/// slot id number time = snapshot; `q` slot id number time chunk = snapshot data; `g` slot id key = snapshot page; `i`
+/// and `I` = index rows (<see cref="IIndexForm"/>); `k` counter; `c` key = configuration; `v` = configuration version.
+/// Strings are UTF-8 and numbers are big-endian. An id that precedes another component has a length prefix.
 /// </summary>
 internal static class SystemKeys
 {

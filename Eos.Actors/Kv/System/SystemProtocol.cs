@@ -6,17 +6,17 @@ using static Eos.Kv.KvProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// What Eos itself asks of the machine: leases with fencing tokens, journals, snapshots, indexes, counters,
-/// configuration. No command of the Redis protocol reaches the rows behind these. Tokens are the index of the entry
-/// that granted them; times are log time.
+/// Defines Eos's internal requests to the state machine, for leases with fencing tokens, journals, snapshots, indexes,
+/// counters and configuration. No Redis command can access their rows. A token is the index of the log entry that
+/// granted it, and all times are log time.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SystemProtocol
 {
-    /// <summary>Outcome of a system entry, and answer to a system question.</summary>
+    /// <summary>Represents the outcome of a system log entry or the response to a system query.</summary>
     public interface IAnswer;
 
-    /// <summary>Refused: nothing was changed.</summary>
+    /// <summary>Indicates that a system request was rejected and nothing was changed.</summary>
     public sealed record Refused(Errno Why, string Text) : IAnswer;
 
     public sealed record Done : IAnswer

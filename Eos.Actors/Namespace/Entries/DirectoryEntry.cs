@@ -5,11 +5,11 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>One name in a directory.</summary>
+/// <summary>Represents a named entry in a directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record DirectoryEntry(string Name);
 
-/// <summary>A file: its record lives here, in its directory.</summary>
+/// <summary>Represents a file entry, which stores the file's record in its directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FileEntry(string Name, FileRecord File) : DirectoryEntry(Name)
 {
@@ -25,7 +25,8 @@ public sealed record FileEntry(string Name, FileRecord File) : DirectoryEntry(Na
 public sealed record DetachedEntry(string Name, FileRecord File, string LastName) : DirectoryEntry(Name);
 
 /// <summary>
-/// A sub-directory: its number, and with what it was born, so that a birth cut short by a crash can be completed.
+/// Represents a subdirectory entry. It holds the id and the initial record, so that a creation interrupted by a crash
+/// can be completed.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChildEntry(string Name, DirectoryRecord Seed) : DirectoryEntry(Name)

@@ -7,8 +7,8 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The indexes of the namespace: their names, keys and values, which are stored and never change. Numbers are
-/// big-endian, so that rows are ordered by them.
+/// Defines the names, keys and values of the namespace indexes. These formats are persisted and never change. Numbers
+/// are big-endian, so that rows sort numerically.
 /// <code>
 ///   index     key                value              says
 ///   files     file               directory, name    where a file is; name empty: it is in the outbox, or detached

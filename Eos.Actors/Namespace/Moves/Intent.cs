@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Namespace;
 
-/// <summary>What a caller wants to do in a directory, or with one of its entries.</summary>
+/// <summary>Specifies the action that a caller wants to perform in a directory or on one of its entries.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Intent
 {

@@ -6,14 +6,14 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The one place that decides who may do what: in a directory, and with one of its entries where one is given. Denied
-/// reads are EACCES, all others EPERM, or EBUSY for a lock of WebDAV; null: allowed.
+/// Makes all access decisions for a directory and, if one is specified, for one of its entries. A check returns null if
+/// access is allowed, EACCES for a denied read, EBUSY for a WebDAV lock and EPERM otherwise.
 /// <para>
-/// Root may all. A right comes from the mode bits of the directory or from its rules; `!` takes it away from both. The
-/// rules are those of the directory's `sys.acl` and of the file's, and of one `user.acl`: the file's where the file has
-/// `sys.eval.useracl`, else the directory's where the directory has it. A token takes the place of bits, rules and
-/// roles, and never gives more than the user has who issued it. Changing what an entry *is* (mode, owner, attributes)
-/// is in <see cref="OwnershipRules"/>.
+/// Root may do anything. A permission comes from the directory's mode bits or ACL rules, and `!` revokes it from both.
+/// The rules are the `sys.acl` of the directory and of the file, plus one `user.acl`: the file's if the file has
+/// `sys.eval.useracl`, otherwise the directory's if the directory has it. A token replaces mode bits, rules and roles,
+/// and never grants more than its issuer has. <see cref="OwnershipRules"/> covers changes to an entry's mode, owner and
+/// attributes.
 /// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -8,26 +8,30 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Everything one directory can be told, can answer and can remember. The filesystems' part of the conversation is in
-/// <see cref="FstProtocol"/>.
+/// Defines the commands, queries, replies and events of a directory. The messages exchanged with filesystems are
+/// defined in <see cref="FstProtocol"/>.
 /// <para>
-/// Gateways speak first. Any message may be lost; whoever asks repeats with the same operation id, and a change happens
-/// once. A reply is sent when its events, and all before them, are stored. A directory that was never begun answers
-/// <see cref="Unborn"/>: its parent's entry has the seed, whoever meets it sends <see cref="Begin"/>. One that was
-/// removed answers <see cref="Gone"/>.
+/// Gateways start each exchange. Any message may be lost; the sender retries with the same operation id, and a change
+/// is applied once. A reply is sent after its events and all earlier ones are stored. An uninitialized directory
+/// replies <see cref="Unborn"/>, and the receiver then sends <see cref="Begin"/> with the seed from the parent's entry.
+/// A removed directory replies <see cref="Gone"/>.
 /// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class DirectoryProtocol
 {
-    /// <summary>Which operation, below which number its client has had all answers, and for whom.</summary>
+    /// <summary>
+    /// Identifies an operation and its caller, with the operation number below which the client has received all
+    /// responses.
+    /// </summary>
     public readonly record struct Call(OpId Op, ulong AnsweredBelow, Caller Caller);
 
     // commands
 
     /// <summary>
-    /// Asks for a change. <see cref="Call.Op"/> makes a retry answer as the first try did. The record of a command says
-    /// all that <see cref="DirectoryRules"/> must know of it.
+    /// Represents a request to change a directory. <see cref="Call.Op"/> ensures that a retry gets the same reply as
+    /// the first attempt. Each command record provides everything that <see cref="DirectoryRules"/> needs to process
+    /// it.
     /// </summary>
     public interface ICommand : IForDirectory
     {
@@ -128,6 +132,7 @@ public static partial class DirectoryProtocol
 
     // replies
 
+    /// <summary>Represents a directory's reply to a command or query.</summary>
     public interface IReply
     {
         DirectoryId Directory { get; }
@@ -139,7 +144,7 @@ public static partial class DirectoryProtocol
     /// </summary>
     public interface IRememberedReply : IReply;
 
-    /// <summary>Happened, now or at an earlier try.</summary>
+    /// <summary>Indicates that a command was applied, by this attempt or an earlier one.</summary>
     public sealed record Done(DirectoryId Directory, OpId Op) : IRememberedReply
     {
         /// <summary>A hidden file whose names all lie elsewhere now; empty: none, or a repetition.</summary>
@@ -160,8 +165,9 @@ public static partial class DirectoryProtocol
     /// <summary>Removed: whoever knew it by a name should look again.</summary>
     public sealed record Gone(DirectoryId Directory, OpId Op) : IReply;
 
-    /// <param name="Entry">Null: there is none of that name.</param>
-    /// <param name="Earlier">The answer to the earlier try, if it is known here.</param>
+    /// <summary>Carries the result of a name lookup, with the directory's own record and counts.</summary>
+    /// <param name="Entry">The entry, or null if the name does not exist.</param>
+    /// <param name="Earlier">The reply to an earlier attempt, if this directory has it.</param>
     public sealed record Found(
         DirectoryId Directory,
         OpId Op,
@@ -197,7 +203,10 @@ public static partial class DirectoryProtocol
 
     // events: append fields, never change their meaning
 
-    /// <summary>Happened; stored forever. The record of an event says all that must be known of it.</summary>
+    /// <summary>
+    /// Represents a permanently stored change to a directory. Each event record provides everything needed to process
+    /// it.
+    /// </summary>
     public interface IEvent
     {
         Stamp Stamp { get; }
@@ -225,7 +234,10 @@ public static partial class DirectoryProtocol
         IRememberedReply? IEvent.ReplyOf(DirectoryId directory) => null;
     }
 
-    /// <summary>By which operation and when; the client's answers below the number may be forgotten.</summary>
+    /// <summary>
+    /// Records the operation and time of an event, and the operation number below which the client's replies may be
+    /// discarded.
+    /// </summary>
     public readonly record struct Stamp(OpId Op, ulong AnsweredBelow, Instant At);
 
     // signals: never leave the process

@@ -21,7 +21,8 @@ public enum Life
 public readonly record struct AbortedRemoval(DirectoryId Child, OpId Removal, Instant At);
 
 /// <summary>
-/// All that one directory knows, and how each event changes it. Immutable: a snapshot is a reference.
+/// Holds the complete state of a directory and defines how each event changes it. The state is immutable, so a
+/// reference serves as a snapshot.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record DirectoryState

@@ -8,8 +8,8 @@ using IndexOp = Eos.Kv.SystemProtocol.IndexOp;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What an event changes in a directory. <see cref="IndexRules"/> compares the rows of these things before and after
-/// the event, so to name too much is slow and to name too little is wrong.
+/// Lists what an event changes in a directory. <see cref="IndexRules"/> compares the rows of these items before and
+/// after the event, so listing too much is slow and listing too little is incorrect.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Touched

@@ -63,9 +63,9 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
         };
 }
 
-/// <summary>What a service is given to plan a job for.</summary>
-/// <param name="File">0: the item is the directory itself.</param>
-/// <param name="Entry">Null: the file is not where the index says.</param>
+/// <summary>Represents an item for which a background service plans a job.</summary>
+/// <param name="File">The file id, or 0 if the item is the directory itself.</param>
+/// <param name="Entry">The file's entry, or null if the file is not at its indexed location.</param>
 internal sealed record SourceItem(FileId File, DirectoryId Directory, FileEntry? Entry)
 {
     public ImmutableArray<Finding> Findings { get; init; } = [];

@@ -9,7 +9,10 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>The recycle bin as the configuration and the attributes of directories say it. Pure.</summary>
+/// <summary>
+/// Provides pure functions that derive the behavior of the recycle bin from the configuration and from directory
+/// attributes.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RecycleBin
 {

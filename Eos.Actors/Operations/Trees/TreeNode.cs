@@ -6,8 +6,8 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// A directory that a walk is in: what it said of itself, and how far its names were taken. Mutable; belongs to one
-/// walk.
+/// Tracks a directory during a traversal: its reported metadata and the position in its entries. It is mutable and
+/// belongs to one traversal.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? parent, ChildEntry? entry)

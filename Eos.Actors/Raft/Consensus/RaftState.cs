@@ -90,15 +90,18 @@ public sealed record Leading(
     Instant Since
 );
 
-/// <summary>Everything that one member's rules know.</summary>
-/// <param name="HeardLeader">When a leader was last heard; process start counts, since a restarted voter owes the
-///     old leader its lease.</param>
-/// <param name="Deadline">When this member stands for election unless it hears a leader.</param>
-/// <param name="StoredUpTo">Last entry known to be on this member's own disk.</param>
-/// <param name="Memberships">Memberships in the log above the last committed one, newest last; the newest counts,
-///     committed or not.</param>
-/// <param name="Chance">State of the generator that draws election waits: chance is data.</param>
-/// <param name="LogTimeBase">Log time at a moment of this member's clock.</param>
+/// <summary>Holds the complete consensus state of one Raft member.</summary>
+/// <param name="HeardLeader">
+/// The time of the last contact from a leader. Process start counts as contact, because a restarted voter must honor
+/// the previous leader's lease.
+/// </param>
+/// <param name="Deadline">The time at which this member starts an election unless a leader contacts it.</param>
+/// <param name="StoredUpTo">The last entry known to be on this member's own disk.</param>
+/// <param name="Memberships">
+/// The memberships in the log after the last committed one, newest last. The newest applies even if it is uncommitted.
+/// </param>
+/// <param name="Chance">The state of the random generator for election timeouts, kept as data.</param>
+/// <param name="LogTimeBase">The log time at a given instant of this member's clock.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftState(
     MemberId Self,
@@ -213,7 +216,7 @@ public sealed record RaftState(
     }
 }
 
-/// <summary>What a rule returns: the state after, and what to do, in order.</summary>
+/// <summary>Holds the result of a Raft rule: the next state and the effects to run in order.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Step(RaftState State, ImmutableList<RaftProtocol.Effect> Effects)
 {

@@ -5,8 +5,10 @@ using Eos.Views;
 
 namespace Eos.Services;
 
-/// <summary>What services plan by.</summary>
-/// <param name="Absent">Filesystems that do not serve, also those that only an earlier master has known.</param>
+/// <summary>Holds the context in which background services plan their jobs.</summary>
+/// <param name="Absent">
+/// The filesystems that are out of service, including those known only to an earlier master.
+/// </param>
 internal sealed record ServiceFacts(
     Places Places,
     InstanceState Instance,

@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>How a node is, in words: what `/health` and `./eos status` show.</summary>
-/// <param name="State">`up` when it serves; else what it is doing.</param>
-/// <param name="Parts">Each part of the node and its state.</param>
+/// <summary>Describes the status of a node as the text that `/health` and `./eos status` show.</summary>
+/// <param name="State">The text `up` if the node is serving; otherwise, its current activity.</param>
+/// <param name="Parts">The components of the node and their states.</param>
 public sealed record Health(
     string Node,
     IReadOnlyList<string> Roles,

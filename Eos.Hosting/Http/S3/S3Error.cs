@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>A refusal in the words of S3.</summary>
+/// <summary>Represents an S3 error response, with its HTTP status and error code.</summary>
 internal sealed class S3Error(int status, string code, string text) : Exception(text)
 {
     public int Status => status;

@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>What the data port needs of its node.</summary>
-/// <param name="Find">The gate of a filesystem of this node; null for others.</param>
-/// <param name="Keys">The keys that capabilities are signed with, now.</param>
+/// <summary>Holds the dependencies that the data endpoint needs from its node.</summary>
+/// <param name="Find">A function that returns the gate of a local filesystem, or null for any other.</param>
+/// <param name="Keys">A function that returns the current capability signing keys.</param>
 public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<CapabilityKeys> Keys, IClock Clock)
 {
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(8);

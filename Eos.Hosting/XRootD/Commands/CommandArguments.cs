@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Host.XRootD.Commands;
 
 /// <summary>
-/// A command of `eos` in words. What a client says stands in one word with its option, or behind `--`, so that no text
-/// of a client can be taken for an option.
+/// Builds the arguments of an `eos` command. A client-supplied value is joined to its option in one argument or placed
+/// after `--`, so that it can never be parsed as an option.
 /// </summary>
 internal sealed class CommandArguments(params string[] verb)
 {
