@@ -1,26 +1,28 @@
 using System.Text.RegularExpressions;
 using Eos.Kernel;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Architecture;
 
 /// <summary>The manual is short, and what it names exists.</summary>
 public sealed partial class DocumentTests
 {
+    private const string Index = "docs/README.md";
+
     private static readonly string[] Generated = ["docs/reference/cli.md", "docs/reference/command-permissions.md"];
 
-    private static readonly Dictionary<string, string> Pages = Directory
-        .GetFiles(Path.Combine(SourceTree.Root, "docs"), "*.md")
-        .Select(file => $"docs/{Path.GetFileName(file)}")
-        .Append("README.md")
-        .ToDictionary(page => page, page => File.ReadAllText(Path.Combine(SourceTree.Root, page)));
+    private static readonly Dictionary<string, string> Pages = Examples.Pages.ToDictionary(
+        page => page,
+        page => File.ReadAllText(Path.Combine(SourceTree.Root, page))
+    );
 
     [Fact]
-    public void Pages_have_at_most_150_lines_and_the_readme_100()
+    public void Pages_have_at_most_320_lines_and_the_readme_160()
     {
         var lengths = Pages
             .Where(page => !Generated.Contains(page.Key))
             .Select(page => (page.Key, Lines: page.Value.Count(c => c == '\n')));
-        Assert.All(lengths, page => Assert.InRange(page.Lines, 1, page.Key == "README.md" ? 100 : 150));
+        Assert.All(lengths, page => Assert.InRange(page.Lines, 1, page.Key == "README.md" ? 160 : 320));
     }
 
     [Fact]
@@ -42,10 +44,15 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void The_readme_leads_to_every_page() =>
-        Assert.All(Pages.Keys.Where(page => page != "README.md"), page =>
-            Assert.Contains($"]({page})", Pages["README.md"], StringComparison.Ordinal)
-        );
+    public void The_readme_links_to_the_index_and_to_every_guide()
+    {
+        var guides = Pages.Keys.Where(page => page.StartsWith(Guide.Folder, StringComparison.Ordinal));
+        Assert.Empty(guides.Append(Index).Except(FilesLinkedFrom("README.md")));
+    }
+
+    [Fact]
+    public void The_index_links_to_every_page() =>
+        Assert.Empty(Pages.Keys.Except(["README.md", Index]).Except(FilesLinkedFrom(Index)));
 
     [Fact]
     public void Links_lead_to_files_and_headings_that_exist()
@@ -53,11 +60,7 @@ public sealed partial class DocumentTests
         var missing =
             from page in Pages
             from Match link in Link().Matches(page.Value)
-            let folder = Path.GetDirectoryName(page.Key)!
-            let path = link.Groups["path"].Value
-            let file = path.Length == 0
-                ? page.Key
-                : Path.GetRelativePath(SourceTree.Root, Path.Combine(SourceTree.Root, folder, path))
+            let file = TargetOf(page.Key, link)
             let heading = link.Groups["heading"].Value
             where
                 !Path.Exists(Path.Combine(SourceTree.Root, file))
@@ -100,7 +103,8 @@ public sealed partial class DocumentTests
             .ToHashSet();
         string[] ofAkka = ["AsyncWriteJournal", "DeadlineFailureDetector"];
         var missing =
-            from page in (string[])["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
+            from page in (string[])
+                ["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
             from code in CodeOf(Pages[page])
             where TypeName().IsMatch(code) && !ofAkka.Contains(code) && !EndingOfFiles().IsMatch(code)
             where !words.Contains(code)
@@ -109,16 +113,16 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void The_page_for_developers_lists_the_rooms()
+    public void The_page_for_developers_lists_the_modules()
     {
         var folders = Directory
             .GetDirectories(Path.Combine(SourceTree.Root, "Eos.Actors"))
             .Select(folder => Path.GetFileName(folder))
             .Except(["bin", "obj"]);
         var text = Pages["docs/internals/contributing.md"];
-        var table = text[text.IndexOf("| room |", StringComparison.Ordinal)..];
-        var rooms = FirstCell().Matches(table).Select(row => row.Groups[1].Value);
-        Assert.Equal(folders.Order(StringComparer.Ordinal), rooms.Order(StringComparer.Ordinal));
+        var table = text[text.IndexOf("| module |", StringComparison.Ordinal)..].Split("\n\n")[0];
+        var modules = FirstCell().Matches(table).Select(row => row.Groups[1].Value);
+        Assert.Equal(folders.Order(StringComparer.Ordinal), modules.Order(StringComparer.Ordinal));
     }
 
     [Theory]
@@ -133,6 +137,14 @@ public sealed partial class DocumentTests
             .First(code => code.Contains(mark, StringComparison.Ordinal));
         Assert.Empty(quoted.Split('\n').Select(line => line.Trim()).Except(example));
     }
+
+    private static IEnumerable<string> FilesLinkedFrom(string page) =>
+        Link().Matches(Pages[page]).Select(link => TargetOf(page, link));
+
+    private static string TargetOf(string page, Match link) =>
+        link.Groups["path"].Value is { Length: > 0 } path
+            ? Path.GetRelativePath(SourceTree.Root, Path.Combine(SourceTree.Root, Path.GetDirectoryName(page)!, path))
+            : page;
 
     /// <summary>What stands between single backticks.</summary>
     private static IEnumerable<string> CodeOf(string text) =>

@@ -3,20 +3,18 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// The README and the page for the first day, with the real `./eos`: an instance of one node is used, grows to three,
+/// The README and the installation guide, with the real `./eos`: an instance of one node is used, grows to three,
 /// and bears the loss of the one that was alone.
 /// </summary>
 public sealed class GrowingTests : IAsyncLifetime
 {
-    private const string FirstDay = "docs/guides/install.md";
-
     private readonly StartScript _script = StartScript.OfThisBuild();
 
     public Task InitializeAsync()
     {
         File.Copy(RepositoryFile.Path("README.md"), _script.Of("README.md"));
         Directory.CreateDirectory(_script.Of("docs"));
-        foreach (var page in Directory.GetFiles(RepositoryFile.Path("docs"), "*.md"))
+        foreach (var page in Directory.GetFiles(RepositoryFile.Path(Guide.Folder), "*.md"))
             File.Copy(page, _script.Of($"docs/{Path.GetFileName(page)}"));
         return Task.CompletedTask;
     }
@@ -32,24 +30,32 @@ public sealed class GrowingTests : IAsyncLifetime
     {
         foreach (var line in Examples.Of("README.md", "Store a file and read it back"))
             await SucceedsAsync(line);
-        foreach (var line in Examples.Of(FirstDay, "One machine").Where(line => !line.StartsWith("eos down")))
-            await SucceedsAsync(line);
+        Assert.Contains("hello\n", await FollowAsync(Guide.Install, "One machine"), StringComparison.Ordinal);
+        await SucceedsAsync("diff -r docs copy");
 
-        var grown = await SucceedsAsync("./eos up --nodes 3");
+        var grown = await FollowAsync(Guide.Install, "Three nodes on one machine");
         foreach (var node in (string[])["node2", "node3"])
             Assert.Contains($"{node} is up to date and votes in the metadata store\n", grown, StringComparison.Ordinal);
         Assert.Contains("each file has a second replica on another node\n", grown, StringComparison.Ordinal);
         Assert.DoesNotContain("votes", await SucceedsAsync("./eos up"), StringComparison.Ordinal);
         await SucceedsAsync("echo later | ./eos cp - /eos/dev/me/later");
-        foreach (var heading in (string[])["Three nodes on one machine", "More commands"])
-        foreach (var line in Examples.Of(FirstDay, heading))
-            await SucceedsAsync(line);
+        await SucceedsAsync("eos file check /eos/dev/me/hello");
+        await SucceedsAsync("eos ns check");
 
         await SucceedsAsync("kill -9 $(cat .eos/data/node1/host.pid)");
-        Assert.Equal("hello\n", await SucceedsAsync("./eos cat /eos/dev/me/docs/hello"));
+        Assert.Equal("hello\n", await SucceedsAsync("./eos cat /eos/dev/me/hello"));
         Assert.Equal("later\n", await SucceedsAsync("./eos cat /eos/dev/me/later"));
         await SucceedsAsync("echo last | ./eos cp - /eos/dev/me/last");
         Assert.Equal("last\n", await SucceedsAsync("./eos cat /eos/dev/me/last"));
+        await FollowAsync(Guide.Install, "Stop the instance");
+    }
+
+    private async Task<string> FollowAsync(string page, string heading)
+    {
+        var output = "";
+        foreach (var line in Guide.Section(page, heading))
+            output += await SucceedsAsync(line);
+        return output;
     }
 
     /// <summary>

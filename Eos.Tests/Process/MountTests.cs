@@ -11,7 +11,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
     public Task Git_tar_make_and_rsync_work() =>
         eos.RunAsync(
             """
-            mkdir -p tree/src; cp $REPOSITORY/docs/d*.md tree/; : > tree/empty; ln -s src/x.c tree/link
+            mkdir -p tree/src; cp $REPOSITORY/docs/internals/*.md tree/; : > tree/empty; ln -s src/x.c tree/link
             echo 'int main() { return 7; }' > tree/src/x.c; ln tree/src/x.c tree/src/same.c
             touch -d '2001-02-03 04:05:06.123456789' tree/src/x.c tree/empty; chmod 700 tree/src
             tar -c --format=posix tree | tar -x -C $A

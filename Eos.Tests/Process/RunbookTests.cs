@@ -3,15 +3,13 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Three machines are installed as the manual says, and then have every bad day of the runbook.</summary>
+/// <summary>Three machines are installed as the guides say, and then repaired, backed up, upgraded and grown.</summary>
 public sealed class RunbookTests : IAsyncLifetime
 {
-    private const string Runbook = "docs/guides/runbook.md";
     private const int Files = 12;
 
     private readonly Site _site = new();
     private readonly TemporaryFolder _user = new();
-    private readonly HashSet<string> _followed = [];
     private int _copies;
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -32,23 +30,20 @@ public sealed class RunbookTests : IAsyncLifetime
         await LoseTheMetadataOfOneNodeAsync();
         await LoseAFileAsync();
         await AddAndRetireDisksAsync();
+        await AddAndRetireANodeAsync();
 
         var key = await File.ReadAllTextAsync(_site["host2"].Of("/var/lib/eos/keytab"));
-        await FollowAsync("A key has leaked");
+        await _site.FollowAsync(Guide.Runbook, "A key has leaked");
         Assert.NotEqual(key, await File.ReadAllTextAsync(_site["host2"].Of("/var/lib/eos/keytab")));
-        await FollowAsync("A new version is out");
-        await IsWholeAsync();
+        await UpgradeAsync();
 
         await RestoreABackupAsync();
         await LoseTheMajorityAsync();
-        var headings = File.ReadLines(RepositoryFile.Path(Runbook))
-            .Where(line => line.StartsWith("## ", StringComparison.Ordinal));
-        Assert.Equal(headings.Select(line => line[3..]).Order(), _followed.Order());
     }
 
     private async Task InstallAsync()
     {
-        await _site.FollowAsync("docs/guides/install.md", "Three machines");
+        await _site.FollowAsync(Guide.Install, "Three machines");
         await using (var late = new Machine("host4"))
         {
             var used = await late.EosAsync(
@@ -68,6 +63,8 @@ public sealed class RunbookTests : IAsyncLifetime
             await File.WriteAllTextAsync(_user.Of($"files/{n}"), $"file {n}");
         await _site.EosAsync($"cp -r {_user.Of("files")}/ /eos/dev/files/");
         await IsWholeAsync();
+        Assert.Matches("(?s)leader.*( online.*){3}", await _site.FollowAsync(Guide.Install, "Check the installation"));
+        Assert.Matches("ok +disk", await _site.FollowAsync(Guide.Install, "Troubleshooting"));
     }
 
     private async Task LoseAllDataFoldersAsync()
@@ -78,7 +75,11 @@ public sealed class RunbookTests : IAsyncLifetime
             await _site[host].StopAsync();
             Directory.Delete(_site[host].Of("/var/lib/eos"), recursive: true);
         }
-        Assert.Contains("no differences", await FollowAsync("Only the data disks are left"), StringComparison.Ordinal);
+        Assert.Contains(
+            "no differences",
+            await _site.FollowAsync(Guide.Runbook, "Only the data disks are left"),
+            StringComparison.Ordinal
+        );
         await IsWholeAsync();
     }
 
@@ -88,7 +89,7 @@ public sealed class RunbookTests : IAsyncLifetime
         Directory.Move(disk, disk + ".dead");
         Directory.CreateDirectory(disk);
         await UntilAsync("health", text => text.Contains("filesystem 3 is broken"));
-        await FollowAsync("A disk is dead");
+        await _site.FollowAsync(Guide.Runbook, "A disk is dead");
         await Eventually.Is(
             () => Task.FromResult(ReplicasIn(disk)),
             count => count >= ReplicasIn(disk + ".dead"),
@@ -102,7 +103,7 @@ public sealed class RunbookTests : IAsyncLifetime
         Assert.Equal(16, (await _site["host1"].EosAsync("node", "replace", "host3")).Code);
         await _site["host3"].LoseAsync();
         await UntilAsync("health", text => text.Contains("filesystem 3 is offline"));
-        await FollowAsync("A node is lost");
+        await _site.FollowAsync(Guide.Runbook, "A node is lost");
         await UntilAsync("fs ls -m", text => !text.Contains(" id=3 ") && text.Contains(" id=4 "));
         await IsWholeAsync();
     }
@@ -111,7 +112,7 @@ public sealed class RunbookTests : IAsyncLifetime
     {
         await _site["host3"].StopAsync();
         Directory.Delete(_site["host3"].Of("/var/lib/eos/qdb"), recursive: true);
-        await FollowAsync("One node has lost its metadata");
+        await _site.FollowAsync(Guide.Runbook, "One node has lost its metadata");
         await IsWholeAsync();
     }
 
@@ -127,15 +128,26 @@ public sealed class RunbookTests : IAsyncLifetime
                 DiskInspector.Damage(DiskInspector.Of(disk), replica.File, 0);
         await _site["host1"].EosAsync("file", "verify", "/eos/dev/results", "-checksum");
         await UntilAsync("health", text => text.Contains("1 file is lost"));
-        Assert.Contains("/eos/dev/results", await FollowAsync("Files are lost"), StringComparison.Ordinal);
+        Assert.Contains(
+            "/eos/dev/results",
+            await _site.FollowAsync(Guide.Runbook, "Files are lost"),
+            StringComparison.Ordinal
+        );
         Assert.Equal("the only results", await _site.EosAsync("cat /eos/dev/results"));
         await IsWholeAsync();
     }
 
     private async Task AddAndRetireDisksAsync()
     {
-        Assert.Contains("on host3 is filesystem 7", await FollowAsync("The disks are full"), StringComparison.Ordinal);
-        await _site.EosAsync("fs replace 1 " + _site["host1"].Of("/data3"));
+        Assert.Contains(
+            "on host3 is filesystem 7",
+            await _site.FollowAsync(Guide.Runbook, "The disks are full"),
+            StringComparison.Ordinal
+        );
+        _site.Meanings["FSID"] = "1";
+        await _site.FollowAsync(Guide.Grow, "Replace a disk");
+        var added = await _site.FollowAsync(Guide.Grow, "Add a disk", line => line.Replace("/data2", "/data3"));
+        Assert.Contains("on host2 is filesystem 9", added, StringComparison.Ordinal);
         await UntilAsync("fs ls -m", text => !text.Contains(" id=1 ") && text.Contains(" id=8 "));
         Directory.Delete(_site["host1"].Of("/data1"), recursive: true);
         await IsWholeAsync();
@@ -143,10 +155,14 @@ public sealed class RunbookTests : IAsyncLifetime
 
     private async Task RestoreABackupAsync()
     {
-        await _site.FollowAsync("docs/guides/backup.md", "Make one now");
-        Assert.Contains("OK: the last good backup is ", await _site.EosAsync("health"), StringComparison.Ordinal);
+        await _site.FollowAsync(Guide.Backup, "Make a backup now");
+        Assert.Matches("OK: the last good backup is ", await _site.FollowAsync(Guide.Backup, "Check the backups"));
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/later");
-        Assert.Contains("nameless", await FollowAsync("The metadata must be restored"), StringComparison.Ordinal);
+        Assert.Contains(
+            "nameless",
+            await _site.FollowAsync(Guide.Runbook, "The metadata must be restored"),
+            StringComparison.Ordinal
+        );
         Assert.Equal(2, (await _site["host1"].EosAsync("ls", "/eos/dev/later")).Code);
         await IsWholeAsync();
     }
@@ -160,15 +176,37 @@ public sealed class RunbookTests : IAsyncLifetime
             await _site[host].StopAsync();
             Directory.Delete(_site[host].Of("/var/lib/eos/qdb"), recursive: true);
         }
-        await FollowAsync("The majority is lost");
+        await _site.FollowAsync(Guide.Runbook, "The majority is lost");
         await _site.EosAsync("stat /eos/dev/last");
         await IsWholeAsync();
     }
 
-    private Task<string> FollowAsync(string heading)
+    private async Task AddAndRetireANodeAsync()
     {
-        _followed.Add(heading);
-        return _site.FollowAsync(Runbook, heading);
+        _site.AddMachine("host4");
+        Assert.Matches("host4", await _site.FollowAsync(Guide.Grow, "Add a node"));
+        await UntilAsync("fs ls -m", text => text.Contains(" id=10 "));
+        await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/single?eos.layout.nstripes=1");
+        await _site.FollowAsync(Guide.Grow, "After growing from one node");
+        await UntilAsync("fileinfo -m /eos/dev/single", text => text.Contains(" nrep=2 "));
+
+        _site.Meanings["FSID"] = "10";
+        await _site.FollowAsync(Guide.Grow, "Retire a disk");
+        await UntilAsync("fs ls -m", text => text.Contains(" id=9 ") && !text.Contains(" id=10 "));
+        await _site.FollowAsync(Guide.Grow, "Retire a node");
+        await _site.RemoveMachineAsync("host4");
+        Assert.DoesNotMatch("host4", await _site.EosAsync("qdb ls"));
+        await IsWholeAsync();
+    }
+
+    /// <summary>The package stays the same here; <see cref="UpgradeTests"/> mixes versions.</summary>
+    private async Task UpgradeAsync()
+    {
+        await _site.FollowAsync(Guide.Upgrade, "Before you upgrade");
+        await _site.FollowAsync(Guide.Upgrade, "Upgrade each node");
+        Assert.Matches("host2 .* up ", await _site.FollowAsync(Guide.Upgrade, "Check the versions"));
+        await _site.FollowAsync(Guide.Upgrade, "Finish the upgrade");
+        await IsWholeAsync();
     }
 
     /// <summary>Three voters, nothing to complain of, and each file as it was stored.</summary>

@@ -53,6 +53,7 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
                 [
                     "mkdir /eos/dev/old /eos/dev/project /eos/dev/rules /eos/dev/big",
                     "cp - /eos/dev/f",
+                    "cp - /eos/dev/big/f",
                     "space define ssd",
                 ]
         )
@@ -75,7 +76,6 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         "docs/reference/storage.md",
         "docs/reference/services.md",
         "docs/reference/repair.md",
-        "docs/reference/services.md",
     ];
 
     /// <summary>Some start a node or need more; `ns check` finds differences until totals have come up.</summary>

@@ -8,12 +8,11 @@ namespace Eos.Tests.Support;
 internal static partial class Examples
 {
     /// <summary>The README and all pages of docs.</summary>
-    private static IEnumerable<string> Pages =>
+    public static IEnumerable<string> Pages =>
         Directory
-            .GetFiles(RepositoryFile.Path("docs"), "*.md")
+            .GetFiles(RepositoryFile.Path("docs"), "*.md", SearchOption.AllDirectories)
             .Order(StringComparer.Ordinal)
-            .Select(Path.GetFileName)
-            .Select(name => $"docs/{name}")
+            .Select(file => $"docs/{Path.GetRelativePath(RepositoryFile.Path("docs"), file)}")
             .Prepend("README.md");
 
     /// <summary>The examples of all pages, each with its file.</summary>

@@ -17,19 +17,21 @@ internal sealed partial class Site : IAsyncDisposable
 
     public IReadOnlyList<Machine> Machines => [.. _machines.Values];
 
+    public void AddMachine(string name) => _machines.Add(name, new Machine(name));
+
+    public async Task RemoveMachineAsync(string name)
+    {
+        await _machines[name].DisposeAsync();
+        _machines.Remove(name);
+    }
+
     /// <summary>Runs the lines below a heading, each on the machines that its comment names, else on host1.</summary>
     /// <param name="adapt">Changes the names and numbers of the example in each line, and the name host1.</param>
     /// <returns>What they have printed.</returns>
     public async Task<string> FollowAsync(string page, string heading, Func<string, string>? adapt = null)
     {
         adapt ??= text => text;
-        var lines = File.ReadLines(RepositoryFile.Path(page))
-            .SkipWhile(line => line != $"## {heading}")
-            .Skip(1)
-            .TakeWhile(line => !line.StartsWith('#'))
-            .Where(line => line.StartsWith("    ", StringComparison.Ordinal))
-            .ToList();
-        Assert.NotEmpty(lines);
+        var lines = Guide.Section(page, heading);
         var printed = "";
         foreach (var parts in lines.Select(line => adapt(line).Split('#', 2)))
         {
@@ -57,12 +59,14 @@ internal sealed partial class Site : IAsyncDisposable
         {
             case ["eos", "fs", "add", var node, var path]:
                 return await RunAsync(machine, ["fs", "add", node, this[node].Of(path)]);
+            case ["eos", "fs", "replace", var id, var path]:
+                return await RunAsync(machine, ["fs", "replace", Meanings.GetValueOrDefault(id, id), machine.Of(path)]);
             case ["eos", .. var rest]:
                 return await RunAsync(machine, [.. rest.Select(word => Meanings.GetValueOrDefault(word, word))]);
             case ["systemctl", var verb, .., "eos"]:
-                if (verb is "stop" or "restart")
+                if (verb is "stop" or "disable" or "restart")
                     await machine.StopAsync();
-                if (verb != "stop")
+                if (verb is "start" or "enable" or "restart")
                     await machine.StartAsync();
                 return "";
             case ["install", "-d", "-o", "eos", var path]:

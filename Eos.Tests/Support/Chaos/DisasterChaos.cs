@@ -10,8 +10,6 @@ namespace Eos.Tests.Support.Chaos;
 /// </summary>
 internal sealed class DisasterChaos(Site site, Random random)
 {
-    private const string Runbook = "docs/guides/runbook.md";
-
     private readonly DisasterFiles _files = new(new Random(random.Next()));
     private int _restores;
 
@@ -40,7 +38,7 @@ internal sealed class DisasterChaos(Site site, Random random)
 
     private async Task InstallAsync()
     {
-        await site.FollowAsync("docs/guides/install.md", "Three machines");
+        await site.FollowAsync(Guide.Install, "Three machines");
         foreach (var machine in site.Machines)
             await AddSecondDiskAsync(machine);
         await using var line = site["host1"].CommandLine();
@@ -116,7 +114,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         try
         {
             Console.WriteLine("  it rejoins");
-            await site.FollowAsync(Runbook, "One node has lost its metadata", Adapt);
+            await site.FollowAsync(Guide.Runbook, "One node has lost its metadata", Adapt);
             return;
         }
         catch (XunitException error)
@@ -126,7 +124,7 @@ internal sealed class DisasterChaos(Site site, Random random)
 
         await victim.LoseAsync();
         await Eventually.Is(() => RunAsync(line, "health"), health => health.Contains("offline"), "it is offline");
-        await site.FollowAsync(Runbook, "A node is lost", Adapt);
+        await site.FollowAsync(Guide.Runbook, "A node is lost", Adapt);
         await AddSecondDiskAsync(victim);
     }
 
@@ -173,7 +171,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         if (Directory.Exists(path))
             Directory.Delete(path, recursive: true);
         Directory.CreateDirectory(path);
-        await site.FollowAsync(Runbook, "A disk is dead", text =>
+        await site.FollowAsync(Guide.Runbook, "A disk is dead", text =>
             text.Replace("replace 3", $"replace {id}").Replace("host1", console.Name)
         );
         await Eventually.Is(() => RunAsync(line, "health"), text => BrokenFilesystem(text) != id, "the disk serves");
@@ -187,14 +185,14 @@ internal sealed class DisasterChaos(Site site, Random random)
         if (isMetadataLost)
             await site.EosAsync("backup --node host1");
         else
-            await site.FollowAsync("docs/guides/backup.md", "Make one now");
+            await site.FollowAsync(Guide.Backup, "Make a backup now");
         await using (var line = site["host1"].CommandLine())
             await _files.ChangeAsync(line);
         if (isMetadataLost)
             await LoseAllMetadataAsync();
 
         var cluster = $"restored-{++_restores}";
-        await site.FollowAsync(Runbook, "The metadata must be restored", text => text.Replace("dev-2", cluster));
+        await site.FollowAsync(Guide.Runbook, "The metadata must be restored", text => text.Replace("dev-2", cluster));
         await using var restored = site["host1"].CommandLine();
         await _files.AcceptRestoreAsync(restored, atBackup);
     }

@@ -1,0 +1,140 @@
+using Eos.Kernel;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A test that needs the AWS command line.</summary>
+public sealed class AwsFactAttribute : FactAttribute
+{
+    public AwsFactAttribute() => Skip = Child.Missing("needs the program aws", "aws");
+}
+
+/// <summary>Follows the guides that need only one node, and checks the results that they promise.</summary>
+public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
+{
+    private const string CreateOldData = """
+        mkdir -p /srv/old/2026; cd /srv/old
+        seq 1000 > 2026/run1.dat; touch -d @1000000000 2026/run1.dat; ln -sf 2026/run1.dat latest
+        """;
+
+    [CurlFact]
+    public async Task Shared_data_is_accessible_until_access_is_revoked()
+    {
+        const string readAsBob = "sudo eos -r bob bob cat /eos/dev/project/report.txt";
+        await node.FollowAsync(Guide.ShareData, "Prerequisites");
+        Assert.Matches("results\n$", await node.FollowAsync(Guide.ShareData, "Share with colleagues"));
+        await node.FollowAsync(Guide.ShareData, "Revoke a colleague's access");
+        (await node.TryAsync(readAsBob)).MustBe(Errno.AccessDenied, "");
+
+        node.Capture("LINK", await node.FollowAsync(Guide.ShareData, "Share a file by link"), @"http://\S+");
+        Assert.Equal("results\n", await node.FollowAsync(Guide.ShareData, "Check the link"));
+        Assert.Matches("report.txt\nresults\n$", await node.FollowAsync(Guide.ShareData, "Share a directory by token"));
+        await node.FollowAsync(Guide.ShareData, "Allow uploads");
+        await AssertAnnOwnsNotesAsync("/eos/dev/project/notes.txt");
+        await node.RunAsync("url='LINK'; curl -f \"https://host1:8444/${url#http://*/}\"");
+
+        await node.FollowAsync(Guide.ShareData, "Revoke links and tokens");
+        await Eventually.Is(() => node.TryAsync("curl -fsSL 'LINK'"), curl => curl.Error.Contains("403"), "revoked");
+    }
+
+    [Fact]
+    public async Task An_import_with_cp_copies_all_files_with_their_times()
+    {
+        await node.RunAsync(CreateOldData);
+        await node.FollowAsync(Guide.ImportData, "Prerequisites");
+        await node.FollowAsync(Guide.ImportData, "Copy with eos cp");
+        Assert.Equal("2\n2\n", await node.FollowAsync(Guide.ImportData, "Check the copy"));
+        Assert.Matches(" mtime=1000000000", await node.RunAsync("sudo eos fileinfo -m /eos/dev/archive/2026/run1.dat"));
+    }
+
+    [FuseFact("rsync")]
+    public async Task An_import_with_rsync_preserves_owners_and_links()
+    {
+        await node.RunAsync($"{CreateOldData}; chown -R ann:physics 2026");
+        await node.FollowAsync(Guide.ImportData, "Copy with rsync");
+        Assert.Equal("", await node.FollowAsync(Guide.ImportData, "Verify and unmount"));
+        Assert.Matches("latest -> 2026/run1.dat", await node.RunAsync("sudo eos ls -l /eos/dev/imported/old"));
+    }
+
+    [Fact]
+    public async Task A_quota_is_enforced_until_it_is_removed()
+    {
+        const string upload = "sudo eos -r ann physics cp notes.txt /eos/dev/lab/second";
+        await node.FollowAsync(Guide.SetQuotas, "Prerequisites");
+        await node.FollowAsync(Guide.SetQuotas, "Set the limits");
+        await node.FollowAsync(Guide.SetQuotas, "Turn enforcement on");
+        Assert.Matches(@"mail .* 10\.00 GB", await node.FollowAsync(Guide.SetQuotas, "Check usage"));
+
+        await node.RunAsync("sudo eos quota set -u ann -v 1 -p /eos/dev/lab");
+        await Eventually.Is(
+            () => node.TryAsync(upload),
+            cp => cp.Code == (int)Errno.QuotaExceeded,
+            "the limit applies"
+        );
+        await node.FollowAsync(Guide.SetQuotas, "Change or remove limits");
+        await Eventually.Is(() => node.TryAsync(upload), cp => cp.Code == 0, "the limit is gone");
+    }
+
+    [Fact]
+    public async Task A_deletion_and_an_overwrite_are_undone()
+    {
+        await node.FollowAsync(Guide.UndoADeletion, "Turn on the recycle bin and versions");
+        var bin = await node.FollowAsync(Guide.UndoADeletion, "Find a deleted file");
+        node.Capture("KEY", bin, @"fxid:\w+(?=.*/work/plan.txt)");
+        Assert.Matches("second\n$", await node.FollowAsync(Guide.UndoADeletion, "Restore the file"));
+        var versions = await node.FollowAsync(Guide.UndoADeletion, "Find an overwritten version");
+        node.Capture("VERSION", versions, @"\d{10}\.\w+");
+        Assert.Matches("first\n$", await node.FollowAsync(Guide.UndoADeletion, "Restore the version"));
+    }
+
+    [Fact]
+    public async Task A_scheduled_backup_appears_without_a_command()
+    {
+        await node.RunAsync("mkdir -p /backup/eos");
+        await node.FollowAsync(Guide.Backup, "Schedule daily backups");
+        await Eventually.Is(() => node.TryAsync("ls /backup/eos/host1-*Z/state.db"), ls => ls.Code == 0, "a backup");
+    }
+
+    [FuseFact]
+    public async Task A_user_connects_by_a_mount()
+    {
+        await IssueTokenAsync();
+        Assert.Matches("mounted.txt", await node.FollowAsync(Guide.ConnectClients, "Mount"));
+        await AssertAnnOwnsNotesAsync("/eos/dev/ann/mounted.txt");
+    }
+
+    [AwsFact]
+    public async Task A_user_connects_by_S3()
+    {
+        var key = await node.FollowAsync(Guide.ConnectClients, "S3");
+        node.Capture("KEY_ID", key, @"(?<=AWS_ACCESS_KEY_ID=)\S+");
+        node.Capture("SECRET", key, @"(?<=AWS_SECRET_ACCESS_KEY=)\S+");
+        Assert.Matches(" 9 notes.txt\n$", await node.FollowAsync(Guide.ConnectClients, "Use the access key"));
+        await AssertAnnOwnsNotesAsync("/eos/dev/s3/photos/notes.txt");
+    }
+
+    [CurlFact]
+    public async Task A_user_connects_by_WebDAV()
+    {
+        node.Capture("PASSWORD", await node.FollowAsync(Guide.ConnectClients, "WebDAV"), @"eos-\S+");
+        Assert.Equal(GuideNode.Notes, await node.FollowAsync(Guide.ConnectClients, "Use the password"));
+        await AssertAnnOwnsNotesAsync("/eos/dev/ann/dav.txt");
+    }
+
+    [XRootDFact]
+    public async Task A_user_connects_by_XRootD()
+    {
+        await IssueTokenAsync();
+        Assert.Equal(GuideNode.Notes, await node.FollowAsync(Guide.ConnectClients, "XRootD"));
+        await AssertAnnOwnsNotesAsync("/eos/dev/ann/xrootd.txt");
+    }
+
+    private async Task IssueTokenAsync()
+    {
+        var output = await node.FollowAsync(Guide.ConnectClients, "Create a directory and a token");
+        node.Capture("TOKEN", output, @"zteos64:\S+");
+    }
+
+    private async Task AssertAnnOwnsNotesAsync(string path) =>
+        Assert.Matches($" mail +mail +{GuideNode.Notes.Length} ", await node.RunAsync($"sudo eos ls -l {path}"));
+}

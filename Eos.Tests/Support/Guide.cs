@@ -1,0 +1,44 @@
+namespace Eos.Tests.Support;
+
+/// <summary>
+/// The pages of docs/guides and their examples. A test that runs a section names it by a constant of this class
+/// followed by the literal heading, which is how <see cref="Architecture.GuideCoverageTests"/> finds it.
+/// </summary>
+internal static class Guide
+{
+    public const string Folder = "docs/guides/";
+    public const string Backup = Folder + "backup.md";
+    public const string ConnectClients = Folder + "connect-clients.md";
+    public const string Grow = Folder + "grow.md";
+    public const string ImportData = Folder + "import-data.md";
+    public const string Install = Folder + "install.md";
+    public const string Runbook = Folder + "runbook.md";
+    public const string SetQuotas = Folder + "set-quotas.md";
+    public const string ShareData = Folder + "share-data.md";
+    public const string UndoADeletion = Folder + "undo-a-deletion.md";
+    public const string Upgrade = Folder + "upgrade.md";
+
+    /// <summary>Returns every line of the page's code blocks with its heading. Continued lines are joined.</summary>
+    public static IEnumerable<(string Heading, string Line)> ExamplesOf(string page)
+    {
+        var heading = "";
+        var isFenced = false;
+        foreach (var line in File.ReadAllText(RepositoryFile.Path(page)).Replace("\\\n", "").Split('\n'))
+        {
+            if (line.TrimStart().StartsWith("```", StringComparison.Ordinal))
+                isFenced = !isFenced;
+            else if (isFenced || line.StartsWith("    ", StringComparison.Ordinal))
+                yield return (heading, line.Trim());
+            else if (line.StartsWith('#'))
+                heading = line.TrimStart('#', ' ');
+        }
+    }
+
+    /// <summary>Returns the examples between a heading and the next one, and fails if there are none.</summary>
+    public static IReadOnlyList<string> Section(string page, string heading)
+    {
+        var lines = ExamplesOf(page).Where(e => e.Heading == heading).Select(e => e.Line).ToList();
+        Assert.True(lines.Count > 0, $"{page} has no examples under '{heading}'");
+        return lines;
+    }
+}
