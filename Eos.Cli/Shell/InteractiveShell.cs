@@ -31,5 +31,6 @@ internal sealed class InteractiveShell(Session session, CommandLine commands)
     }
 
     private string Prompt =>
-        $"EOS Console [root://{session.Options.Endpoints[0].Split(':')[0]}] |{ShellBuiltins.Shown(session.Directory)}> ";
+        $"EOS Console [root://{session.Options.Endpoints[0].Split(':')[0]}] "
+        + $"|{ShellBuiltins.Shown(session.Directory)}> ";
 }

@@ -41,7 +41,7 @@ internal sealed class SupervisorLink(SafeFileHandle socket) : IDisposable
     public void Send(MessageKind kind, SafeFileHandle? descriptor = null) => Libc.Send(socket, (ulong)kind, descriptor);
 
     /// <summary>Blocks. Null: the other end has died.</summary>
-    public (MessageKind Word, SafeFileHandle? Descriptor)? Receive() =>
+    public (MessageKind Kind, SafeFileHandle? Descriptor)? Receive() =>
         Libc.Receive(socket) is var (kind, descriptor) ? ((MessageKind)kind, descriptor) : null;
 
     /// <summary>Whether <see cref="Receive"/> has something to say within that time.</summary>

@@ -17,12 +17,12 @@ public sealed partial class DocumentTests
     );
 
     [Fact]
-    public void Pages_have_at_most_320_lines_and_the_readme_160()
+    public void Pages_have_at_most_320_lines_and_the_readme_120()
     {
         var lengths = Pages
             .Where(page => !Generated.Contains(page.Key))
             .Select(page => (page.Key, Lines: page.Value.Count(c => c == '\n')));
-        Assert.All(lengths, page => Assert.InRange(page.Lines, 1, page.Key == "README.md" ? 160 : 320));
+        Assert.All(lengths, page => Assert.InRange(page.Lines, 1, page.Key == "README.md" ? 120 : 320));
     }
 
     [Fact]

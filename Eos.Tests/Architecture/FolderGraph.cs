@@ -138,8 +138,8 @@ internal sealed class FolderGraph
         };
 
     /// <summary>
-    /// Of a type whose parts lie in several folders: where the nested type is declared that is meant. Null: it is in one
-    /// folder, or it is not said which is meant.
+    /// For a partial type, returns the folders that declare the member being accessed. Returns null if the type has
+    /// one part, or no member is named.
     /// </summary>
     private static IEnumerable<string>? NestedFolders(INamedTypeSymbol type, SyntaxNode name)
     {

@@ -25,7 +25,7 @@ public class ReplyBoundTests
                 + "SET after 1\r\nGET after\r\n"
         );
         await Eventually.True(() => endpoint.Server.BacklogBytes > 1 << 20, "replies wait");
-        Assert.InRange(await WatchAsync(endpoint, other), 1 << 20, 7 << 20); // backlog-bytes, one question, and requests
+        Assert.InRange(await WatchAsync(endpoint, other), 1 << 20, 7 << 20); // backlog-bytes, one query, and requests
         for (var i = 0; i < 3 * Values; i++)
             Assert.True(
                 (await slow.ReadAsync()).StartsWith($"$k{i % Values}/", StringComparison.Ordinal),

@@ -109,6 +109,8 @@ public sealed class RightsTableTests
             foreach (var noun in nouns.OrderBy(n => n.Key, StringComparer.Ordinal))
             {
                 var verbs = string.Join(", ", noun.Select(v => v.Verb).Order(StringComparer.Ordinal));
+                if (verbs.StartsWith(", ", StringComparison.Ordinal))
+                    verbs = $"[{verbs[2..]}]"; // The noun is a command without a verb too.
                 yield return $"| `{$"{noun.Key} {verbs}".TrimEnd()}` | {who} |";
             }
         }

@@ -7,7 +7,7 @@ namespace Eos.Tests.Unit.XRootD;
 /// </summary>
 internal static class CommandRows
 {
-    public static readonly (string Query, string Words)[] Keyed =
+    public static readonly (string Query, string Arguments)[] Keyed =
     [
         (
             "mgm.cmd=ls&mgm.path=%2Feos%2Fa%20b%26c%25%C3%BC&eos.encodepath=1&mgm.option=-l-a-n",
@@ -144,7 +144,7 @@ internal static class CommandRows
         ("mgm.cmd=archive&mgm.subcmd=list", "archive"),
     ];
 
-    public static readonly (string Query, string Words)[] Messages =
+    public static readonly (string Query, string Arguments)[] Messages =
     [
         (Query((1, 1), (30, "why"), (2, Write((1, 1), (6, "/eos/a")))), "-j --comment=why acl -l -- /eos/a"),
         (
