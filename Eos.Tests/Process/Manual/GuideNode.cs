@@ -19,7 +19,6 @@ public sealed partial class GuideNode : IAsyncLifetime
     private static readonly (int Port, string StatusKey)[] Ports =
     [
         (8000, "http"),
-        (8443, "https"),
         (8444, "davs"),
         (8445, "s3s"),
         (1094, "root"),
@@ -42,9 +41,12 @@ public sealed partial class GuideNode : IAsyncLifetime
         Directory.CreateDirectory(_machine.Of("/data1/eos"));
         await WriteCertificatesAsync();
         await File.WriteAllTextAsync(Home("notes.txt"), Notes);
+        var tlsPort = FreePort.Take(1)[0];
+        _placeholders["host1:8443"] = $"127.0.0.1:{tlsPort}";
         await File.AppendAllTextAsync(
             _machine.Of("/etc/eos/eos.conf"),
-            "eos { http.ssl.port = 0, dav.port = 0, dav.ssl-port = 0, s3.port = 0, s3.ssl-port = 0 }\n"
+            $"eos.http.ssl.port = {tlsPort}\n"
+                + "eos { dav.port = 0, dav.ssl-port = 0, s3.port = 0, s3.ssl-port = 0 }\n"
         );
         var init = await _machine.EosAsync("server", "--init", "--host", "host1", "--disk", "/data1/eos");
         init.MustBe(Kernel.Errno.None, "");

@@ -63,7 +63,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
         await node.FollowAsync(Guide.SetQuotas, "Prerequisites");
         await node.FollowAsync(Guide.SetQuotas, "Set the limits");
         await node.FollowAsync(Guide.SetQuotas, "Turn enforcement on");
-        Assert.Matches(@"mail .* 10\.00 GB", await node.FollowAsync(Guide.SetQuotas, "Check usage"));
+        Assert.Matches(@"mail .* 10\.00G ", await node.FollowAsync(Guide.SetQuotas, "Check usage"));
 
         await node.RunAsync("sudo eos quota set -u ann -v 1 -p /eos/dev/lab");
         await Eventually.Is(
