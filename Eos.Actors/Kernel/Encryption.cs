@@ -11,6 +11,8 @@ public static class Encryption
 {
     internal const string SecretVariable = "EOS_FUSE_SECRET";
 
+    private static readonly string[] DirectoryKeys = ["sys.file.obfuscate", "user.file.obfuscate"];
+
     internal static Refusal? ValidateAttribute(string key, string value) =>
         key.Split('.') switch
         {
@@ -18,6 +20,12 @@ public static class Encryption
             [_, "obfuscate", "key"] or [_, "encrypted", "fp"] => Refuse(key),
             _ => null,
         };
+
+    /// <summary>Earlier releases accepted the attributes, so a directory may still ask for obfuscated files.</summary>
+    internal static Refusal? ValidateDirectory(IReadOnlyDictionary<string, string> attributes) =>
+        DirectoryKeys.FirstOrDefault(key => attributes.GetValueOrDefault(key, "0") != "0") is { } set
+            ? new(Errno.NotSupported, $"{Refuse(set).Text}; to write here, remove that attribute of the directory")
+            : null;
 
     /// <summary>Of a key behind the `?` of a URL.</summary>
     internal static Refusal? ValidateOption(string key, string value) =>

@@ -38,6 +38,24 @@ public sealed class EncryptionTests
     }
 
     [Fact]
+    public void A_directory_that_has_the_attribute_from_an_earlier_release_takes_no_bytes_until_it_is_removed()
+    {
+        const string key = "sys.file.obfuscate";
+        _eos.Put("/eos/dev/f");
+        var directory = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, "/eos/dev"))).Directory;
+        var stored = directory with { Attributes = directory.Attributes.Add(key, "1") };
+        _eos.Damage(directory.Id, state => state with { Self = stored });
+        _eos.ForgetWays();
+
+        Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/g", 1, true, null)));
+        Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new OpenUpdate(h, "/eos/dev/f")));
+        Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, "/eos/dev/f")));
+
+        _eos.Must(h => new ChangeAttributes(h, "/eos/dev", NoOptions, key, false));
+        _eos.Put("/eos/dev/g");
+    }
+
+    [Fact]
     public void It_can_be_switched_off()
     {
         _eos.Must(h => new ChangeAttributes(h, "/eos/dev", NoOptions.Add("sys.file.obfuscate", "0"), "", false));

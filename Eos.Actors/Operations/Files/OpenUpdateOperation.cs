@@ -63,6 +63,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var (directory, missing) = await KnowEffectiveAsync(real.Parent);
         if (missing is not null)
             return missing;
+        if (!isLook && Encryption.ValidateDirectory(directory.Record.Attributes) is { } unsupported)
+            return Refuse(unsupported, path);
 
         var attributes = AttributeRules.Effective(Caller, found.Self);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;

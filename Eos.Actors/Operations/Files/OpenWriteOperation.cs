@@ -95,6 +95,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return missing;
         if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)
             return Refuse(reserved);
+        if (Encryption.ValidateDirectory(directory.Record.Attributes) is { } unsupported)
+            return Refuse(unsupported, path);
         var (choice, chosen, refusal) = Choose(directory.Record, options);
         while (refusal is null && await HasLostAsync(chosen))
             (choice, chosen, refusal) = Choose(directory.Record, options);
