@@ -26,6 +26,10 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
 
     protected abstract Task<IFinal> RunAsync();
 
+    /// <summary>Whether to tell a directory that it lies in a versioned bucket. Opens and renames store that.</summary>
+    private protected bool KeepsObjects(KnownPlace directory) =>
+        directory.HasVersioning && Facts.Format >= Levels.VerifiedMetadata;
+
     /// <summary>Makes a change where the link leads that it has met.</summary>
     /// <param name="change">Gets a path, the links that were followed to it, and whether a file must be there.</param>
     private protected async Task<IFinal> GoOnAtAsync(

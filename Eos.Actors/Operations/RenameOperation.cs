@@ -81,6 +81,11 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             var (displacement, end) = await PlanDisplacementAsync(target);
             if (end is not null)
                 return end;
+            (var directory, end) = await KnowAsync(target.Path.Parent);
+            if (end is not null)
+                return end;
+            if (KeepsObjects(directory))
+                displacement = (displacement ?? new(null, null)) with { InVersionedBucket = true };
             order = order with { Displaces = displacement };
         }
         var done = await MoveEntryAsync(order with { Seen = found }, Call);

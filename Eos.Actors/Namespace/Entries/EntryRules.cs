@@ -63,7 +63,8 @@ public static class EntryRules
         var (leaves, effects) = HandoverRules.Displaced(s, target, c.Displaces, c.Call.Op, source, facts);
         var renamed = new EntryRenamed(c.StampAt(facts), c.From, c.To) { Leaves = leaves };
         var decision = Decision.Accept(renamed, c.Done(), [.. effects]);
-        return KeyHistory.Keep(s, c.To, decision) with { Until = leaves?.Number };
+        var inVersionedBucket = c.Displaces is { InVersionedBucket: true };
+        return KeyHistory.Keep(s, c.To, decision, inVersionedBucket) with { Until = leaves?.Number };
     }
 
     /// <summary>What is against an entry taking the place of another; null: nothing, or there is no other.</summary>
@@ -102,7 +103,7 @@ public static class EntryRules
         var link = EmptyFile(s, c.Call, c.File, LinkMode, default, facts) with { Link = c.Target };
         var (_, orders) = HandoverRules.Displaced(s, old, null, c.Call.Op, new FileEntry(c.Name, link), facts);
         var made = Decision.Accept(new FileMade(c.StampAt(facts), c.Name, link), c.Done(), [.. orders]);
-        return KeyHistory.Keep(s, c.Name, made);
+        return KeyHistory.Keep(s, c.Name, made, inVersionedBucket: false);
     }
 
     public static Decision TouchFile(DirectoryState s, TouchFile c, Facts facts) =>

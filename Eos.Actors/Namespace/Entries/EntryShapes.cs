@@ -65,6 +65,7 @@ public static class EntryShapes
             w.Flag(20, v.IsHeldOpen);
             w.Flag(30, v.Continues);
             w.Flag(45, v.IsAppend);
+            w.Flag(46, v.InVersionedBucket);
             if (v.OfNewKey is { } attributes)
                 w.Map(21, attributes);
         },
@@ -80,6 +81,7 @@ public static class EntryShapes
             IsHeldOpen = r.Flag(20),
             Continues = r.Flag(30),
             IsAppend = r.Flag(45),
+            InVersionedBucket = r.Flag(46),
             OfNewKey = r.Map(21) is { IsEmpty: false } attributes ? attributes : null,
         }
     );

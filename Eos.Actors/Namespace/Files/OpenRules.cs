@@ -134,8 +134,9 @@ public static class OpenRules
         var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified);
         if (entry is not FileEntry replaced)
             return Decision.Accept(committed, answer);
-        if (!RewriteRules.FillsEmptied(open.Plan, replaced.File) && KeyHistory.NameToKeep(s, replaced) is not null)
-            return KeyHistory.Keep(s, open.Name, Decision.Accept(committed, answer));
+        var isVersion = KeyHistory.NameToKeep(s, replaced, open.Plan.InVersionedBucket) is not null;
+        if (isVersion && !RewriteRules.FillsEmptied(open.Plan, replaced.File))
+            return KeyHistory.Keep(s, open.Name, Decision.Accept(committed, answer), open.Plan.InVersionedBucket);
         if (open.Plan.Versions is not { } plan)
             return Decision.Accept(committed, answer, [.. DeletionRules.OrdersFor(c.Directory, replaced.File)]);
 

@@ -14,18 +14,20 @@ internal static class KeyHistory
         HasVersionId(entry) || (HasKey(entry) && entry.File.Attributes.ContainsKey(ObjectAttributes.ETag));
 
     /// <summary>The name under which a replaced file stays. Null: it does not stay.</summary>
-    public static string? NameToKeep(DirectoryState s, FileEntry replaced)
+    /// <param name="inVersionedBucket">The gateway has found such a bucket on the path to this directory.</param>
+    public static string? NameToKeep(DirectoryState s, FileEntry replaced, bool inVersionedBucket)
     {
-        if (!HasVersionId(replaced) || replaced.Name.Contains(ObjectNames.BeforeRank) || !IsInBucket(s))
+        var isKept = inVersionedBucket ? IsObject(replaced) : HasVersionId(replaced) && IsInBucket(s);
+        if (!isKept || replaced.Name.Contains(ObjectNames.BeforeRank))
             return null;
         var name = new StoredKey(s, EntryRoles.VisibleName(replaced.Name)).NextVersions().First;
         return EosPath.CheckName(name) is null && s.Entries.Find(name) is null ? name : null;
     }
 
     /// <summary>Adds the steps that keep the file of that name, if a decision replaces a version.</summary>
-    public static Decision Keep(DirectoryState s, string name, Decision replacing)
+    public static Decision Keep(DirectoryState s, string name, Decision replacing, bool inVersionedBucket)
     {
-        if (s.Entries.Find(name) is not FileEntry replaced || NameToKeep(s, replaced) is not { } version)
+        if (s.Entries.Find(name) is not FileEntry old || NameToKeep(s, old, inVersionedBucket) is not { } version)
             return replacing;
 
         // The successor inherits from the file that it replaces, so its record is made before that is moved aside.

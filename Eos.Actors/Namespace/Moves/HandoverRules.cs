@@ -89,7 +89,9 @@ public static class HandoverRules
         Facts facts
     )
     {
-        if (old is not FileEntry replaced || s.Self is not { } self || KeyHistory.NameToKeep(s, replaced) is not null)
+        if (old is not FileEntry replaced || s.Self is not { } self)
+            return (null, []);
+        if (KeyHistory.NameToKeep(s, replaced, plan is { InVersionedBucket: true }) is not null)
             return (null, []);
         var successorFile = successor is FileEntry { File.Id: var id } ? id : default;
         var leaves = LeavingAs(plan, s, replaced, op, successorFile, facts);

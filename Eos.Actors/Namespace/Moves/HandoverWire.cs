@@ -91,8 +91,9 @@ public static class HandoverWire
         {
             w.Part(1, Plan, v.Versions);
             w.Part(2, Bin, v.Bin);
+            w.Flag(3, v.InVersionedBucket);
         },
-        r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, Bin))
+        r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, Bin)) { InVersionedBucket = r.Flag(3) }
     );
 
     private static readonly Shape<string> NameCodec = new("name", (v, w) => w.Text(1, v), r => r.Text(1));

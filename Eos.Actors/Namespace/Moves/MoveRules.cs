@@ -186,7 +186,8 @@ public static class MoveRules
         var (leaves, effects) = HandoverRules.Displaced(s, replaced, held.Displaces, held.Op, entry, facts);
         var finished = new MoveFinished(stamp, held.Name, entry) { Leaves = leaves };
         var decision = Decision.Accept(finished, reply, [.. effects, .. settling]);
-        return KeyHistory.Keep(s, held.Name, decision) with { Until = leaves?.Number };
+        var inVersionedBucket = held.Displaces is { InVersionedBucket: true };
+        return KeyHistory.Keep(s, held.Name, decision, inVersionedBucket) with { Until = leaves?.Number };
     }
 
     /// <summary>

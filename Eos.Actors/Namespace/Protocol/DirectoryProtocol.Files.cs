@@ -71,6 +71,9 @@ public static partial class DirectoryProtocol
         /// <summary>See <see cref="Gateway.GatewayProtocol.OpenWrite.OfNewKey"/>; null: it is a plain file.</summary>
         internal ImmutableSortedDictionary<string, string>? OfNewKey { get; init; }
 
+        /// <summary>An S3 object that is replaced stays as a version, even if it has no version id.</summary>
+        internal bool InVersionedBucket { get; init; }
+
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];

@@ -161,7 +161,11 @@ public static partial class DirectoryProtocol
     /// <summary>What becomes of a file that a renaming replaces. A link is never a version.</summary>
     /// <param name="Versions">It becomes a version.</param>
     /// <param name="Bin">It goes to the recycle bin, if it does not become a version.</param>
-    public sealed record Displacement(VersionPlan? Versions, BinPlan? Bin);
+    public sealed record Displacement(VersionPlan? Versions, BinPlan? Bin)
+    {
+        /// <inheritdoc cref="OpenPlan.InVersionedBucket"/>
+        internal bool InVersionedBucket { get; init; }
+    }
 
     /// <summary>How a file goes to the recycle bin.</summary>
     /// <param name="File">The file that was looked at; EAGAIN if it is another one by now.</param>

@@ -121,6 +121,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var plan = await PlanAsync(choice, chosen, options, versions) with
         {
             Booking = booking,
+            InVersionedBucket = KeepsObjects(directory),
             Limit = left is { } volume ? choice.Layout.LogicalOf(volume) : null,
         };
         var ((place, reply), end) = await AskAtAsync(

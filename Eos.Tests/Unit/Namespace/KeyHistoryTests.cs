@@ -70,6 +70,26 @@ public sealed class KeyHistoryTests
         Eos.MustBeOneTree();
     }
 
+    [Theory]
+    [InlineData("upload")]
+    [InlineData("made/.f.tmp")]
+    [InlineData("far")]
+    public void An_object_from_before_versioning_in_a_directory_of_a_file_protocol_stays_too(string source)
+    {
+        Eos.Must(h => new MakeDirectory(h, $"{B}/made", false, null), Owner);
+        _bucket.Versioning = BucketVersioning.Off;
+        _bucket.Put("made/f", 3, (ObjectAttributes.ETag, "3"));
+
+        Eos.Put($"{B}/{(source == "upload" ? "made/f" : source)}", Owner, 4);
+        if (source != "upload")
+            Eos.Must(h => new Rename(h, $"{B}/{source}", $"{B}/made/f", true), Owner);
+
+        Assert.Equal("2 1 4 3", History);
+        Assert.Equal(3ul, _bucket.Find("made/f", ObjectAttributes.NullVersion)!.Content.Size);
+        Assert.Empty(_deleted);
+        Eos.MustBeOneTree();
+    }
+
     [Fact]
     public void A_mount_that_empties_and_rewrites_a_file_makes_one_version()
     {
