@@ -4,8 +4,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>What `eos health` says of a running instance, and what waits while deletion is paused.</summary>
-[Collection(ServicesCollection.Name)]
-public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance)
+public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
     public async Task The_file_with_the_weakest_layout_decides_how_many_disks_may_fail()
@@ -19,6 +18,28 @@ public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance
 
         await (await NewSpaceAsync("plain", 0)).PutAsync("f");
         await SaysAsync("tolerance.disks=0", "health -m");
+    }
+
+    [Fact]
+    public async Task Queued_workflow_events_wait_after_a_restore_until_the_release()
+    {
+        var space = await NewSpaceAsync("plain", 0);
+        await MustAsync($"attr set sys.workflow.closew.default=bash:missing {space.Directory}");
+        await MustAsync("space config default space.wfe.interval=1");
+        await SetAsync("space config default space.wfe=", "on", "off");
+        await Instance.WriteRowAsync(DeletionRows.RolledBack, "1");
+        await SaysAsync("service=workflow state=paused", "service ls -m");
+
+        await space.PutAsync("f");
+        await SaysAsync("service=workflow state=paused queued=1 ", "service ls -m");
+        await Eventually.Stays(
+            async () => (await MustAsync("service ls -m")).Contains("service=workflow state=paused queued=1 "),
+            TimeSpan.FromSeconds(2),
+            "the event has run"
+        );
+
+        await MustAsync("service release");
+        await SaysAsync($"service=workflow state=idle queued=0 .*closew of {space.PathOf("f")}", "service ls -m");
     }
 
     [Fact]

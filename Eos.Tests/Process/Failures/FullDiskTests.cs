@@ -98,6 +98,31 @@ public sealed class FullDiskTests
     }
 
     [FullDiskFact]
+    public async Task A_backup_that_would_fill_a_data_disk_is_refused_and_leaves_the_earlier_one()
+    {
+        using var mount = new TinyMount(32);
+        await using var node = new EosProcess();
+        Directory.CreateDirectory(node.Data);
+        Directory.CreateSymbolicLink(Path.Combine(node.Data, "fst"), mount.Path);
+        await node.StartAsync("--set", "eos.fst.headroom=1MiB");
+        var backups = Path.Combine(mount.Path, "1", Host.DiskBackups.FolderName);
+        (await node.CliAsync("backup")).MustBe(Errno.None, Host.DiskBackups.FolderName);
+        var before = Directory.GetFileSystemEntries(backups);
+
+        var filler = mount.Fill();
+        await using (var file = File.OpenWrite(filler))
+            file.SetLength(file.Length - (1 << 20));
+        var refused = await node.CliAsync("backup");
+
+        Assert.NotEqual(0, refused.Code);
+        Assert.Contains("free beside its headroom", refused.Output + refused.Error);
+        Assert.Equal(before, Directory.GetFileSystemEntries(backups));
+        File.Delete(filler);
+        (await node.CliAsync("backup")).MustBe(Errno.None, Host.DiskBackups.FolderName);
+        (await node.CliAsync("backup", "verify")).MustBe(Errno.None, "");
+    }
+
+    [FullDiskFact]
     public async Task A_group_without_space_refuses_and_loses_nothing_and_goes_on_with_space()
     {
         using var mount = new TinyMount(8);

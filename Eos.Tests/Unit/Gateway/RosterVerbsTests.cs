@@ -89,6 +89,20 @@ public sealed class RosterVerbsTests
         Assert.StartsWith("changes: forget node node3", Say(roster, "node forget node3"));
     }
 
+    [Fact]
+    public void A_voter_is_drained_beside_another_that_is_in_trouble_only_by_force()
+    {
+        var roster = Roster(Info(1), Info(2) with { MemberTrouble = "no space" }, Info(3), Info(4)) with
+        {
+            Members = ["h1:2552", "h2:2552", "h3:2552"],
+        };
+
+        Assert.StartsWith("Busy: the metadata member on node2 is not well", Say(roster, "node drain node1"));
+        Assert.StartsWith("changes", Say(roster, "node drain node1", "force"));
+        Assert.StartsWith("changes", Say(roster, "node drain node2"));
+        Assert.StartsWith("changes", Say(roster, "node drain node4"));
+    }
+
     [Theory]
     [InlineData(0, null, false)]
     [InlineData(5, null, true)]
