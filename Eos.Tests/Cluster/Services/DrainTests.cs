@@ -4,8 +4,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Retiring disks and groups is one command and a wait.</summary>
-[Collection(ServicesCollection.Name)]
-public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
+public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Theory]
     [InlineData("plain", "drain", new[] { 0, 1 })]

@@ -5,8 +5,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>What fsck reports, and what it repairs.</summary>
-[Collection(ServicesCollection.Name)]
-public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance)
+public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
     public async Task Fsck_reports_a_replica_that_has_grown_and_repairs_it_when_it_may()

@@ -4,8 +4,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>What the LRU service removes and converts, and what it leaves.</summary>
-[Collection(ServicesCollection.Name)]
-public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance)
+public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
     public async Task Lru_removes_what_matches_whole_and_converts_by_rule()

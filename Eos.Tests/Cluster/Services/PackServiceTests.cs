@@ -6,8 +6,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Services treat the items of packs as they do files.</summary>
-[Collection(ServicesCollection.Name)]
-public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(instance)
+public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Theory]
     [InlineData("replica", "scaninterval", new[] { 0, 1 })]

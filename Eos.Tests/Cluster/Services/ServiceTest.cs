@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The tests of services share one instance, so they run one after the other.</summary>
+/// <summary>Tests of services that share one instance. Those that count jobs or findings have their own.</summary>
 [CollectionDefinition(Name)]
 public sealed class ServicesCollection : ICollectionFixture<ServiceInstance>
 {
