@@ -87,7 +87,7 @@ public class HouseTests
         );
 
     /// <summary>
-    /// Two tests that start processes share the machine, so a deadline must be one that a busy machine keeps: it is
+    /// Several tests that start processes share the machine, so a deadline must be one that a busy machine keeps: it is
     /// counted by <see cref="Support.MachineClock"/>. Who needs real time, or stops nodes for seconds, runs alone.
     /// </summary>
     [Fact]

@@ -1,7 +1,7 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Repeats a question until its answer is the wanted one; the time between tries is the question's own, or a timer's.
+/// Repeats a query until its answer is the wanted one.
 /// </summary>
 public static class Eventually
 {
@@ -13,7 +13,7 @@ public static class Eventually
     public static async Task<T> Is<T>(Func<Task<T>> question, Func<T, bool> good, string what)
     {
         using var timeout = new CancellationTokenSource(Timeout);
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(25));
+        var clock = System.Diagnostics.Stopwatch.StartNew();
         object last = "nothing";
         try
         {
@@ -32,7 +32,7 @@ public static class Eventually
                 {
                     last = e.Message;
                 }
-            } while (await pace.WaitForNextTickAsync(timeout.Token));
+            } while (await PauseAsync(clock.Elapsed, timeout.Token));
         }
         catch (OperationCanceledException) { }
         throw new TimeoutException($"{what}: not within {Timeout.TotalSeconds:N0} s; last seen: {last}");
@@ -52,4 +52,13 @@ public static class Eventually
 
     public static Task True(Func<bool> condition, string what) =>
         Is(() => Task.FromResult(condition()), ok => ok, what);
+
+    /// <summary>The pause grows with the wait, so that polling leaves the processor to what is waited for.</summary>
+    private static async Task<bool> PauseAsync(TimeSpan waited, CancellationToken cancel)
+    {
+        using var timer = new PeriodicTimer(
+            TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 10, 25, 200))
+        );
+        return await timer.WaitForNextTickAsync(cancel);
+    }
 }

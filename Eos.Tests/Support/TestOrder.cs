@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Two collections run at a time. That of the clusters begins: it mostly waits, so the tests beside it have a
+/// Three collections run at a time. That of the clusters begins: it mostly waits, so the tests beside it have a
 /// processor. Tests that start processes come last, because those would wait for processors with everybody else.
 /// </summary>
 public sealed class TestOrder : ITestCollectionOrderer
