@@ -17,7 +17,7 @@ using Eos.Wire;
 namespace Eos;
 
 /// <summary>
-/// The table of all messages that leave a process or are stored. The one place that knows every room.
+/// Lists every message that is stored or leaves a process. No other type depends on all modules.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Manifests

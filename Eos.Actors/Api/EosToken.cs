@@ -39,7 +39,7 @@ public sealed record EosToken(
     internal Owner? DirectoryOwner { get; init; }
 }
 
-/// <summary>A token that was opened, genuine in every respect, or why it counts for nothing.</summary>
+/// <summary>A token that was opened, genuine in every respect, or why it is ignored.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TokenCheck(EosToken? Token, Refusal? Refusal);
 

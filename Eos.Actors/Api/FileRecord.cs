@@ -6,7 +6,7 @@ namespace Eos.Api;
 /// <summary>Holds the numeric user id and group id of an owner.</summary>
 public readonly record struct Owner(uint Uid, uint Gid);
 
-/// <summary>Changed: anything; modified: the content (a directory's: its names); born: never again.</summary>
+/// <summary>Holds the times of an entry's last change, last content modification and creation.</summary>
 public readonly record struct Times(Instant Changed, Instant Modified, Instant Born)
 {
     public static Times At(Instant now) => new(now, now, now);
@@ -16,7 +16,7 @@ public readonly record struct Times(Instant Changed, Instant Modified, Instant B
     public Times ModifiedAt(Instant now) => this with { Changed = now, Modified = now };
 }
 
-/// <summary>The bytes of a file: how many, their checksum, how and where they lie.</summary>
+/// <summary>Describes a file's data: its size, checksum, layout and locations.</summary>
 public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, ImmutableArray<FsId> Locations)
 {
     /// <summary>The file is erasure-coded, and has fewer stripes than it should.</summary>

@@ -56,7 +56,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     private Func<Claim, Claim> Prove { get; init; } = c => c;
 
-    /// <summary>Turns what the caller has shown into a proof, for each request; null: there is nothing to do.</summary>
+    /// <summary>
+    /// Turns what the caller has shown into a credential, for each request; null: there is nothing to do.
+    /// </summary>
     private Func<Claim, CancellationToken, Task<Claim>>? Verify { get; init; }
 
     /// <summary>
@@ -72,7 +74,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <param name="prove">A function that adds credentials to the claim of each request.</param>
     public EosClient As(Claim other, Func<Claim, Claim> prove) => new(this, link, other, timeout) { Prove = prove };
 
-    /// <summary>The same with a proof that takes time, and that may be refused.</summary>
+    /// <summary>The same with a credential that takes time, and that may be refused.</summary>
     internal EosClient AsVerified(Claim other, Func<Claim, CancellationToken, Task<Claim>> verify) =>
         new(this, link, other, timeout) { Verify = verify };
 

@@ -13,7 +13,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <summary>EOS's query keys, as `eos.space` and `eos.layout.nstripes`.</summary>
     public ImmutableSortedDictionary<string, string> Query { get; init; } = NoOptions;
 
-    /// <summary>Permission bits of the file; null: the usual ones.</summary>
+    /// <summary>Permission bits of the file; null: the default ones.</summary>
     internal uint? Mode { get; init; }
 
     internal Opening Opening { get; init; }

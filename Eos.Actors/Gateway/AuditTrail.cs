@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>One line of the audit log.</summary>
-/// <param name="Operation">EOS's word for it.</param>
+/// <param name="Operation">EOS's name for it.</param>
 /// <param name="Account">The name by which the client has proved who it is.</param>
 internal sealed record AuditRecord(
     string Operation,

@@ -27,7 +27,7 @@ public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, s
 
     public string Protocol => Proof == Proof.None ? Door : ProtocolOf(Proof);
 
-    /// <summary>EOS's word for a way of proof, as rules and listings have it.</summary>
+    /// <summary>EOS's name for an authentication method, as rules and listings have it.</summary>
     public static string ProtocolOf(Proof proof) =>
         proof switch
         {

@@ -10,9 +10,9 @@ namespace Eos.Identity;
 public readonly record struct Mapped(VirtualIdentity Who, Refusal? Refusal);
 
 /// <summary>
-/// Turns what a caller says, and what it has proved, into who it is. In EOS's order: nobody; the id that its proof has
-/// by name, if that way of proof is allowed; a gateway's word for its users; root is a sudoer; a key; a token; what the
-/// rules say of the name; the role that it wants.
+/// Turns what a caller says, and what it has proved, into who it is. In EOS's order: nobody; the id that its credential
+/// has by name, if that authentication method is allowed; what a trusted proxy says of its users; root is a sudoer; a
+/// key; a token; what the rules say of the name; the role that it wants.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Mapping
@@ -76,8 +76,8 @@ public static class Mapping
 
     /// <summary>
     /// Holders of the instance's key are believed their number, processes on a node's machine have theirs from the
-    /// kernel, and others that of their name, from the node that has seen their proof. The subject of a certificate is
-    /// nobody here unless a rule names it: whoever signs certificates does not say who is who in this instance.
+    /// kernel, and others that of their name, from the node that has seen their credential. The subject of a
+    /// certificate is nobody here unless a rule names it: certificate authorities do not assign this instance's ids.
     /// </summary>
     private static VirtualIdentity Base(Credentials c, VidBook book, UserBook users)
     {

@@ -13,7 +13,7 @@ namespace Eos.Identity;
 /// <param name="Gid">As <paramref name="Uid"/>.</param>
 /// <param name="Name">The subject of a certificate; empty: the user's name is looked up by its number.</param>
 /// <param name="Host">Where the caller is.</param>
-/// <param name="Expires">From when on it counts for nothing.</param>
+/// <param name="Expires">From when on it is ignored.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string Host, Instant Expires)
 {
@@ -25,8 +25,8 @@ public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TicketCheck(Ticket? Ticket, Refusal? Refusal);
 
-/// <summary>Signs tickets for callers whose proof a port of this node has seen, for one request each.</summary>
-/// <param name="life">From then on they count for nothing.</param>
+/// <summary>Signs tickets for callers whose credential a port of this node has seen, for one request each.</summary>
+/// <param name="life">From then on they are ignored.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 {

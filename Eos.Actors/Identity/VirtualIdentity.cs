@@ -62,7 +62,7 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     /// <summary>Where the caller is; empty: not known.</summary>
     public string Geotag { get; init; } = "";
 
-    /// <summary>What it showed beside its proof; null: nothing.</summary>
+    /// <summary>What it showed beside its credential; null: nothing.</summary>
     public EosToken? Token { get; init; }
 
     /// <summary>What a macaroon or the token of an issuer leaves of the user's rights; null: all.</summary>
@@ -79,7 +79,7 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     /// <summary>May act for others.</summary>
     public bool IsSudoer => Caller.IsRoot || Caller.IsSudoer;
 
-    /// <summary>EOS's word for the proof.</summary>
+    /// <summary>EOS's name for the authentication method.</summary>
     public string Protocol => Credentials.ProtocolOf(Proof);
 
     /// <summary>The caller's group ids.</summary>

@@ -22,7 +22,7 @@ internal sealed partial class KvClientActor
     {
         foreach (var call in calls)
             call.Due = TimeSpan.Zero;
-        _endpoints.Clear(); // a node that leads again may have been started anew
+        _endpoints.Clear(); // a node that leads again may have been restarted
         _isDue = true;
         FlushSoon();
     }

@@ -19,7 +19,7 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 }
 
 /// <summary>
-/// Describes the message levels and storage formats that a build supports. See docs/guides/upgrade.md for the rules.
+/// Describes the message levels and storage formats that a build supports. See docs/reference/compatibility.md.
 /// </summary>
 /// <param name="Messages">The supported levels of messages between nodes.</param>
 /// <param name="Formats">The supported formats of all stored data: rows, events and replica records.</param>

@@ -12,7 +12,7 @@ namespace Eos.Kv;
 /// </summary>
 internal sealed class LateAnswers
 {
-    /// <summary>Less than the time after which clients ask again (`eos.journal.client.patience`).</summary>
+    /// <summary>Less than the time after which clients ask again (`eos.journal.client.timeout`).</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(500);
 
     private readonly Queue<(long AppliedAt, ISubmission Submission, Outcome Outcome)> _late = [];

@@ -28,7 +28,7 @@ public static class FormationRules
 {
     private const string Unheard = "it and another member do not hear each other";
 
-    /// <param name="self">This node; the cluster's number in it counts for nothing.</param>
+    /// <param name="self">This node; the cluster's number in it is ignored.</param>
     /// <param name="now">A moment of a clock that never goes back.</param>
     public static Step Next(
         FormationState s,

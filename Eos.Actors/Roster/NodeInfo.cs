@@ -46,7 +46,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>What is wrong with its member of the metadata store. Empty: nothing, or it has none.</summary>
     public string MemberTrouble { get; init; } = "";
 
-    /// <summary>On the leader's card: the addresses of the voters, with blanks between.</summary>
+    /// <summary>In the leader's node info: the addresses of the voters, with blanks between.</summary>
     public string Voters { get; init; } = "";
 
     /// <summary>Those of them that the leader does not reach, or that need a snapshot first.</summary>
@@ -100,7 +100,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
 
-    /// <summary>Null: the text is no card.</summary>
+    /// <summary>Null: the text is no node info.</summary>
     public static NodeInfo? Parse(string text)
     {
         var fields = text.Split(' ').Select(field => field.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);

@@ -11,9 +11,9 @@ namespace Eos.Roster;
 
 /// <summary>
 /// One node's part in the roster. It follows the format and the keys of the instance, stores them in its data folder,
-/// and says on its card how far it is.
+/// and says in its node info how far it is.
 /// </summary>
-/// <param name="self">The card without what changes while the node runs.</param>
+/// <param name="self">The node info without what changes while the node runs.</param>
 internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, FormatFile file, ILoggingAdapter log)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -45,7 +45,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
 
     public bool IsDrained => Last.Drains.ContainsKey(self.Place);
 
-    /// <summary>Returns when the group has this run's card. Before the node stores or signs anything.</summary>
+    /// <summary>Returns when the group has this run's node info. Before the node stores or signs anything.</summary>
     /// <exception cref="EosException">ENOTSUP: this build does not know the format of the instance.</exception>
     public async Task JoinAsync(CancellationToken cancel)
     {
@@ -82,7 +82,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         await client.DoAsync(new SetConfiguration(version, rows, null), Timeout).ConfigureAwait(false)
         is ConfigurationSet;
 
-    /// <summary>True: the card in the group says how this node is.</summary>
+    /// <summary>True: the node info in the group says how this node is.</summary>
     private async Task<bool> FollowAsync()
     {
         if ((Given?.Invoke() ?? await ReadAsync().ConfigureAwait(false)) is not { } roster)
@@ -119,20 +119,21 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         if (Member() is { } member)
             info = info.WithMember(member);
 
-        // A member whose disk is full may be unable to store its card. This node's health reports it anyway.
+        // A member whose disk is full may be unable to store its node info. This node's health reports it anyway.
         if (
             info.MemberTrouble.Length > 0
             && roster.NodeInfos.FirstOrDefault(old => old.Node == info.Node) is { } stored
         )
             _last = roster with { NodeInfos = roster.NodeInfos.Replace(stored, info) };
 
-        // Given rows are as old as their last change. Commands wait for a linked node until its card is as they want.
+        // Given rows are as old as their last change. Commands wait for a linked node until its node info is as they
+        // want.
         var version = Given is null ? roster.Version : default(ulong?);
         return roster.NodeInfos.Contains(info)
             || await WriteAsync(version, RosterState.Write(info)).ConfigureAwait(false);
     }
 
-    /// <summary>What the disk refuses is said on the card, and tried again at the next look.</summary>
+    /// <summary>What the disk refuses is reported in the node info, and tried again at the next look.</summary>
     private void Store(RosterState roster)
     {
         var problem = "";

@@ -68,7 +68,7 @@ internal sealed record RosterState(
 
     public IEnumerable<NodeInfo> Away => NodeInfos.Except(Running);
 
-    /// <summary>The places of nodes that have a session, and have not written their card yet.</summary>
+    /// <summary>The places of nodes that have a session, and have not written their node info yet.</summary>
     public IEnumerable<string> Starting =>
         Living.Except(NodeInfos.Select(info => info.Node)).Select(node => node.Place).Order(StringComparer.Ordinal);
 

@@ -77,7 +77,7 @@ public sealed record RequestOptions
     /// <summary>EOS's word of how the file is written.</summary>
     public string? IoType { get; init; }
 
-    /// <summary>The workflow of the file's events; null: the usual one.</summary>
+    /// <summary>The workflow of the file's events; null: the default one.</summary>
     internal string? Workflow { get; init; }
 
     /// <summary>The tape system brings back the bytes of the file that has the name.</summary>

@@ -34,7 +34,7 @@ public sealed class RouteWatch : ReceiveActor, IWithTimers
         );
         Receive<Poll>(_ =>
         {
-            Tell(); // a gateway that began anew has heard nothing yet
+            Tell(); // a gateway that has restarted has heard nothing yet
             if (_waiting.Count == 0)
                 Ask(_routed.Where(e => !_asked.Contains(e)));
         });

@@ -6,7 +6,7 @@ using Eos.Kernel;
 namespace Eos.Traffic;
 
 /// <summary>Who has opened a file, as the gateway has seen it.</summary>
-/// <param name="Protocol">EOS's word for how it has proved that.</param>
+/// <param name="Protocol">EOS's name for how it has proved that.</param>
 internal sealed record TransferClient(string Name, string Host, string Protocol, string App)
 {
     /// <summary>The workflow of the file's events.</summary>

@@ -11,7 +11,7 @@ internal sealed record GatewayList(ImmutableArray<string> Places, bool HasOld)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A gateway counts when its run has written its card.</summary>
+    /// <summary>A gateway counts when its run has written its node info.</summary>
     public static GatewayList From(RosterState roster)
     {
         var infos = roster.Running.Where(info => roster.Gateways.Contains(info.Place)).ToList();

@@ -14,7 +14,7 @@ namespace Eos.Uplinks;
 
 /// <summary>
 /// One version of the group's configuration, divided among the nodes with uplinks. All get the format, the keys, the
-/// members of the group, spaces, drains and shaping; each gets its own card and its own filesystems. Immutable.
+/// members of the group, spaces, drains and shaping; each gets its own node info and its own filesystems. Immutable.
 /// </summary>
 internal sealed class RowShares
 {

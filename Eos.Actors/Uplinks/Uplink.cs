@@ -45,7 +45,7 @@ internal sealed class Uplink
     /// <summary>Ends when a gateway has sent the node's rows.</summary>
     public Task Ready => _ready.Task;
 
-    /// <summary>Format, keys and drains, and of all cards only this node's. After <see cref="Ready"/>.</summary>
+    /// <summary>Format, keys and drains, and of all node infos only this node's. After <see cref="Ready"/>.</summary>
     public RosterState Roster
     {
         get => _roster ?? throw new EosException(Errno.TryAgain, "the node is starting");

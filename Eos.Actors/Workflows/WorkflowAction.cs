@@ -87,7 +87,7 @@ internal abstract record WorkflowAction
 
     public sealed record Mail(string To, string Text) : WorkflowAction;
 
-    /// <param name="Port">0: the protocol's usual one.</param>
+    /// <param name="Port">0: the protocol's default one.</param>
     public sealed record Notice(string Protocol, string Place, int Port, string Channel) : WorkflowAction
     {
         public TimeSpan Timeout { get; init; }

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>Remembers proofs for as long as they would count, so that each counts once.</summary>
+/// <summary>Remembers credentials for as long as they would count, so that each counts once.</summary>
 internal sealed class ReplayCache(TimeSpan life)
 {
     private readonly Lock _changing = new();
@@ -10,7 +10,7 @@ internal sealed class ReplayCache(TimeSpan life)
     private readonly Queue<(string Credentials, Instant Until)> _order = [];
 
     /// <summary>False: it has come before.</summary>
-    /// <param name="nonce">What is another in each proof.</param>
+    /// <param name="nonce">What is another in each credential.</param>
     public bool Add(ReadOnlySpan<byte> nonce, Instant now)
     {
         var credentials = Convert.ToBase64String(nonce);

@@ -32,7 +32,7 @@ internal sealed class SssAuthentication : IAuthentication
 
     public string Name => "sss";
 
-    /// <summary>Cipher 0, the second version, the life of a proof in seconds, and no keytab of ours.</summary>
+    /// <summary>Cipher 0, the second version, the life of a credential in seconds, and no keytab of ours.</summary>
     public string? Offer(bool isSecure) =>
         _keytab?.Content is { Count: > 0 } ? $"sss,0.+{(int)SssPacket.Life.TotalSeconds}:" : null;
 

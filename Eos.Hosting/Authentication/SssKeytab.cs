@@ -10,7 +10,7 @@ internal sealed record SssKey(long Number, string Name, string User, ReadOnlyMem
 {
     public bool BelievesClient => User is "anybody" or "allusers";
 
-    /// <summary>A proof counts only from the address that it names, so that nobody else can use it.</summary>
+    /// <summary>A credential counts only from the address that it names, so that nobody else can use it.</summary>
     public bool IsBoundToAddress => !Name.EndsWith('+');
 
     public bool IsExpired(Instant now) => Expires != 0 && Expires <= now.Seconds;

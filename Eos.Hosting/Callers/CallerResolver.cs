@@ -7,9 +7,9 @@ namespace Eos.Host.Callers;
 
 /// <summary>
 /// Turns what a port has seen of a caller into what the gateway is told, the same for all protocols. The gateway maps
-/// it to a user. A caller without proof is nobody, unless a token or a rule about its machine says more.
+/// it to a user. A caller without credentials is nobody, unless a token or a rule about its machine says more.
 /// </summary>
-/// <param name="tickets">Null: proofs count for nothing.</param>
+/// <param name="tickets">Null: credentials are ignored.</param>
 /// <param name="issuers">Null: no tokens of issuers count.</param>
 internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuers = null)
 {
@@ -49,7 +49,7 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
     /// <summary>A client of root, for what a port keeps below `proc` on its own account.</summary>
     public static EosClient OwnClient(EosClient node, string app) => node.As(new(0, 0, "root", "localhost", app));
 
-    /// <summary>The node's signature that it has seen the proof. Empty: proofs count for nothing.</summary>
+    /// <summary>The node's signature that it has seen the credential. Empty: credentials are ignored.</summary>
     public string TicketFor(CallerCredentials credentials) => tickets?.Sign(Unsigned(credentials)) ?? "";
 
     /// <summary>What a ticket for the caller says, but for its end.</summary>

@@ -78,7 +78,7 @@ public sealed class HttpDoors : IAsyncDisposable
     /// <param name="client">How the namespace port reaches the gateway, asked for each request, and refusing while
     ///     the node starts; null: no namespace port.</param>
     /// <param name="data">The filesystems of this node; null: no data port.</param>
-    /// <param name="ticketKey">What tickets for callers with a proof are signed by; null: proofs count for
+    /// <param name="ticketKey">What tickets for callers with a credential are signed by; null: credentials count for
     ///     nothing.</param>
     /// <param name="root">Null: nothing is served by `root://`.</param>
     /// <param name="commands">Runs commands of `root://` and of the console; null: there are none.</param>

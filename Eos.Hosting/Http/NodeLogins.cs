@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>All that verifies the proofs of callers, once for the ports of a node.</summary>
+/// <summary>All that verifies the credentials of callers, once for the ports of a node.</summary>
 internal sealed class NodeLogins : IDisposable
 {
     /// <param name="root">Null: nothing is served by `root://`, and no ticket of Kerberos counts.</param>

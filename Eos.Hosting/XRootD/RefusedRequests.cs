@@ -2,7 +2,7 @@ namespace Eos.Host.XRootD;
 
 /// <summary>
 /// Answers all requests of a connection that is one too many. The login itself succeeds: clients show no text of a
-/// refused login, and would try again with a weaker proof.
+/// refused login, and would try again with a weaker credential.
 /// </summary>
 internal sealed class RefusedRequests(string reason) : IRootRequests
 {

@@ -14,6 +14,6 @@ internal sealed class Carriage
     /// <summary>Counts as one file.</summary>
     public bool TakeTurn() => (_toSkip = Math.Max(-1, _toSkip - 1)) < 0;
 
-    /// <summary>After each miss in a row, twice as many files go the usual way.</summary>
+    /// <summary>After each miss in a row, twice as many files go the normal way.</summary>
     public void Note(bool wasTaken) => _toSkip = _pause = wasTaken ? 0 : Math.Min(MaxSkipped, (2 * _pause) + 1);
 }

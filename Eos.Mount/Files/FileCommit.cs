@@ -48,7 +48,7 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
             }
             catch (Exception failure) when (failure is EosException or TransferFault)
             {
-                if (!_isCarrying) // else a data server may have refused, and the usual way finds another
+                if (!_isCarrying) // else a data server may have refused, and the normal way finds another
                     await _retries.AfterAsync(failure);
                 _isCarrying = false;
                 path = await parts.Finder.LocateAsync(node, _client);

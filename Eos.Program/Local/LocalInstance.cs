@@ -44,7 +44,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     public IReadOnlyList<LocalNode> Nodes => LocalNode.In(data);
 
-    /// <summary>No node asks for the usual ports.</summary>
+    /// <summary>No node asks for the default ports.</summary>
     public bool TakesAnyPorts { get; init; }
 
     /// <summary>Other machines can reach the nodes that are started.</summary>
@@ -226,7 +226,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         };
 
     /// <summary>
-    /// The port that the node had, else for the first node the usual one; 0, which is any, if it is taken.
+    /// The port that the node had, else for the first node the default one; 0, which is any, if it is taken.
     /// </summary>
     private int PortFor(LocalNode node, string name, int defaultPort)
     {

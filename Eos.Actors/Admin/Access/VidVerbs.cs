@@ -14,8 +14,8 @@ internal static class VidVerbs
     private const string Section = VidBook.Section;
 
     /// <summary>
-    /// Ways of proof that rules may be about. Those that no endpoint of this instance offers yet are stored and never
-    /// met.
+    /// Authentication methods that rules may be about. Those that no endpoint of this instance offers yet are stored
+    /// and never match.
     /// </summary>
     private static readonly string[] Protocols =
     [

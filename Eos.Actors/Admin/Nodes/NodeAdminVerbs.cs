@@ -36,7 +36,7 @@ internal static class NodeAdminVerbs
     private sealed class PassOnOperation(AdminFacts asked, Refusal unanswered, OperationFacts facts)
         : Operation(asked.Request.Head, asked.Who, facts)
     {
-        /// <summary>Twice this is less than the usual deadline of a request.</summary>
+        /// <summary>Twice this is less than the default deadline of a request.</summary>
         private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(9);
 
         protected override async Task<IFinal> RunAsync() =>

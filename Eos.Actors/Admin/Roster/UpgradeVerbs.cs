@@ -56,7 +56,7 @@ internal static class UpgradeVerbs
             return WaitForNodes(roster, info => info.Format >= roster.Format, "mark its data folder")
                 ?? Say($"success: the instance has format {roster.Format}");
 
-        // A node that is away may come back with the earlier version, whatever its card says.
+        // A node that is away may come back with the earlier version, whatever its node info says.
         if (roster.Away.Any())
             return RefuseFor(roster.Away, "all nodes must run, and one is away");
         if (roster.NodeInfos.Where(info => !info.Levels.Formats.Has(format)).ToList() is { Count: > 0 } earlier)

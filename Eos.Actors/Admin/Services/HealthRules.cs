@@ -153,7 +153,7 @@ internal static class HealthRules
             HealthLevel.Warning,
             "drain",
             $"{Named("filesystem", stuck)} not drained: {stuck.Key}",
-            "See 'eos service status drain', mend the cause, and set the status again."
+            "See 'eos service status drain', fix the cause, and set the status again."
         );
 
     private static IEnumerable<HealthProblem> OfGroups(Places places)

@@ -4,10 +4,8 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>
-/// Commands of administrators, all in one form: a noun, a verb, words and options, answered by records and lines. A new
-/// one is a row in a table of `AdminTable`, and no new message.
-/// </summary>
+// Commands of administrators, all in one form: a noun, a verb, words and options, answered by records and lines. A new
+// one is a row in a table of `AdminTable`, and no new message.
 public static partial class GatewayProtocol
 {
     /// <summary>

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
 
-/// <summary>Symbolic links, empty files, and what is said of a file's places.</summary>
+// Symbolic links, empty files, and what is said of a file's places.
 public static partial class GatewayProtocol
 {
     /// <summary>

@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>Files and directories: making, removing, renaming, writing, reading and listing them.</summary>
+// Files and directories: making, removing, renaming, writing, reading and listing them.
 public static partial class GatewayProtocol
 {
     // commands
@@ -83,11 +83,11 @@ public static partial class GatewayProtocol
         public FileId? Replaces { get; init; }
 
         /// <summary>
-        /// What the client asks for in EOS's query keys (`eos.space`); see docs/internals/data-path.md.
+        /// What the client asks for in EOS's query keys (`eos.space`); see docs/reference/storage.md.
         /// </summary>
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 
-        /// <summary>Permission bits of the file; null: the usual ones.</summary>
+        /// <summary>Permission bits of the file; null: the default ones.</summary>
         internal uint? Mode { get; init; }
 
         internal Opening Opening { get; init; }

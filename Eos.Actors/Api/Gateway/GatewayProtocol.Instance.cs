@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>The instance itself: its filesystems, its master, its statistics.</summary>
+// The instance itself: its filesystems, its master, its statistics.
 public static partial class GatewayProtocol
 {
     // commands

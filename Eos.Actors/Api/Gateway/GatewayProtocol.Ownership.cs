@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
 
-/// <summary>Mode, owner, rules and attributes, of files and directories.</summary>
+// Mode, owner, rules and attributes, of files and directories.
 public static partial class GatewayProtocol
 {
     /// <summary>

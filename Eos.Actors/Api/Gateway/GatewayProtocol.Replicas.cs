@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>Where the replicas of a file lie. Root only.</summary>
+// Where the replicas of a file lie. Root only.
 public static partial class GatewayProtocol
 {
     /// <summary>

@@ -5,11 +5,9 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>
-/// What is said of whole trees. A walk may take hours: it goes on as long as its client takes what it is given, at most
-/// some parts ahead, and ends when the client falls silent. It is made in a fixed order, so one that was cut off is
-/// taken up after the last path that arrived.
-/// </summary>
+// What is said of whole trees. A walk may take hours: it goes on as long as its client takes what it is given, at most
+// some parts ahead, and ends when the client falls silent. It is made in a fixed order, so one that was cut off is
+// taken up after the last path that arrived.
 public static partial class GatewayProtocol
 {
     /// <summary>

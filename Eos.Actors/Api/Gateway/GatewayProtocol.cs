@@ -58,7 +58,7 @@ public static partial class GatewayProtocol
         /// <summary>
         /// By what endpoint the caller comes that has no ticket, and is believed nothing: `unix`, `http`. Empty: it
         /// holds
-        /// the client key, which is a proof.
+        /// the client key, which is a credential.
         /// </summary>
         public string Door { get; init; } = "";
 
@@ -68,7 +68,7 @@ public static partial class GatewayProtocol
         /// <summary>The locks of WebDAV that it holds, with blanks between.</summary>
         internal string LockIds { get; init; } = "";
 
-        /// <summary>`user:password`, which counts instead of any other proof. Empty: none.</summary>
+        /// <summary>`user:password`, which counts instead of any other credential. Empty: none.</summary>
         internal string Login { get; init; } = "";
     }
 

@@ -26,7 +26,7 @@ public static class SocketFrames
     /// <summary>Its header: what requests name as their <see cref="GatewayProtocol.Claim.Door"/>.</summary>
     internal const string ProtocolHeader = "X-Eos-Protocol";
 
-    /// <summary>Its header: why the caller's proof counts for nothing, escaped as in a URL.</summary>
+    /// <summary>Its header: why the caller's credential is ignored, escaped as in a URL.</summary>
     internal const string RefusalHeader = "X-Eos-Refusal";
 
     public static byte[] Encode(object message) =>

@@ -52,7 +52,7 @@ public sealed record FsConfiguration(ImmutableSortedDictionary<string, string> V
     /// <summary>Taken out of the views by `fs rm`, until `fs add` takes it in again under the same number.</summary>
     public bool IsUnregistered => this[UnregisteredKey] == "1";
 
-    /// <summary>EOS's word for a status; null: it is none.</summary>
+    /// <summary>EOS's name for a status; null: it is none.</summary>
     public static FstProtocol.ConfigStatus? Parse(string word) =>
         StatusByName.TryGetValue(word, out var status) ? status : null;
 

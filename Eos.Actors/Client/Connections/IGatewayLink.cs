@@ -11,7 +11,7 @@ public interface IGatewayLink : IAsyncDisposable
     /// <summary>How bytes are moved by who has this link.</summary>
     TransferSettings Transfer { get; }
 
-    /// <summary>What the caller claims, with the proof that this way has for it, if it has one.</summary>
+    /// <summary>What the caller claims, with the credential that this way has for it, if it has one.</summary>
     ValueTask<GatewayProtocol.Claim> ProveAsync(GatewayProtocol.Claim claim, CancellationToken cancel) =>
         ValueTask.FromResult(claim);
 

@@ -19,7 +19,7 @@ internal interface IGatewayTransport : IAsyncDisposable
     /// </summary>
     void SendAgain(object message) => Send(message);
 
-    /// <summary>The claim together with the proof that this transport has for it, if it has one.</summary>
+    /// <summary>The claim together with the credential that this transport has for it, if it has one.</summary>
     ValueTask<GatewayProtocol.Claim> ProveAsync(GatewayProtocol.Claim claim, CancellationToken cancel) =>
         ValueTask.FromResult(claim);
 

@@ -24,7 +24,7 @@ public sealed record CapabilityKeys(CapabilityKey Current, CapabilityKey? Previo
         : null;
 }
 
-/// <summary>Either what a genuine one says, or why it counts for nothing.</summary>
+/// <summary>Either what a genuine one says, or why it is ignored.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CapabilityCheck(Capability? Capability, Refusal? Refusal);
 

@@ -95,7 +95,7 @@ public static class SweepRules
     /// A directory has spoken. An upload of an earlier run that could still be committed is abandoned, since nobody
     /// will: asked again, the directory has either accepted a commit that came before, or knows nothing of it. A file
     /// that the directory does not know may have been renamed away since: the directory that has it now is asked. An
-    /// answer that does not match its question counts for nothing.
+    /// answer that does not match its question is ignored.
     /// </summary>
     /// <param name="found">Where files are now that are <see cref="Unsure"/>, by the index; what is not in it is
     ///     nowhere.</param>

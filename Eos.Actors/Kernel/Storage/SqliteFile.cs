@@ -149,7 +149,7 @@ public sealed class SqliteFile : IDisposable
     }
 
     /// <summary>
-    /// Writes the file again without gaps. SQLite's temporary file lies beside it: its usual place may be small, or
+    /// Writes the file again without gaps. SQLite's temporary file lies beside it: its default place may be small, or
     /// memory.
     /// </summary>
     public void Vacuum()

@@ -25,7 +25,7 @@ public readonly record struct Arity(int Min, int Max, int Step)
     public bool Allows(int words) => words >= Min && words <= Max && (words - Min) % Step == 0;
 }
 
-/// <summary>A row of the command table.</summary>
+/// <summary>Defines one Redis command as a row of the command table.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Command
 {

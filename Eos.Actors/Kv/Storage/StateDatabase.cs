@@ -48,8 +48,7 @@ internal static class StateDatabase
     public const int FormatOfOneTable = 1;
 
     /// <summary>
-    /// In the header of the file; docs/guides/upgrade.md says which versions open which. Format 3 has the tables of
-    /// format 2,
+    /// The format in the file's header; see docs/reference/compatibility.md. Format 3 has the tables of format 2,
     /// with rows that earlier versions would misread.
     /// </summary>
     public const int Format = 3;

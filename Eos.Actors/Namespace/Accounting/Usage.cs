@@ -5,8 +5,8 @@ using Eos.Api;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What somebody's files take. <paramref name="Logical"/>: their sizes. <paramref name="Physical"/>: the same on disks,
-/// by the layouts of the files.
+/// Holds the usage charged to an owner. <paramref name="Logical"/> is the sum of the file sizes, and
+/// <paramref name="Physical"/> includes replicas and parity.
 /// </summary>
 /// <param name="BookedFiles">Opens that are not committed yet.</param>
 /// <param name="BookedBytes">What these have announced to write, on disks.</param>

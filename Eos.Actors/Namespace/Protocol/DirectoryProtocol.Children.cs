@@ -3,15 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// The life of a directory, and its sub-directories.
-/// <para>
-/// Removing a sub-directory takes three steps with one operation id: <see cref="Seal"/> to the child (empty, takes
-/// nothing new), <see cref="RemoveChild"/> to the parent (the moment it happens), <see cref="Bury"/> to the child. A
-/// child left sealed asks its parent (<see cref="AskRemoved"/>), whose answer is final: a removal it has not seen is
-/// <see cref="RemovalAborted"/> there and never happens.
-/// </para>
-/// </summary>
+// The life of a directory, and its sub-directories. Removing a sub-directory takes three steps with one operation id:
+// Seal to the child (empty, takes nothing new), RemoveChild to the parent (the moment it happens), Bury to the child. A
+// child left sealed asks its parent (AskRemoved), whose answer is final: a removal it has not seen is RemovalAborted
+// there and never happens.
 public static partial class DirectoryProtocol
 {
     // commands

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Storing a file in another layout. It stays the same file.</summary>
+// Storing a file in another layout. It stays the same file.
 public static partial class DirectoryProtocol
 {
     /// <summary>

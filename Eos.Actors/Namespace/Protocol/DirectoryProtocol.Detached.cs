@@ -8,12 +8,10 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// Detached files: removed, in no directory any more (EOS: container 0), and kept by the one that they were removed
-/// from until every filesystem has said that its bytes are gone (<see cref="Fst.FstProtocol.ReplicaDropped"/>). They
-/// count nowhere and have no name that anybody could ask for; they are found by their numbers. A directory that was
-/// removed itself answers for them too.
-/// </summary>
+// Detached files: removed, in no directory any more (EOS: container 0), and kept by the one that they were removed from
+// until every filesystem has said that its bytes are gone (Fst.FstProtocol.ReplicaDropped). They count nowhere and have
+// no name that anybody could ask for; they are found by their numbers. A directory that was removed itself answers for
+// them too.
 public static partial class DirectoryProtocol
 {
     /// <summary>

@@ -9,10 +9,8 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// Entries that come without an upload: symbolic links and empty files; when files were last read; and what an
-/// administrator says of a file's places and layout.
-/// </summary>
+// Entries that come without an upload: symbolic links and empty files; when files were last read; and what an
+// administrator says of a file's places and layout.
 public static partial class DirectoryProtocol
 {
     // commands

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Uploading, removing and renaming files, and their replicas.</summary>
+// Uploading, removing and renaming files, and their replicas.
 public static partial class DirectoryProtocol
 {
     // commands
@@ -56,7 +56,7 @@ public static partial class DirectoryProtocol
         /// </summary>
         public OpenId? Converts { get; init; }
 
-        /// <summary>Permission bits of a new file; null: the usual ones.</summary>
+        /// <summary>Permission bits of a new file; null: the default ones.</summary>
         internal uint? Mode { get; init; }
 
         /// <summary>The caller has the file open already: his rights were judged then.</summary>

@@ -6,9 +6,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// Rows of the index that a directory has left behind: they name replicas of files that it does not have.
-/// </summary>
+// Rows of the index that a directory has left behind: they name replicas of files that it does not have.
 public static partial class DirectoryProtocol
 {
     // commands

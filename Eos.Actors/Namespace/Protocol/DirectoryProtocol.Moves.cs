@@ -2,17 +2,11 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// Renaming from one directory into another: one operation id, and three steps.
-/// <para>
-/// <see cref="PrepareMove"/> to the target: the name is held, nobody sees it. <see cref="CommitMove"/> to the source:
-/// the moment it happens, or <see cref="MoveRefused"/>, for ever. <see cref="FinishMove"/> to the target: the entry is
-/// there, or the name is free again; then the source forgets (<see cref="SettleMove"/>). The source repeats
-/// <see cref="FinishMove"/> until then, and a target whose name is held for long asks it (<see cref="AskMove"/>): so it
-/// ends, whoever began it. A sub-directory is moved by <see cref="MoverProtocol">the mover</see> only, which settles by
-/// itself.
-/// </para>
-/// </summary>
+// Renaming from one directory into another: one operation id, and three steps. PrepareMove to the target: the name is
+// held, nobody sees it. CommitMove to the source: the moment it happens, or MoveRefused, for ever. FinishMove to the
+// target: the entry is there, or the name is free again; then the source forgets (SettleMove). The source repeats
+// FinishMove until then, and a target whose name is held for long asks it (AskMove): so it ends, whoever began it. A
+// sub-directory is moved by the mover only, which settles by itself.
 public static partial class DirectoryProtocol
 {
     /// <summary>

@@ -8,7 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Mode, owner, rules and attributes, of the directory itself (name empty) and of its files.</summary>
+// Mode, owner, rules and attributes, of the directory itself (name empty) and of its files.
 public static partial class DirectoryProtocol
 {
     /// <summary>About a file of the directory, or about the directory itself (name empty).</summary>

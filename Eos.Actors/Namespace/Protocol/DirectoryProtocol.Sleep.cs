@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>How a walk over many directories reads them without waking them.</summary>
+// How a walk over many directories reads them without waking them.
 public static partial class DirectoryProtocol
 {
     /// <summary>Can be answered from what is stored. An earlier version may wake the directory for it.</summary>

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>What a directory is told to keep nodes small.</summary>
+// What a directory is told to keep nodes small.
 public static partial class DirectoryProtocol
 {
     /// <summary>

@@ -17,7 +17,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
     : DirectoryClient(head, HeldFileOperation.Finder, facts, context)
 {
     /// <summary>Null: workflows are off, or a sudoer wants none.</summary>
-    /// <param name="workflow">Null: the usual one.</param>
+    /// <param name="workflow">Null: the default one.</param>
     public static WorkflowEvents? For(
         Head head,
         VirtualIdentity who,

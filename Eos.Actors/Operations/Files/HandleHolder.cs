@@ -11,7 +11,7 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Who has a file open, and how it is to be stored. It travels in the handle's capability, so that any gateway can
-/// judge a commit days later, when the proof that the holder has shown is long over.
+/// judge a commit days later, when the credential that the holder has shown is long over.
 /// </summary>
 internal sealed record HandleHolder(VirtualIdentity Who)
 {

@@ -213,7 +213,7 @@ internal sealed class Scanner(
         suspects.Clear();
         foreach (var (row, file, fault) in bad)
         {
-            if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file)) // it is mended without others
+            if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file)) // it is repaired without others
                 gate.FoundBad(new ChainGrant(CapabilityOf(row.Directory, file), "", 0), fault);
             else
                 found(file.Id, fault);

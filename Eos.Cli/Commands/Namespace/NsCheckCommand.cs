@@ -111,7 +111,7 @@ internal static class NsCheckCommand
         var after = named.Length > 0 ? named : earlier.At;
         if (earlier.At.Length > 0)
             session.Terminal.Error.WriteLine(
-                $"info: an interrupted check goes on after {earlier.Files} files; --anew begins at the root"
+                $"info: an interrupted check goes on after {earlier.Files} files; --restart begins at the root"
             );
         if (stored.Other is { } other && named.Length == 0)
             session.Terminal.Error.WriteLine(

@@ -25,7 +25,7 @@ internal sealed class LeftFiles
     public Reply? Take(RootSession session, RootPath path, bool writes) =>
         _redirects.TryRemove(Opener.Of(session, path, writes), out var redirect) ? redirect() : null;
 
-    /// <summary>The redirect has a capability, so it needs the same proofs as the first open.</summary>
+    /// <summary>The redirect has a capability, so it needs the same credentials as the first open.</summary>
     private sealed record Opener(string Process, ClientIdentity Client, string Token, string Path, bool Writes)
     {
         public static Opener Of(RootSession session, RootPath path, bool writes) =>

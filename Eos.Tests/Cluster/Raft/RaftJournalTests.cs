@@ -161,7 +161,7 @@ public sealed class RaftJournalTests
     }
 
     /// <summary>
-    /// Nobody can say whether the session is over: until that is known, the lease counts for nothing.
+    /// Nobody can say whether the session is over: until that is known, the lease is ignored.
     /// </summary>
     [Fact]
     public async Task A_lease_is_not_believed_while_the_session_can_not_be_renewed()

@@ -146,7 +146,7 @@ public sealed class PausedNodeTests : IAsyncLifetime
         }
         catch (HttpRequestException e)
         {
-            return (HttpStatusCode.ServiceUnavailable, e.Message); // it is beginning anew
+            return (HttpStatusCode.ServiceUnavailable, e.Message); // it is restarting
         }
     }
 

@@ -64,7 +64,7 @@ public sealed class KerberosLoginTests : IAsyncLifetime
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
     }
 
-    /// <summary>What xrdfs sends as its proof, which the node has accepted.</summary>
+    /// <summary>What xrdfs sends as its credential, which the node has accepted.</summary>
     private async Task<byte[]> RecordCredentialsAsync((string, string?)[] environment)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

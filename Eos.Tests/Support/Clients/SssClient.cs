@@ -11,7 +11,7 @@ using Org.BouncyCastle.Crypto.Parameters;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Makes proofs of `sss` as XRootD's clients do.</summary>
+/// <summary>Makes credentials of `sss` as XRootD's clients do.</summary>
 internal sealed record SssClient(long Number, string Secret)
 {
     /// <summary>As a line of a keytab has it.</summary>

@@ -94,7 +94,7 @@ public class HoldRulesTests
             c.Only<FilesystemEffect.ToDirectory>(Answer(asked, FstProtocol.Ownership.Wait)).Message
         );
         Assert.Equal(capability.Open, abandon.Open);
-        // the answer to a question of before counts for nothing
+        // the answer to a question of before is ignored
         Assert.Empty(c.Take(Answer(asked, FstProtocol.Ownership.Drop)));
         Assert.IsType<FilesystemEffect.Discard>(Assert.Single(c.Take(new Located(NotKnown(c), null, IsKnown: true))));
     }
