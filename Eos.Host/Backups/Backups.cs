@@ -30,6 +30,9 @@ internal sealed class Backups(
     /// <summary>The gaps between backups on the disks double from this one: a new instance changes fast.</summary>
     private static readonly TimeSpan FirstGap = TimeSpan.FromMinutes(1);
 
+    /// <summary>How often the disk with the newest backup is checked to be still in service.</summary>
+    private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>An order is answered after this time, also if its job goes on.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -103,8 +106,9 @@ internal sealed class Backups(
         if (row is not null && BackupNote.Parse(row) is { Folder.Length: > 0 } last && last.Made <= now.Seconds)
         {
             var gap = Shorter(TimeSpan.FromSeconds(last.Gap), settings.Interval);
-            _dueOnDisks = Instant.Epoch + TimeSpan.FromSeconds(last.Made) + gap;
-            if (now < _dueOnDisks)
+            var left = Instant.Epoch + TimeSpan.FromSeconds(last.Made) + gap - now;
+            _dueOnDisks = now + Shorter(left, DiskCheckInterval);
+            if (left > TimeSpan.Zero && !onDisks.IsAtRisk(last))
                 return;
         }
 
@@ -188,6 +192,7 @@ internal sealed class Backups(
             {
                 Gap = Math.Clamp(2 * note.Gap, 1, Math.Max(1, interval)),
             });
+            _dueOnDisks = now;
             return made;
         });
 

@@ -35,6 +35,13 @@ internal sealed class DiskBackupWriter(
     /// <summary>The backups of this member on the disks of its own node.</summary>
     public IEnumerable<string> ListLocal() => Local?.List().Select(backup => backup.Folder) ?? [];
 
+    /// <summary>Whether a backup's disk has failed or takes no files, while another disk of this node does.</summary>
+    public bool IsAtRisk(BackupNote backup) =>
+        backup.Node == roster.Self.Name
+        && disks is not null
+        && !disks.IsOnWritableDisk(backup.Folder)
+        && disks.Writable.Any();
+
     private DiskBackups? Local => disks is { Running.Count: > 0 } ? new(disks, roster.Self.Name, state) : null;
 
     /// <summary>An upper bound of the size of a backup.</summary>

@@ -49,15 +49,21 @@ internal sealed class NodeDisks(
     public IEnumerable<IDisk> Booted => BootedGates.Select(gate => gate.Disk);
 
     /// <summary>Those of them that are configured to take new files.</summary>
-    public IEnumerable<IDisk> Writable =>
-        from gate in BootedGates
-        where ConfiguredFilesystems.Find(_instance, gate.Id).Status is null or >= FstProtocol.ConfigStatus.WriteOnce
-        select gate.Disk;
+    public IEnumerable<IDisk> Writable => BootedGates.Where(TakesFiles).Select(gate => gate.Disk);
 
     private IEnumerable<IFilesystemGate> BootedGates =>
         from filesystem in _running.Values
         where filesystem.Gate.Meter.State == FsConfiguration.WordOf(FstProtocol.BootStatus.Booted)
         select filesystem.Gate;
+
+    /// <summary>Whether a path lies on one of the <see cref="Writable"/> disks.</summary>
+    public bool IsOnWritableDisk(string path) =>
+        BootedGates.Any(gate =>
+            !Path.GetRelativePath(gate.Disk.Root, path).StartsWith("../", StringComparison.Ordinal) && TakesFiles(gate)
+        );
+
+    private bool TakesFiles(IFilesystemGate gate) =>
+        ConfiguredFilesystems.Find(_instance, gate.Id).Status is null or >= FstProtocol.ConfigStatus.WriteOnce;
 
     /// <summary>Starts the disks that the node knows, wherever they are mounted now, and then the new ones.</summary>
     public async Task StartAsync(CancellationToken cancel)

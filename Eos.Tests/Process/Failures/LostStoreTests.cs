@@ -48,6 +48,20 @@ public sealed class LostStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_on_a_disk_that_is_retired_is_made_again_on_another()
+    {
+        await using var node = await EosProcess.StartedAsync();
+        for (var i = 0; i < 4; i++) // each doubles the time until the next scheduled one
+            (await node.CliAsync("backup")).MustBe(Errno.None, DiskOf(node));
+        var disk = Directory.CreateDirectory(node.Scratch("second")).FullName;
+        (await node.CliAsync("fs", "add", node.Name, disk)).MustBe(Errno.None, "");
+        (await node.CliAsync("fs", "retire", "1")).MustBe(Errno.None, "");
+
+        await Eventually.Is(() => node.CliAsync("backup", "ls"), ls => ls.Output.Contains(disk), "it is backed up");
+        (await node.CliAsync("backup", "verify")).MustBe(Errno.None, disk);
+    }
+
+    [Fact]
     public async Task A_rolled_back_store_reuses_no_file_id_and_pauses_deletion()
     {
         await using var node = await EosProcess.StartedAsync();
