@@ -79,16 +79,20 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         var options = new OwnOptions(home, "restore", args, 1, "--data=", "--cluster=");
         if (options.Operands is not [var from] || options["--cluster"] is not { } cluster)
             throw options.Invalid("it needs the folder of a backup or member, and --cluster with a new id");
-        var instance = ThisProgram.InstanceIn(MakeFolder(options));
+        var data = MakeFolder(options);
+        var parent = ThisProgram.InstanceIn(Path.GetDirectoryName(data) ?? data);
+        var instance = parent.HasFirstNode(data) ? parent : ThisProgram.InstanceIn(data);
         if (instance.Nodes.FirstOrDefault(node => node.Pid is not null) is { } running)
             throw new EosException(Errno.Busy, $"{running.Name} still runs: stop the instance first");
         return await ServerCommand.ReportAsync(async () =>
         {
             output.WriteLine(
-                DataFolder.IsOne(instance.Data)
-                    ? await RestoreCommand.ReplaceAsync(Path.GetFullPath(from), instance.Data, cluster)
+                DataFolder.IsOne(data)
+                    ? await RestoreCommand.ReplaceAsync(Path.GetFullPath(from), data, cluster)
                     : await instance.RestoreAsync(from, cluster)
             );
+            if (instance == parent)
+                parent.RecordRestore(cluster);
             return 0;
         });
     }

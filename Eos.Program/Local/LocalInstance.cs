@@ -126,11 +126,20 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             "--set",
             $"eos.qdb.cluster={cluster}",
         ]);
+        RecordRestore(cluster);
+        return text;
+    }
+
+    /// <summary>Whether `eos up` has started this instance, with that folder as its first node.</summary>
+    public bool HasFirstNode(string folder) => Founders.Length > 0 && Node(1).Folder == folder;
+
+    /// <summary>Later starts use the store that was restored on node 1.</summary>
+    public void RecordRestore(string cluster)
+    {
         foreach (var node in Nodes)
             File.Delete(node.Of(LaterMark));
-        TextFile.Write(Of("qdb.members"), first.Place);
+        TextFile.Write(Of("qdb.members"), Node(1).Place);
         TextFile.Write(Of("qdb.cluster"), cluster);
-        return text;
     }
 
     private string Of(string file) => Path.Combine(data, file);

@@ -37,6 +37,21 @@ public sealed class StartScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task An_instance_starts_after_repeated_restores_into_the_folder_of_its_first_node()
+    {
+        var outcome = await _script.RunAsync(
+            """
+            set -e; ./eos up --data data; ./eos mkdir /eos/dev/kept; ./eos backup; ./eos down
+            mv data/node1/qdb lost; ./eos restore data/node1/fst/1 --data data --cluster two
+            ./eos restore data/node1/fst/1 --data data/node1 --cluster three
+            ./eos up --data data; ./eos ls /eos/dev
+            """
+        );
+
+        outcome.MustBe(Kernel.Errno.None, "\nkept\n");
+    }
+
+    [Fact]
     public async Task What_a_command_does_not_know_is_refused_in_one_line_and_the_instance_runs_on()
     {
         Assert.Equal(0, (await _script.RunAsync("./eos up --data data")).Code);
