@@ -6,7 +6,7 @@ namespace Eos.Tests.Architecture;
 public class TestOrderTests
 {
     [Fact]
-    public void Clusters_begin_and_tests_that_start_processes_come_last_two_at_a_time()
+    public void Clusters_begin_and_tests_that_start_processes_come_last_three_at_a_time()
     {
         Type[] wanted =
         [
@@ -24,7 +24,7 @@ public class TestOrderTests
         var made = wanted.Select(type => collections.Get(Reflector.Wrap(type))).ToList();
         Assert.Equal(made, new TestOrder().OrderTestCollections(Enumerable.Reverse(made)));
         Assert.Contains(
-            "\"maxParallelThreads\": 2,",
+            "\"maxParallelThreads\": 3,",
             File.ReadAllText(RepositoryFile.Path("Eos.Tests/xunit.runner.json")),
             StringComparison.Ordinal
         );
