@@ -113,7 +113,7 @@ internal sealed class NodeStore
     {
         var disks = _allDisks.Count > 0 ? $" with the disks {string.Join(", ", _allDisks)}" : "";
         var backup = DiskBackups.FindNewest(_allDisks) is { } newest
-            ? $"The newest backup on these disks is {newest}"
+            ? $"The newest backup on these disks is {newest}; prefer a newer one if you keep backups in a folder"
             : $"This node sees no backup: look in {DiskBackups.FolderName} on the other data disks";
         return new EosException(
             Errno.NoDevice,
