@@ -135,6 +135,9 @@ public static partial class FstProtocol
 
         /// <summary>The disk may have lost copies, and is being compared with the namespace.</summary>
         internal bool IsComparing { get; init; }
+
+        /// <summary>The sweep for what earlier runs left has not finished.</summary>
+        internal bool IsSweeping { get; init; }
     }
 
     /// <summary>

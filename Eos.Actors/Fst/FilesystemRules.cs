@@ -170,6 +170,7 @@ public static class FilesystemRules
             (s.IsLeaving ? Leaving : s.Health) with
             {
                 Swept = s.Swept,
+                IsSweeping = !s.HasSwept,
                 IsComparing = s.Scan.IsComparing || s.Scan.Doubts != s.Doubts,
             },
             new FstProtocol.FsUsage(

@@ -139,6 +139,9 @@ public static partial class FstProtocol
     {
         /// <summary>The directory may be older than the disk: a sweep deletes nothing, and asks again.</summary>
         internal bool IsDeletionPaused { get; init; }
+
+        /// <summary>After a restore, an upload that is unknown here may have been acknowledged.</summary>
+        internal bool IsAfterRestore { get; init; }
     }
 
     /// <summary>Specifies what a filesystem must do with a replica. New values may only be appended.</summary>

@@ -219,10 +219,12 @@ public static class FstWire
                     w.UInt(2, m.Directory.Value);
                     w.UInts(3, [.. m.Verdicts.Select(v => (ulong)v)]);
                     w.Flag(4, m.IsDeletionPaused);
+                    w.Flag(5, m.IsAfterRestore);
                 },
                 r => new Owned(OpOf(r, 1), new DirectoryId(r.UInt(2)), [.. r.UInts(3).Select(v => (Ownership)v)])
                 {
                     IsDeletionPaused = r.Flag(4),
+                    IsAfterRestore = r.Flag(5),
                 }
             ),
             Manifest.Create<DropReplicas>(

@@ -37,6 +37,10 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         _ = ulong.TryParse(asked.Option("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after);
         var places = Facts.Places;
         _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
+        var sweeping = _online.Where(fs => places.View.Filesystems[fs].Report.Health.IsSweeping).Order().ToList();
+        if (after == 0 && sweeping.Count > 0 && Facts.DeletionPause.StopsCleanup)
+            return new Unknown(Op, $"{HealthRules.Named("filesystem", sweeping)} still recovering the last uploads");
+
         var absent = await HealthOperation.ReadAbsentAsync(Context, places);
         _away = [.. places.View.Filesystems.Keys.Union(absent).Except(_online).Where(fs => !IsGone(fs))];
         var limit = (uint)Math.Max(2, PageFiles / Math.Max(1, _online.Count));

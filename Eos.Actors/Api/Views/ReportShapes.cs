@@ -49,11 +49,13 @@ public static class ReportShapes
             w.Text(3, v.Text);
             w.Flag(4, v.Swept);
             w.Flag(5, v.IsComparing);
+            w.Flag(6, v.IsSweeping);
         },
         r => new FsHealth((BootStatus)r.Int(1), (Errno)r.UInt(2), r.Text(3))
         {
             Swept = r.Flag(4),
             IsComparing = r.Flag(5),
+            IsSweeping = r.Flag(6),
         }
     );
 

@@ -123,12 +123,14 @@ public static class SweepRules
             )
             .GroupBy(suspect => suspect.Directory)
             .Select(group => new Question(group.Key, [.. group], default));
-        var judged = all.Where(j => !IsKnown(j))
+        var forgotten = all.Where(IsForgotten).Select(j => j.First).ToArray();
+        var judged = all.Where(j => !IsKnown(j) && !IsForgotten(j))
             .Select(j => answer.IsDeletionPaused && IsUnwanted(j) ? j with { Second = FstProtocol.Ownership.Wait } : j)
             .ToArray();
         var keep = judged
             .Where(j => j.Second == FstProtocol.Ownership.Keep && j.First.Complete)
             .Select(j => j.First.Held)
+            .Concat(forgotten.Select(suspect => suspect.Held))
             .ToImmutableArray();
         var notWanted = judged.Where(j => IsUnwanted(j)).Select(j => j.First).ToLookup(suspect => suspect.IsUpdate);
         var drop = notWanted[false].ToArray();
@@ -139,7 +141,7 @@ public static class SweepRules
                 || (j.Second == FstProtocol.Ownership.Unknown && !j.First.Complete)
             )
             .Select(j => (j.First, j.Second == FstProtocol.Ownership.Stranger))
-            .Concat(known.Where(IsUnclaimed).Select(suspect => (suspect, false)))
+            .Concat(known.Where(IsUnclaimed).Concat(forgotten).Select(suspect => (suspect, false)))
             .ToArray();
         var later = judged.Where(j => j.Second == FstProtocol.Ownership.Wait).Select(j => j.First).ToArray();
         var abandoned = later
@@ -183,6 +185,17 @@ public static class SweepRules
 
         bool IsKnown((Suspect Suspect, FstProtocol.Ownership Verdict) judged) =>
             judged.Verdict == FstProtocol.Ownership.Unknown && found.ContainsKey(judged.Suspect.File);
+
+        // A crash can leave the copies of an acknowledged upload unsettled, and a salvage lists only kept ones.
+        bool IsForgotten((Suspect Suspect, FstProtocol.Ownership Verdict) judged) =>
+            answer.IsAfterRestore
+            && judged
+                is (
+                    { Complete: true, IsUpdate: false },
+                    FstProtocol.Ownership.Unknown
+                        or FstProtocol.Ownership.Stranger
+                )
+            && !IsKnown(judged);
 
         bool IsUnclaimed(Suspect suspect) =>
             found[suspect.File] == answer.Directory && (!suspect.Complete || suspect.IsUpdate);

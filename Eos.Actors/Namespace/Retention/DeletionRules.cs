@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -50,9 +51,9 @@ public static class DeletionRules
     /// What may stay of the replicas that a filesystem found. Only what this directory remembers to have given away may
     /// go: one whose journal was lost knows nothing, and ignorance deletes no stored bytes.
     /// </summary>
-    public static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q) => WhoOwns(s, q, isPaused: false);
+    public static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q) => WhoOwns(s, q, DeletionPause.None);
 
-    internal static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q, bool isPaused)
+    internal static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q, DeletionPause pause)
     {
         var unlinked = s.Unlinked.GetValueOrDefault(q.Fs) ?? [];
         var owned = s.Entries.WithReplicaOn(q.Fs, q.Replicas.Select(replica => replica.File));
@@ -61,7 +62,11 @@ public static class DeletionRules
             .Select(handover => handover.File.Id)
             .ToHashSet();
         return Decision.Answer(
-            new FstProtocol.Owned(q.Asked, q.Directory, [.. q.Replicas.Select(Judge)]) { IsDeletionPaused = isPaused }
+            new FstProtocol.Owned(q.Asked, q.Directory, [.. q.Replicas.Select(Judge)])
+            {
+                IsDeletionPaused = pause.StopsCleanup,
+                IsAfterRestore = pause.IsAfterRestore,
+            }
         );
 
         FstProtocol.Ownership Judge(FstProtocol.Held replica)

@@ -74,6 +74,25 @@ public class SweepRulesTests
         Assert.Equal([new FileId(1), new FileId(2)], _state.Later.Select(suspect => suspect.File));
     }
 
+    [Theory]
+    [InlineData(Ownership.Unknown)]
+    [InlineData(Ownership.Stranger)]
+    public void After_a_restore_a_complete_upload_that_nobody_knows_is_kept_for_the_salvage(Ownership verdict)
+    {
+        var question = Found(kept: [], complete: [Record(1, 7)]).OfType<SweepEffect.Ask>().Single().Question;
+        var answer = new Owned(question.Asked, question.Directory, [verdict])
+        {
+            IsDeletionPaused = true,
+            IsAfterRestore = true,
+        };
+
+        var effects = Go(SweepRules.OnOwned(_state, answer, Fs, Session, Nowhere));
+
+        Assert.Equal(question.Replicas.ToArray(), Assert.Single(effects.OfType<SweepEffect.Keep>()).Opens.ToArray());
+        Assert.Empty(_state.Later);
+        Assert.Equal(1ul, _state.Counts.Unclaimed);
+    }
+
     [Fact]
     public void Owned_uploads_are_kept_and_what_nobody_owns_is_dropped_with_order()
     {

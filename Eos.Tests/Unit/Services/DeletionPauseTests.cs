@@ -95,7 +95,9 @@ public sealed class DeletionPauseTests
             new(1),
             [new(Assert.Single(ordered), default)]
         );
-        Assert.True(Assert.IsType<FstProtocol.Owned>(Memory.Tell(question)).IsDeletionPaused);
+        var answer = Assert.IsType<FstProtocol.Owned>(Memory.Tell(question));
+        Assert.True(answer.IsDeletionPaused);
+        Assert.True(answer.IsAfterRestore);
     }
 
     [Fact]
