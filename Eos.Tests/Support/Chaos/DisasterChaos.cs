@@ -83,7 +83,9 @@ internal sealed class DisasterChaos(Site site, Random random)
         await (random.Next(2) == 0 ? victim.StopAsync() : victim.KillAsync());
         await damage.ApplyAsync();
 
-        if (!await TryStartAsync(victim))
+        if (!Directory.Exists(victim.Of("/var/lib/eos")))
+            await ReplaceNodeAsync(victim, console, line);
+        else if (!await TryStartAsync(victim))
             await RecoverNodeAsync(victim, console, line);
         await using (var damaged = victim.CommandLine())
             await _files.ReadAllAsync(damaged);
@@ -108,25 +110,29 @@ internal sealed class DisasterChaos(Site site, Random random)
     /// <summary>The node gets the metadata from the others. If it does not start even then, it is replaced.</summary>
     private async Task RecoverNodeAsync(Machine victim, Machine console, CommandLineInProcess line)
     {
-        string Adapt(string text) =>
-            Regex.Replace(text, "host[13]", name => name.Value == "host3" ? victim.Name : console.Name);
-
         try
         {
             Console.WriteLine("  it rejoins");
-            await site.FollowAsync(Guide.Runbook, "One node has lost its metadata", Adapt);
-            return;
+            await site.FollowAsync(Guide.Runbook, "One node has lost its metadata", Rename(victim, console));
         }
         catch (XunitException error)
         {
             Console.WriteLine($"  it is replaced: {ErrorLine(error.Message)}");
+            await ReplaceNodeAsync(victim, console, line);
         }
+    }
 
+    private async Task ReplaceNodeAsync(Machine victim, Machine console, CommandLineInProcess line)
+    {
         await victim.LoseAsync();
         await Eventually.Is(() => RunAsync(line, "health"), health => health.Contains("offline"), "it is offline");
-        await site.FollowAsync(Guide.Runbook, "A node is lost", Adapt);
+        await site.FollowAsync(Guide.Runbook, "A node is lost", Rename(victim, console));
         await AddSecondDiskAsync(victim);
     }
+
+    /// <summary>In the runbook, host3 has failed and the administrator works on host1.</summary>
+    private static Func<string, string> Rename(Machine victim, Machine console) =>
+        text => Regex.Replace(text, "host[13]", name => name.Value == "host3" ? victim.Name : console.Name);
 
     /// <summary>Has every copy read, as the scanners do in time, and does what health advises until it is OK.</summary>
     private async Task RepairAsync(Machine victim, Machine console, CommandLineInProcess line)
@@ -143,6 +149,9 @@ internal sealed class DisasterChaos(Site site, Random random)
                 await ReplaceDiskAsync(id, console, line);
             else if (health.Contains("metadata", StringComparison.Ordinal))
                 await RecoverNodeAsync(victim, console, line);
+            else if (Regex.Match(health, @"filesystems? ([\d, ]+) (is|are) not drained") is { Success: true } failed)
+                foreach (var fs in failed.Groups[1].Value.Split(", "))
+                    await RunAsync(line, $"fs retire {fs}");
             else
                 break;
         }
