@@ -205,7 +205,9 @@ public static class FilesystemRules
     /// <summary>Only the newest master is obeyed; the sweep runs once in a run of the actor.</summary>
     private static FilesystemStep OnSweepOrdered(FilesystemState s, FstProtocol.OrderSweep x)
     {
-        if (x.Token < s.Memory.Token || !s.Booted || s.Swept)
+        // Two restores of one backup repeat their tokens, so a lower one need not be that of an older master.
+        var isStale = x.Token < s.Memory.Token && x.Token < Kv.GroupRestore.Gap;
+        if (isStale || !s.Booted || s.Swept)
             return FilesystemStep.To(s);
         var next = s with { Swept = true };
         return x.Token > s.Memory.Token

@@ -51,6 +51,16 @@ public class FilesystemRulesTests
     }
 
     [Fact]
+    public void A_filesystem_sweeps_after_a_second_restore_whose_tokens_are_lower_than_those_of_the_first()
+    {
+        var gap = Eos.Kv.GroupRestore.Gap;
+        var c = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1"), new MasterObeyed(gap + 7)]);
+        c.Take(new Attached(default, null));
+
+        Assert.Contains(new FilesystemEffect.Sweep(), c.Take(new FstProtocol.OrderSweep(new FsId(1), gap + 6)));
+    }
+
+    [Fact]
     public void Another_sweep_is_had_by_booting_when_the_first_has_ended_and_counts_nothing_twice()
     {
         var c = FilesystemCase.Booted();
