@@ -39,7 +39,10 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
         var sweeping = _online.Where(fs => places.View.Filesystems[fs].Report.Health.IsSweeping).Order().ToList();
         if (after == 0 && sweeping.Count > 0 && Facts.DeletionPause.StopsCleanup)
-            return new Unknown(Op, $"{HealthRules.Named("filesystem", sweeping)} still recovering the last uploads");
+            return Refuse(
+                Errno.Busy,
+                $"{HealthRules.Named("filesystem", sweeping)} still recovering the last uploads; try again later"
+            );
 
         var absent = await HealthOperation.ReadAbsentAsync(Context, places);
         _away = [.. places.View.Filesystems.Keys.Union(absent).Except(_online).Where(fs => !IsGone(fs))];

@@ -53,7 +53,7 @@ internal static class NsSalvageCommand
             List<KeyValuePair<string, string>> options = [new("after", after), new("gone", string.Join(',', gone))];
             if (isDry)
                 options.Add(new("dry-run", ""));
-            var page = await session.Client.AdministerAsync("ns", "salvage", [], options, cancel);
+            var page = await ReadPageAsync(session, options, cancel);
             foreach (var file in page.Records)
             {
                 var state = file.ValueOf("error").Length > 0 ? "failed" : file.ValueOf("state");
@@ -76,6 +76,26 @@ internal static class NsSalvageCommand
         if (form == Form.Human)
             session.Out.WriteLine($"ns salvage: {string.Join(", ", sums)}");
         return isWhole && !counts.ContainsKey("failed") ? 0 : 1;
+    }
+
+    /// <summary>Waits up to a minute for filesystems that are recovering from a crash.</summary>
+    private static async Task<Report> ReadPageAsync(
+        Session session,
+        List<KeyValuePair<string, string>> options,
+        CancellationToken cancel
+    )
+    {
+        for (var seconds = 0; ; seconds++)
+        {
+            try
+            {
+                return await session.Client.AdministerAsync("ns", "salvage", [], options, cancel);
+            }
+            catch (EosException error) when (error.Why == Errno.Busy && seconds < 60)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1), cancel);
+            }
+        }
     }
 
     private static string LineOf(AdminRecord file)
