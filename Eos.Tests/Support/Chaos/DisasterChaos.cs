@@ -214,7 +214,6 @@ internal sealed class DisasterChaos(Site site, Random random)
             Directory.Delete(machine.Of("/var/lib/eos/qdb"), recursive: true);
         }
         Assert.False(await TryStartAsync(site["host1"]), "host1 has started without its metadata");
-        site.Meanings["BACKUP"] = site["host1"].Of("/data1/eos");
     }
 
     /// <summary>Health is OK, so the repaired node and one other must have all metadata and all files.</summary>
