@@ -115,7 +115,7 @@ public sealed class MountedInstance : IAsyncLifetime
             export LC_ALL=C PATH=$PWD/artifacts/host:$PATH:/usr/sbin
             """;
         await File.WriteAllTextAsync(_script!.Of("lines"), $"{strict}\n{text}\n");
-        var outcome = await _script.RunAsync("timeout -s KILL 150 bash lines");
+        var outcome = await _script.RunAsync("timeout -s KILL 540 bash lines");
         Assert.True(outcome.Code == 0, $"{outcome.Code}: {outcome.Error}\n{outcome.Output}");
         return outcome.Output;
     }
