@@ -14,6 +14,7 @@ internal static class ChaosCommand
                ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
                ./eos chaos --services [MINUTES [SEED]]       nodes are killed, disks damaged and filled: does all heal without a command?
                ./eos chaos --mount [MINUTES [SEED]]          two mounts while nodes are killed: does each open see what was closed?
+               ./eos chaos --protocols [MINUTES [SEED]]      random users, interfaces and features: does each step match a model?
                ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
                ./eos chaos --disaster [ROUNDS [SEED]]        a stored file or folder is deleted, rolled back or damaged: does the runbook save every file?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
@@ -35,6 +36,8 @@ internal static class ChaosCommand
             return await ServiceChaos.RunAsync(tended, SeedOf(args.ElementAtOrDefault(2)));
         if (args is ["--mount", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } mounted)
             return await MountChaos.RunAsync(mounted, SeedOf(args.ElementAtOrDefault(2)));
+        if (args is ["--protocols", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } modelled)
+            return await ProtocolModel.SearchAsync(modelled, SeedOf(args.ElementAtOrDefault(2)));
         if (args is ["--catch-up", var size] && int.TryParse(size, out var mebibytes) && mebibytes > 0)
             return await CatchUp.RunAsync(mebibytes, Console.WriteLine);
         if (

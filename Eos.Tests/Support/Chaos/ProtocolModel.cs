@@ -1,0 +1,34 @@
+using System.Globalization;
+
+namespace Eos.Tests.Support.Chaos;
+
+/// <summary>Runs `Support/Protocols/model.py`, which compares all interfaces of a node with one model.</summary>
+internal static class ProtocolModel
+{
+    /// <param name="amount">A number of seeds, or minutes with an `m` after them.</param>
+    public static async Task<Outcome> RunAsync(int firstSeed, string amount)
+    {
+        using var script = StartScript.OfThisBuild();
+        script["PYTHONDONTWRITEBYTECODE"] = "1";
+        var model = RepositoryFile.Path("Eos.Tests/Support/Protocols/model.py");
+        return await script.RunAsync(
+            $"chmod 755 .; PATH=$PWD/artifacts/host:$PATH python3 '{model}' {firstSeed} {amount}"
+        );
+    }
+
+    /// <summary>`./eos chaos --protocols`.</summary>
+    public static async Task<int> SearchAsync(TimeSpan time, int seed)
+    {
+        if (new FuseFactAttribute("python3", "xrdcp", "zstdcat").Skip is { } lack)
+        {
+            Console.Error.WriteLine(lack);
+            return 1;
+        }
+
+        Console.WriteLine($"seed {seed}");
+        var outcome = await RunAsync(seed, string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes}m"));
+        Console.Write(outcome.Output);
+        Console.Error.Write(outcome.Error);
+        return outcome.Code;
+    }
+}
