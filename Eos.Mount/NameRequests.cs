@@ -131,7 +131,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     public async Task RemoveDirectoryAsync(FuseRequest request)
     {
         var name = request.Name();
-        await ChangeAsync(request, name, (head, path) => new RemoveDirectory(head, path));
+        await ChangeAsync(request, name, (head, path) => new RemoveDirectory(head, path) { IsRecycled = true });
         Nodes.Remove(Nodes[request.Node], name);
     }
 

@@ -70,6 +70,23 @@ internal static class EntryRoles
             (_, var role) => role,
         };
 
+    /// <summary>The role of a path: that of its last name, unless a directory above it decides.</summary>
+    public static EntryRole OfPath(ReadOnlySpan<string> names)
+    {
+        foreach (var name in names[..Math.Max(0, names.Length - 1)])
+        {
+            if (OfName(name) == EntryRole.VersionDirectory)
+                return EntryRole.FileVersion;
+        }
+
+        return names switch
+        {
+            [.., var directory, _] when OfName(directory) == EntryRole.StagedUpload => EntryRole.UploadPart,
+            [.., var name] => OfName(name),
+            _ => EntryRole.Current,
+        };
+    }
+
     /// <summary>The name that users know an entry by: that of its key, or of the file whose versions it has.</summary>
     public static string VisibleName(string name) =>
         OfName(name) switch
@@ -85,6 +102,18 @@ internal static class EntryRoles
 
     /// <summary>Whether the entry has the current contents of a name or key, so that LRU rules apply to it.</summary>
     public static bool IsCurrent(this EntryRole role) => role.IsListed() || role == EntryRole.EscapedKey;
+
+    /// <summary>Whether the entry is the current version of an S3 key, if it lies in a bucket.</summary>
+    public static bool HasKey(this EntryRole role) => role.IsCurrent() || role == EntryRole.FolderMarker;
+
+    /// <summary>
+    /// Whether the entry belongs to an unfinished upload, which workflows and the audit log do not see.
+    /// </summary>
+    public static bool IsUnfinished(this EntryRole role) => role is EntryRole.StagedUpload or EntryRole.UploadPart;
+
+    /// <summary>Whether the entry is the version directory of a file, or lies in it.</summary>
+    public static bool IsFileHistory(this EntryRole role) =>
+        role is EntryRole.VersionDirectory or EntryRole.FileVersion;
 
     /// <summary>Whether the entry belongs to the history of an S3 key, which only S3 requests remove.</summary>
     public static bool IsObjectHistory(this EntryRole role) =>

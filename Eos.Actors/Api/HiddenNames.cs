@@ -34,8 +34,6 @@ public static class HiddenNames
     /// <summary>Whether it names a version, a marker or the like, which a copy of a tree leaves out.</summary>
     public static bool IsInternal(string name) => !EntryRoles.OfName(name).IsCurrent();
 
-    internal static bool IsHidden(string name) => IsVersions(name) || IsAtomic(name) || IsShared(name);
-
     /// <summary>What a file is called while it has several names, which are links to it.</summary>
     internal static string SharedOf(FileRecord file) => Shared + new FileId(file.Inode);
 

@@ -164,7 +164,7 @@ public sealed partial class EosClient
             if (replies.Current is IFinal)
                 Operations.End(lane);
             if (replies.Current is Refused refused)
-                throw new EosException(refused.Why, refused.Text);
+                throw refused.Refusal.ToException();
             if (replies.Current is Elsewhere elsewhere)
                 throw new RoutedException(elsewhere);
             yield return replies.Current;

@@ -363,7 +363,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                 switch (reply)
                 {
                     case Refused refused:
-                        throw new EosException(refused.Why, refused.Text);
+                        throw refused.Refusal.ToException();
                     case Elsewhere elsewhere:
                         throw new RoutedException(elsewhere);
                     case T answer:

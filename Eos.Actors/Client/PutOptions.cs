@@ -21,6 +21,12 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <inheritdoc cref="OpenWrite.Beside"/>
     internal ImmutableArray<FsId> Beside { get; init; } = [];
 
+    /// <inheritdoc cref="OpenWrite.Supersedes"/>
+    internal string Supersedes { get; init; } = "";
+
+    /// <inheritdoc cref="OpenWrite.Parts"/>
+    internal string Parts { get; init; } = "";
+
     /// <summary>Bytes that are kept to be sent again; null: as the settings say.</summary>
     internal long? Replay { get; init; }
 
@@ -49,5 +55,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
             Beside = Beside,
             OfNewKey = OfNewKey,
             Continues = Continues,
+            Supersedes = Supersedes,
+            Parts = Parts,
         };
 }

@@ -41,27 +41,61 @@ internal sealed record AuditRecord(
 /// <param name="log">Null: there is none.</param>
 internal sealed class AuditTrail(IActorRef? log)
 {
-    private readonly Dictionary<OpId, AuditRecord> _running = [];
+    private const string Publish = "PUBLISH";
 
-    public void Begin(IRequest request, VirtualIdentity who, Instant now)
+    private readonly Dictionary<OpId, (AuditRecord Record, Operation? Operation)> _running = [];
+
+    public void Begin(IRequest request, VirtualIdentity who, Operation? operation, Instant now)
     {
         if (log is not null && RecordOf(request, who) is { } record)
-            _running[request.Head.Op] = record with { At = now, Trace = $"{request.Head.Op}" };
+            _running[request.Head.Op] = (record with { At = now, Trace = $"{request.Head.Op}" }, operation);
     }
 
     public void End(GatewaySignals.Finished done)
     {
-        if (_running.Remove(done.Op, out var record) && done.IsDone)
-            log!.Tell(record);
+        if (!_running.Remove(done.Op, out var ended) || !done.IsDone)
+            return;
+
+        var (record, operation) = ended;
+        record = record with
+        {
+            Path = operation?.RealNameOf(record.Path) ?? record.Path,
+            Target = operation?.RealNameOf(record.Target) ?? record.Target,
+        };
+        foreach (var visible in Visible(record))
+            log!.Tell(visible);
     }
+
+    /// <summary>
+    /// The steps of an unfinished upload have no records. Its last one has those of any other upload.
+    /// </summary>
+    public static AuditRecord[] Visible(AuditRecord record) =>
+        record switch
+        {
+            { Operation: Publish } => Upload(record),
+            { Operation: "RENAME" } when IsUnfinished(record.Path) && !IsUnfinished(record.Target) => Upload(
+                record with
+                {
+                    Path = record.Target,
+                    Target = "",
+                }
+            ),
+            { Operation: "RENAME" } when !IsUnfinished(record.Path) => [record],
+            _ => IsUnfinished(record.Path) ? [] : [record],
+        };
 
     /// <summary>Null: it is not audited.</summary>
     public static AuditRecord? RecordOf(IRequest request, VirtualIdentity who)
     {
-        var path = (request as IPathRequest)?.Path ?? "";
+        var path = request is KeyProtocol.IKeyRequest { At: var at }
+            ? $"{at.Bucket}/{at.Key}"
+            : (request as IPathRequest)?.Path ?? "";
+        var (author, account) = (who.Author, (who.IsRoleOfUser ? who.Principal ?? who : who.Author).Name);
         var isTree = request is RemoveTree or IOwnershipRequest { Recursive: true };
         return request switch
         {
+            OpenWrite { IsTrial: true } or Rename { IsTrial: true } or RemoveTree { IsTrial: true } => null,
+            KeyProtocol.IKeyRequest { At.Upload.Length: > 0 } => null,
             MakeDirectory => Of("MKDIR"),
             RemoveDirectory or RemoveTree => Of("RMDIR"),
             RemoveFile => Of("DELETE"),
@@ -73,10 +107,19 @@ internal sealed class AuditTrail(IActorRef? log)
             OpenWrite => Of("CREATE"),
             OpenUpdate => Of("UPDATE"),
             OpenRead => Of(AuditRecord.Read),
-            KeyProtocol.FindKey { Opens: true, At: var at } => Of(AuditRecord.Read) with
-            {
-                Path = $"{at.Bucket}/{at.Key}",
-            },
+            KeyProtocol.FindKey { Opens: true } => Of(AuditRecord.Read),
+            KeyProtocol.ChangeKey { Change.Action: KeyAction.Publish } => Of(Publish),
+            KeyProtocol.ChangeKey { Change: { Action: KeyAction.Remove, Version: var version } } => Of(
+                "DELETE",
+                version.Length > 0 ? [("version", version)] : []
+            ),
+            KeyProtocol.ChangeKey { Change: { Action: KeyAction.Describe, Attributes: var set } } => Of(
+                set.ContainsKey(ObjectAttributes.Grants) ? "SET_ACL" : "SET_XATTR",
+                [.. set.Select(pair => (pair.Key, pair.Value))]
+            ),
+            Administer { Noun: "recycle", Verb: "restore" } command => OfCommand("RESTORE", command),
+            Administer { Noun: "recycle" or "file", Verb: "purge" } command => OfCommand("PURGE", command),
+            Administer { Noun: "file", Verb: "grab" } command => OfCommand("RESTORE", command),
             List { After.Length: 0 } => Of(AuditRecord.List),
             ChangeMode change => Of("CHMOD", ("mode", Convert.ToString(change.Mode, 8))),
             ChangeOwner change => Of("CHOWN", ("user", change.User), ("group", change.Group)),
@@ -87,8 +130,20 @@ internal sealed class AuditTrail(IActorRef? log)
             _ => null,
         };
 
+        AuditRecord OfCommand(string operation, Administer command) =>
+            Of(
+                operation,
+                [
+                    ("command", string.Join(' ', [command.Noun, command.Verb, .. command.Arguments])),
+                    .. command.Options.Select(pair => (pair.Key, pair.Value)),
+                ]
+            ) with
+            {
+                Path = command.Arguments.FirstOrDefault() ?? "",
+            };
+
         AuditRecord Of(string operation, params (string Key, string Value)[] after) =>
-            new(operation, path, who.Uid, who.Gid, who.Name, who.Host, who.Protocol, who.App)
+            new(operation, path, author.Uid, author.Gid, account, who.Host, author.Protocol, who.App)
             {
                 After =
                 [
@@ -98,6 +153,11 @@ internal sealed class AuditTrail(IActorRef? log)
                 ],
             };
     }
+
+    private static bool IsUnfinished(string path) => EntryRoles.OfPath(path.TrimEnd('/').Split('/')).IsUnfinished();
+
+    private static AuditRecord[] Upload(AuditRecord record) =>
+        [record with { Operation = "CREATE" }, record with { Operation = "WRITE" }];
 
     private static AuditRecord? Written(Capability? opened, FileId file) =>
         opened is { Operation: CapabilityOperation.Write, Client: { } client, Grant: var grant }

@@ -70,7 +70,13 @@ public static class ClaimRules
                 Endorsement = null,
             };
         }
-        return Mapping.Map(credentials, book, users, facts.OpenToken);
+        var mapped = Mapping.Map(credentials, book, users, facts.OpenToken);
+        return c.Grantee is { } grantee && credentials.Proof == Proof.AccessKey
+            ? mapped with
+            {
+                Who = Mapping.ByGrant(mapped.Who, (grantee.Uid, grantee.Gid), book, users),
+            }
+            : mapped;
 
         Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, c.App), why);
     }

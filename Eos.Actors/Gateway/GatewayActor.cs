@@ -221,7 +221,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         }
         _callers[request.Head.Op] = who.Caller;
         Note(request, who);
-        _audit.Begin(request, who, begun);
+
         var access = _access;
         var facts = _facts with
         {
@@ -235,6 +235,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             _toMake.Count == 1
                 ? new TopDirectoryOperation(request.Head, who, facts)
                 : Routes.FindOperation(request, who, facts);
+        _audit.Begin(request, who, operation, begun);
         if (operation is not null)
         {
             Run(new GatewaySignals.Run(operation, request.Head.Op, Routes.NameOf(request), client, facts));

@@ -46,6 +46,7 @@ internal static class ScopeRules
                 request,
                 Needing(Activities.UpdateMetadata)
             ),
+            KeyProtocol.IKeyRequest { At.UploadOf.Length: > 0 } x => (request, Writing(Activities.Upload, x.At.Bucket)),
             WorkflowProtocol.Prepare => (request, Needing(Activities.Stage)),
             _ => null,
         };

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Identity;
 
@@ -60,6 +61,11 @@ public sealed record Caller(uint Uid, uint Gid)
     /// <summary>The locks of WebDAV that the request names, with blanks between.</summary>
     internal string LockIds { get; init; } = "";
 
+    /// <summary>
+    /// What the caller may do in the version directory that the request is about. Null: there is none.
+    /// </summary>
+    internal VersionAccess? Versions { get; init; }
+
     /// <summary>As all roles: not with a token, which says all that its bearer may do.</summary>
     public bool IsRoot => Uid == 0 && Token is null;
 
@@ -73,6 +79,9 @@ public sealed record Caller(uint Uid, uint Gid)
 
     public bool IsIn(uint gid) => Gid == gid || Gids.Contains(gid);
 }
+
+/// <summary>Versions have the permissions of their file, which their own directory does not know.</summary>
+internal sealed record VersionAccess(DirectoryId Directory, bool MayRead, bool MayRemove);
 
 /// <summary>What a token grants, and where.</summary>
 /// <param name="Permission">The flags of one ACL rule, as `rwx`.</param>

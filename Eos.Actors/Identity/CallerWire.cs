@@ -62,6 +62,17 @@ public static class CallerWire
         r => new LinkedAttribute(r.Text(1), r.Text(2), r.SharedText(3))
     );
 
+    private static readonly Shape<VersionAccess> VersionsCodec = new(
+        "version-access",
+        (v, w) =>
+        {
+            w.UInt(1, v.Directory.Value);
+            w.Flag(2, v.MayRead);
+            w.Flag(3, v.MayRemove);
+        },
+        r => new VersionAccess(new(r.UInt(1)), r.Flag(2), r.Flag(3))
+    );
+
     public static readonly Shape<Caller> Shape = new(
         "caller",
         (v, w) =>
@@ -81,6 +92,7 @@ public static class CallerWire
             w.UInt(15, (ulong)v.AsksAt);
             w.Text(16, v.LockIds);
             w.Flag(20, v.IsExpiryPaused);
+            w.Part(21, VersionsCodec, v.Versions);
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
@@ -96,6 +108,7 @@ public static class CallerWire
             AsksAt = (long)r.UInt(15),
             LockIds = r.Text(16),
             IsExpiryPaused = r.Flag(20),
+            Versions = r.OptionalPart(21, VersionsCodec),
         }
     );
 

@@ -32,7 +32,8 @@ public static class Mapping
             var (bearer, refusal) = ByToken(c, who, book, users, open(c.Token));
             if (refusal is not null)
                 return new Mapped(who, refusal);
-            who = bearer;
+            who =
+                who.Uid == bearer.Uid || who.Uid == VirtualIdentity.NobodyId ? bearer : bearer with { Principal = who };
         }
         return Named(InRole(c, Allowed(who, book), isSudoer, book, users));
     }
@@ -51,6 +52,22 @@ public static class Mapping
         var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = Proof.Console };
         var who = ToIdentity((session.Uid, session.Gid), nobody, users) with { Geotag = book.GeotagOf(c.Host) };
         return Named(InRole(c, Allowed(who, book), IsSudoer(who, book), book, users));
+    }
+
+    /// <summary>The owner of a bucket, whose permissions a grant lends to that user.</summary>
+    internal static VirtualIdentity ByGrant(
+        VirtualIdentity owner,
+        (uint Uid, uint Gid) grantee,
+        VidBook book,
+        UserBook users
+    )
+    {
+        var caller = ToIdentity(
+            grantee,
+            grantee.Uid == VirtualIdentity.NobodyId ? VirtualIdentity.Nobody(owner.Host, owner.App) : owner,
+            users
+        );
+        return owner with { Principal = Allowed(caller, book), IsByGrant = true };
     }
 
     /// <summary>A bearer with scopes takes no role, and is never root, whose rights reach beyond paths.</summary>
@@ -211,6 +228,7 @@ public static class Mapping
             {
                 Caller = role.Caller with { IsSudoer = who.Caller.Token is null && IsSudoer(role, book) },
                 IsRoleOfUser = who.Uid != 0,
+                Principal = who.Principal ?? who,
             },
             null
         );

@@ -71,6 +71,17 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     /// <summary>Somebody else, who is not root, acts in this role.</summary>
     internal bool IsRoleOfUser { get; init; }
 
+    /// <summary>
+    /// Who has authenticated, if he acts as this user by a role, a token or a grant. Null: this user has.
+    /// </summary>
+    internal VirtualIdentity? Principal { get; init; }
+
+    /// <summary>The <see cref="Principal"/> has the permissions of a bucket's owner by a grant of S3.</summary>
+    internal bool IsByGrant { get; init; }
+
+    /// <summary>Whom audit records and workflow events name.</summary>
+    internal VirtualIdentity Author => IsByGrant ? Principal! : this;
+
     public uint Uid => Caller.Uid;
     public uint Gid => Caller.Gid;
     public string App => Caller.App;

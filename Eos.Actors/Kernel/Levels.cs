@@ -34,6 +34,11 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with checksums on metadata rows and store ids in disk labels.</summary>
     public const int VerifiedMetadata = 5;
 
+    /// <summary>
+    /// The format from which all protocols make S3 versions, and links and renames leave their attributes.
+    /// </summary>
+    public const int OfEntryRoles = 5;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
 

@@ -1,7 +1,23 @@
 namespace Eos.Kernel;
 
 /// <summary>Describes why a request was rejected without any change, with an errno and a readable message.</summary>
-public sealed record Refusal(Errno Why, string Text);
+public sealed record Refusal(Errno Why, string Text)
+{
+    internal ErrorReason Reason { get; init; }
+
+    /// <summary>The same error with a path before its message.</summary>
+    internal Refusal At(object path) => this with { Text = $"{path}: {Text}" };
+
+    internal EosException ToException() => new(Why, Text) { Reason = Reason };
+}
+
+/// <summary>Tells errors with the same errno apart. New values may only be appended.</summary>
+internal enum ErrorReason
+{
+    None = 0,
+    WebDavLock = 1,
+    ObjectLock = 2,
+}
 
 /// <summary>
 /// Represents a rejected request or an unknown outcome, as reported by <see cref="Client.EosClient"/> and the
@@ -10,4 +26,6 @@ public sealed record Refusal(Errno Why, string Text);
 public class EosException(Errno why, string text) : Exception(text)
 {
     public Errno Why { get; } = why;
+
+    internal ErrorReason Reason { get; init; }
 }

@@ -11,7 +11,8 @@ internal static class CommandAnswers
         Decision.Answer(new Refused(c.Directory, c.Call.Op, why, text));
 
     /// <inheritdoc cref="Refuse(ICommand, Errno, string)"/>
-    public static Decision Refuse(this ICommand c, Refusal refusal) => c.Refuse(refusal.Why, refusal.Text);
+    public static Decision Refuse(this ICommand c, Refusal refusal) =>
+        Decision.Answer(new Refused(c.Directory, c.Call.Op, refusal.Why, refusal.Text) { Reason = refusal.Reason });
 
     public static Done Done(this ICommand c) => new(c.Directory, c.Call.Op);
 

@@ -18,8 +18,16 @@ public sealed partial class DirectoryActor
     {
         StartReportTimer();
         var hasOrders = !_state.Opens.IsEmpty || !_state.Unlinked.IsEmpty || !_state.Prepared.IsEmpty;
-        if ((hasOrders || !_state.Locked.IsEmpty) && !Timers.IsTimerActive("tick"))
-            Timers.StartSingleTimer("tick", new Tick(), _parts.Settings.TickInterval);
+        var facts = Facts;
+        if (
+            !Timers.IsTimerActive("tick")
+            && (hasOrders || !_state.Locked.IsEmpty || OpenRules.HasBookingsBelow(_state, facts))
+        )
+            Timers.StartSingleTimer(
+                "tick",
+                new Tick(),
+                OpenRules.TimeToNextIdle(_state, facts, _parts.Settings.TickInterval)
+            );
         var hasLeaving = !_state.Outbox.IsEmpty || !_state.Moves.IsEmpty;
         if (hasLeaving && !Timers.IsTimerActive("handovers"))
             Timers.StartSingleTimer("handovers", new RepeatHandovers(), _parts.Settings.HandoverInterval);

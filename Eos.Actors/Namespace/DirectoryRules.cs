@@ -19,7 +19,7 @@ public static class DirectoryRules
     private static Decision DecideMessage(DirectoryState s, IForDirectory message, Facts facts) =>
         message switch
         {
-            ICommand c => LinkCounts.Add(s, DecideCommand(s, c, facts)),
+            ICommand c => EscapedKeys.Add(s, LinkCounts.Add(s, DecideCommand(s, c, facts))),
             IQuery q => AnswerQuery(s, q, facts),
             NoteAccess m => AccessTimeRules.NoteAccess(s, m, facts),
             FstProtocol.CommitFile c => LinkCounts.Add(s, OpenRules.CommitFile(s, c, facts)),
@@ -37,11 +37,11 @@ public static class DirectoryRules
         var expired = OpenRules.Expired(s, facts.ExpiryTime);
         var deletions = facts.DeletionPause.StopsCleanup ? [] : DeletionRules.Repeat(s, facts.Settings.OrdersPerTick);
         var stamp = new Stamp(op, 0, facts.Now);
-        var swept = RangeLockRules.Sweep(s, stamp);
+        IEvent[] swept = [.. RangeLockRules.Sweep(s, stamp), .. OpenRules.ReleaseIdle(s, stamp, facts)];
         return new Decision(
             expired.IsEmpty ? [.. swept] : [new OpensEnded(stamp, expired), .. swept],
             null,
-            [.. deletions, .. MoveRules.Overdue(s, facts)]
+            [.. deletions, .. MoveRules.Overdue(s, facts), .. OpenRules.WakeBookers(s, facts, op)]
         );
     }
 

@@ -36,6 +36,8 @@ public sealed class EosPath
     /// <summary>The last component; empty for the root.</summary>
     public string Name => IsRoot ? "" : Names[^1];
 
+    internal Api.EntryRole Role => Api.EntryRoles.OfPath(Names.AsSpan());
+
     /// <summary>The directory above; the root's is the root.</summary>
     public EosPath Parent => IsRoot ? this : new EosPath(Names.RemoveAt(Names.Length - 1));
 
@@ -94,7 +96,7 @@ public sealed class EosPath
         return ByteCount(name) switch
         {
             null => new Refusal(Errno.Invalid, "name is not valid Unicode"),
-            > MaxName and var bytes => new Refusal(
+            > MaxName and var bytes when bytes > MaxName + Api.ObjectNames.OverheadOf(name) => new Refusal(
                 Errno.NameTooLong,
                 $"name '{name[..Shown]}…' has {bytes} bytes, {MaxName} are allowed"
             ),

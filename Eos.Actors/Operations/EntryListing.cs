@@ -13,7 +13,7 @@ internal static class EntryListing
             name,
             file.IsLink ? EntryKind.Link : EntryKind.File,
             file.Id.Value,
-            new EntryAttributes(file.Mode, file.Owner, file.Times, !file.Attributes.IsEmpty),
+            new EntryAttributes(file.Mode, file.Owner, file.Times, !file.Attributes.Remove(FormerName.Key).IsEmpty),
             file.Content.Size,
             (uint)file.Content.Locations.Length,
             file.Content.Checksum

@@ -18,7 +18,7 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
         var (path, refused) = await ParseFileAsync(request.Path, Errno.Exists);
         if (refused is not null)
             return refused;
-        var (parent, missing) = await ResolveAsync(path.Parent);
+        var (parent, missing) = await KnowAsync(path.Parent);
         if (missing is not null)
             return missing;
         if (ReservedNames.CheckTarget(parent.Path.Child(path.Name)) is { } reserved)
@@ -39,7 +39,10 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
             file,
             target,
             request.Replace
-        ));
+        )
+        {
+            Bucket = RulesOf(parent),
+        });
     }
 }
 
@@ -84,6 +87,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
                 NewMode = request.NewMode,
                 Special = request.Special,
                 SetIds = request.SetIds,
+                Bucket = RulesOf(directory),
                 MustExist = mustExist || ReservedNames.MustExist(path),
             },
             links

@@ -48,7 +48,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         var (above, missing) = await ResolveAsync(path.Parent);
         if (missing is not null)
             return missing;
-        if (ReservedNames.CheckCreate(above.Path.Child(path.Name)) is { } reserved)
+        if (ReservedNames.CheckMakeDirectory(above.Path.Child(path.Name)) is { } reserved)
             return Refuse(reserved);
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var ((_, reply), end) = await AskAtAsync(path.Parent, parent => new DirectoryProtocol.MakeChild(

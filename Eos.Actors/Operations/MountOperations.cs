@@ -34,7 +34,7 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
         found is FoundFile ? Limits.ChangeFile(found.Path) : Limits.Open(found.Path);
 
     private bool IsRemoved(EosPath path) =>
-        path.Names.Any(HiddenNames.IsVersions) || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
+        path.Role.IsFileHistory() || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
 }
 
 /// <summary>`lstat` and `access`.</summary>
@@ -139,6 +139,14 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         var link = directory.Path.Child(to.Name);
         if ((Limits.ChangeFile(file.Path) ?? Limits.ChangeFile(link) ?? ReservedNames.CheckTarget(link)) is { } limit)
             return Refuse(limit);
+        if (!file.Path.Role.IsListed() && file.Path.Role != EntryRole.HardLinkTarget)
+            return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads have one name");
+        if (
+            (RulesOf(directory) ?? (await KnowAsync(file.Path.Parent) is ({ } source, null) ? RulesOf(source) : null))
+            is not null
+        )
+            return Refuse(Errno.NotPermitted, $"{to}: a file in a bucket with versions has one name");
+
         var space = SpaceAttributes.SpaceOf(directory.Record.Attributes) is { Length: > 0 } named
             ? named
             : Facts.Settings.Usual.Space;

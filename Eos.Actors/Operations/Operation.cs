@@ -26,9 +26,47 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
 
     protected abstract Task<IFinal> RunAsync();
 
-    /// <summary>Whether to tell a directory that it lies in a versioned bucket. Opens and renames store that.</summary>
-    private protected bool KeepsObjects(KnownPlace directory) =>
-        directory.HasVersioning && Facts.Format >= Levels.VerifiedMetadata;
+    /// <summary>
+    /// The path that a text of the request has turned out to mean, for the audit log. Null: the text itself.
+    /// </summary>
+    internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
+
+    /// <summary>
+    /// What to tell a directory about its bucket. Null: it lies in none with versions. Opens and renames store that.
+    /// </summary>
+    private protected BucketRules? RulesOf(KnownPlace directory) =>
+        directory.Bucket is { } bucket && Facts.Format >= Levels.OfEntryRoles
+            ? BucketRules.Of(bucket, Facts.Now)
+            : null;
+
+    /// <summary>An earlier version of a key also needs the permission to read the current one.</summary>
+    private protected async Task<Refusal?> CheckReadAsync(DirectoryProtocol.Found found)
+    {
+        var denied = AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry);
+        if (denied is not null || found.Entry is not { Name: var name } || !EntryRoles.OfName(name).IsObjectHistory())
+            return denied;
+
+        var latest = await AskAsync(
+            new KeyCommands.LookupKey(found.Directory, Facts.NewOp(), EntryRoles.VisibleName(name), "")
+        );
+        return AccessRules.Check(Caller, found.Self, Intent.Read, (latest as DirectoryProtocol.Found)?.Entry);
+    }
+
+    /// <summary>Puts a delete marker on the earlier versions of a key whose file has left.</summary>
+    private protected async Task MarkDeletedAsync(DirectoryId directory, string name)
+    {
+        var key = EntryRoles.VisibleName(name);
+        if (
+            await AskAsync(new KeyCommands.ReadKeys(directory, Facts.NewOp(), new(key, "", 1, WithVersions: true)))
+                is not KeyCommands.KeyPage { Rows: [{ IsLatest: false } newest] }
+            || newest.Key != key
+        )
+            return;
+
+        var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
+        var change = new KeyChange(KeyAction.Remove, BucketVersioning.Enabled) { Expects = default(OpenId) };
+        await ChangeWithOwnIdAsync(call => new KeyCommands.AlterKey(directory, call, key, change, marker));
+    }
 
     /// <summary>Makes a change where the link leads that it has met.</summary>
     /// <param name="change">Gets a path, the links that were followed to it, and whether a file must be there.</param>

@@ -16,6 +16,9 @@ namespace Eos.Operations;
 public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts)
 {
+    /// <summary>The caller puts a delete marker on the key himself.</summary>
+    internal bool LeavesNoMarker { get; init; }
+
     protected override bool TakesDetached => true;
 
     protected override async Task<IFinal> RunAsync()
@@ -31,20 +34,66 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (request.IsForced && !Who.IsRoot)
             return Refuse(Errno.NotPermitted, $"{path}: only root passes by the recycle bin");
         var real = home.Path.Child(path.Name);
-        if (home.HasVersioning && !request.IsForced && await KeepVersionAsync(real) is { } kept)
+        if (!request.IsForced && (await KeepObjectAsync(home, real) ?? await KeepBackupAsync(home, real)) is { } kept)
             return kept;
         var (takes, wrong) = request.IsForced ? default : RecycleBin.Takes(Policy, Bin, real, home.Record);
         if (wrong is not null)
             return Refuse(wrong, path);
-        return await AnnounceAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
+        var answer = await AnnounceAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
             ?? (takes ? await RecycleAsync(path, real) : await RemoveAsync(path));
+        if (answer is Done && RulesOf(home) is { IsEnabled: false } && real.Role.HasKey() && !LeavesNoMarker)
+            await MarkDeletedAsync(home.Directory, real.Name);
+        return answer;
+    }
+
+    /// <summary>
+    /// The old file of an editor's save becomes a version of its <see cref="FormerName"/>. Null: the file is none.
+    /// </summary>
+    private async Task<IFinal?> KeepBackupAsync(KnownPlace home, EosPath real)
+    {
+        if (
+            VersionRules.Wanted(await EffectiveAsync(home.Record)) is not (> 0 and var keep)
+            || await LookAtAsync(real) is not ((_, { Entry: FileEntry { File: var file } } found), null)
+            || FormerName.Find(file, Facts.Now) is not { } name
+            || await AskAsync(Lookup(found.Directory, name))
+                is not DirectoryProtocol.Found { Entry: FileEntry { File.IsLink: false } successor }
+            || successor.File.Id == file.Id
+            || (request.Only ?? file.Id) != file.Id
+            || Unwritten is not null
+            || (
+                Limits.ChangeFile(real)
+                ?? AccessRules.Check(Caller, found.Self, Intent.Delete, file)
+                ?? AccessRules.Check(Caller, found.Self, Intent.Update, successor)
+            )
+                is not null
+        )
+            return null;
+
+        await new VersionMover(Facts, Context).MoveAsync(
+            found.Directory,
+            real.Name,
+            found.Directory,
+            real.Parent.Child(name)
+        );
+        var plan = new DirectoryProtocol.VersionPlan(
+            new(await Context.NextNumberAsync(IdProtocol.Counter.Directory)),
+            keep
+        );
+        return await ChangeAtAsync(real.Parent, real, at => new DirectoryProtocol.RemoveFile(at, Call, real.Name)
+        {
+            Only = file.Id,
+            AsVersion = plan,
+        });
     }
 
     /// <summary>
     /// An S3 version is removed only by its id. The current one gets a delete marker on top. Null: the file is none.
     /// </summary>
-    private async Task<IFinal?> KeepVersionAsync(EosPath real)
+    private async Task<IFinal?> KeepObjectAsync(KnownPlace home, EosPath real)
     {
+        if (home.Bucket is not { } bucket)
+            return null;
+
         var ((_, found), end) = await LookAtAsync(real, Op);
         if (end is not null || found.Earlier is DirectoryProtocol.Done)
             return end ?? new Done(Op);
@@ -52,7 +101,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return null;
         if (EntryRoles.OfName(entry.Name).IsObjectHistory())
             return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it by S3 with its version id");
-        if (!KeyHistory.IsObject(entry))
+        if (!KeyHistory.IsKept(entry, BucketRules.Of(bucket, Facts.Now)))
             return null;
         if ((request.Only ?? entry.File.Id) != entry.File.Id)
             return Refuse(Errno.Stale, $"{real}: is another file by now");
@@ -194,9 +243,26 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
             return Refuse(Errno.NotADirectory, $"{path}: is not a directory");
         if (found.Entry is not ChildEntry child)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
+        Learn(found.Directory, child);
+        var keeper =
+            request.IsRecycled && Facts.Format >= Levels.OfEntryRoles ? new RecycleKeeper(Facts, Context) : null;
+        var recycled =
+            keeper is not null
+            && RecycleBin
+                .Takes(
+                    RecycleBin.PolicyOf(Facts.Instance()),
+                    RecycleBin.Root(Facts.Settings.Instance),
+                    real,
+                    found.Self
+                )
+                .Takes
+                ? await AskAsync(Lookup(child.Id, "")) as DirectoryProtocol.Found
+                : null;
         var left = await RemoveDirectoryAsync(path.ToString(), found.Self, child, Call);
         if (left is { Why: Errno.NotEmpty } && await RemoveFolderMarkerAsync(child.Id))
             left = await RemoveDirectoryAsync(path.ToString(), found.Self, child, Call);
+        if (left is null && recycled is not null)
+            await keeper!.NoteDirectoryAsync(real, recycled.Self, Who);
         return left is null ? new Done(Op) : Refuse(left);
     }
 
@@ -206,7 +272,7 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
         await AskAsync(new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), "", 2))
             is DirectoryProtocol.Page { Entries: [FileEntry only] }
         && EntryRoles.OfName(only.Name) == EntryRole.FolderMarker
-        && !KeyHistory.HasVersionId(only)
+        && only.File.IsNullVersion()
         && await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory, call, only.Name))
             is DirectoryProtocol.Done;
 }

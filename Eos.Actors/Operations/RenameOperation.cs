@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -62,36 +63,149 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             { } limit
         )
             return Refuse(limit);
-        if (request.Overwrite && moved is ChildEntry tree && target.There is ChildEntry empty && empty.Id != tree.Id)
+        await LearnLinkAsync(target.Directory);
+        if (AccessRules.Check(Caller, target.Directory, Intent.RenameIn) is { } closed)
+            return Refuse(closed, from);
+        if (moved is ChildEntry && await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
+            return Refuse(locked);
+        if (request.IsTrial)
+            return moved is ChildEntry && (await KnowAsync(source)).Value is { Record.IsQuotaNode: true }
+                ? Refuse(Errno.AccessDenied, $"{from}: is a quota node and can't be renamed")
+                : new Done(Op);
+
+        var order = new MoveOrder(
+            from,
+            found.Directory,
+            from.Name,
+            target.Directory.Id,
+            target.Path.Name,
+            request.Overwrite
+        )
         {
-            var left = await WithOwnIdAsync(call => RemoveDirectoryAsync($"{to}", target.Directory, empty, call));
+            Seen = found,
+        };
+        return moved is ChildEntry tree
+            ? await MoveTreeAsync(order, tree, found.Self, target)
+            : await MoveFileAsync(order, source, (FileEntry)moved, target);
+    }
+
+    private async Task<IFinal> MoveTreeAsync(MoveOrder order, ChildEntry tree, DirectoryRecord parent, Target target)
+    {
+        if (request.Overwrite && target.There is ChildEntry empty && empty.Id != tree.Id)
+        {
+            var left = await WithOwnIdAsync(call =>
+                RemoveDirectoryAsync($"{target.Path}", target.Directory, empty, call)
+            );
             if (left is not null)
                 return Refuse(left);
         }
-        return await MoveAsync(from, found, target);
+
+        var done = await MoveEntryAsync(order, Call);
+        if (done is Done)
+            await new MovedTree(Facts, Context).DropLruRulesAsync(target.Path, tree.Id, parent, target.Directory);
+        return done;
     }
 
-    private async Task<IFinal> MoveAsync(EosPath from, DirectoryProtocol.Found found, Target target)
+    private async Task<IFinal> MoveFileAsync(MoveOrder order, EosPath source, FileEntry file, Target target)
     {
-        var source = found.Directory;
-        var moved = found.Entry;
-        var order = new MoveOrder(from, source, from.Name, target.Directory.Id, target.Path.Name, request.Overwrite);
-        if (request.Overwrite && moved is FileEntry)
+        if (order.Source == order.Target && order.Name == order.NewName)
+            return await MoveEntryAsync(order, Call);
+
+        var (from, end) = await KnowAsync(source.Parent);
+        if (end is not null)
+            return end;
+        (var to, end) = await KnowEffectiveAsync(target.Path.Parent);
+        if (end is not null)
+            return end;
+        var (displacement, refused) = await PlanDisplacementAsync(target);
+        if (refused is not null)
+            return refused;
+
+        if (RulesOf(to) is { } bucket)
         {
-            var (displacement, end) = await PlanDisplacementAsync(target);
-            if (end is not null)
-                return end;
-            (var directory, end) = await KnowAsync(target.Path.Parent);
-            if (end is not null)
-                return end;
-            if (KeepsObjects(directory))
-                displacement = (displacement ?? new(null, null)) with { InVersionedBucket = true };
-            order = order with { Displaces = displacement };
+            if (file.File.IsHardLink && order.Source != order.Target)
+                return Refuse(Errno.CrossDevice, $"{target.Path}: a file in a bucket with versions has one name");
+            displacement = (displacement ?? new(null, null)) with { Bucket = bucket };
         }
-        var done = await MoveEntryAsync(order with { Seen = found }, Call);
-        if (done is Done && moved is FileEntry)
-            await MoveVersionsAsync(order, target);
-        return done;
+
+        var isUpload = source.Role.IsUnfinished() && !target.Path.Role.IsUnfinished() && !file.File.IsLink;
+        var events = file.File.IsLink ? null : WorkflowEvents.For(request.Head, Who, null, Facts, Context);
+        if (isUpload && SizeRules.Against(to.Record.Attributes, file.File.Content.Size) is { } wrongSize)
+            return Refuse(wrongSize, target.Path);
+        if (
+            isUpload
+            && events is not null
+            && await events.FireAsync(WorkflowNames.Create, target.Path, to.Record, file.File.Id, null) is { } failure
+        )
+            return failure;
+        if (await PreserveAsync(from, file, to, target) is { } unpreserved)
+            return unpreserved;
+
+        var done = await MoveEntryAsync(order with { Displaces = displacement }, Call);
+        if (done is not Done)
+            return done;
+
+        if (RulesOf(from) is not null)
+            await MarkDeletedAsync(order.Source, order.Name);
+        await new VersionMover(Facts, Context).MoveAsync(order.Source, order.Name, order.Target, target.Path);
+
+        // The tape system has not heard of a file that comes from another directory.
+        var isClosed =
+            events is not null
+            && (
+                isUpload
+                || (
+                    order.Source != order.Target
+                    && !file.File.IsOnTape()
+                    && await events.HasTapeAsync(WorkflowNames.CloseWrite, to.Record)
+                    && !await events.HasTapeAsync(WorkflowNames.CloseWrite, from.Record)
+                )
+            );
+        var unheard = isClosed
+            ? await events!.FireAsync(WorkflowNames.CloseWrite, target.Path, to.Record, file.File)
+            : null;
+        return new Done(Op) { Warning = unheard?.Text ?? "" };
+    }
+
+    /// <summary>
+    /// An S3 version stays with its key, as a copy. Only a file that was written under a temporary name takes its
+    /// version along: S3 has not stored it, its key has no other versions, and it stays in its bucket.
+    /// </summary>
+    private async Task<IFinal?> PreserveAsync(KnownPlace from, FileEntry file, KnownPlace to, Target target)
+    {
+        if (
+            RulesOf(from) is not { } bucket
+            || !KeyHistory.IsKept(file, bucket)
+            || file.File.IsLink
+            || RewriteRules.IsPlaceholder(file.File)
+        )
+            return null;
+
+        var key = EntryRoles.VisibleName(file.Name);
+        var versions = await AskAsync(
+            new KeyCommands.ReadKeys(from.Directory, Facts.NewOp(), new(key, "", 2, WithVersions: true))
+        );
+        var hasHistory = versions is KeyCommands.KeyPage { Rows: [_, var second] } && second.Key == key;
+        if (!hasHistory && !file.File.Attributes.ContainsKey(ObjectAttributes.ETag) && from.Bucket!.Id == to.Bucket?.Id)
+            return null;
+
+        if (await AskAsync(Lookup(to.Directory, target.Path.Name, Op)) is DirectoryProtocol.Found { Entry: { } there })
+        {
+            if (!request.Overwrite)
+                return Refuse(Errno.Exists, $"{target.Path}: file exists");
+            if (AccessRules.Check(Caller, target.Directory, Intent.Update, there) is { } denied)
+                return Refuse(denied, target.Path);
+        }
+
+        var (copy, end) = await CopyVersionOperation.CopyAsync(from, file, Op, Facts, Context);
+        if (end is not null)
+            return end;
+
+        var change = new KeyChange(KeyAction.Preserve, BucketVersioning.Enabled) { Expects = file.File.Open };
+        var reply = await AsKeeperAsync(call =>
+            AskAsync(new KeyCommands.AlterKey(from.Directory, call, key, change, copy!.Value))
+        );
+        return reply is DirectoryProtocol.Done ? null : Refuse(reply, from.Path.Child(file.Name));
     }
 
     /// <summary>Nothing needs to be known of the new name then: the directory refuses one that is taken.</summary>
@@ -114,6 +228,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             if (end is not null)
                 return new(end);
             named = new Target(path, found.Self, found.Entry);
+            if (request.IsTrial)
+                return named;
+
             var isFile = found.Entry is FileEntry { File: var file } && (!file.IsLink || request.IsExact);
             if (isFile && (to.MustBeDirectory || moved is ChildEntry))
                 return Refuse(Errno.NotADirectory, $"{to}: is not a directory");
@@ -152,6 +269,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             var folder = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
             return new DirectoryProtocol.Displacement(new DirectoryProtocol.VersionPlan(folder, keep), null);
         }
+        if (!request.Overwrite)
+            return new(null, null);
+
         var path = target.Path;
         var directory = target.Directory with { Attributes = attributes };
         var (takes, wrong) = RecycleBin.Takes(Policy, Bin, path, directory);
@@ -173,47 +293,5 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var name = RecycleNames.Entry(path, new RecycleKey(file.Id.Value, IsTree: false));
         var place = new DirectoryProtocol.Destination(bin, name, null);
         return new DirectoryProtocol.Displacement(null, new DirectoryProtocol.BinPlan(file.Id, place, Marks(path)));
-    }
-
-    /// <summary>
-    /// The versions of a file go with it, in place of those of the file that it has replaced; that file, where it is a
-    /// version now, is among them.
-    /// </summary>
-    private async Task MoveVersionsAsync(MoveOrder file, Target target)
-    {
-        var order = file with
-        {
-            Name = HiddenNames.VersionsOf(file.Name),
-            NewName = HiddenNames.VersionsOf(file.NewName),
-            Overwrite = false,
-            Displaces = null,
-        };
-        var own = await AskAsync(Lookup(order.Source, order.Name));
-        if (own is not DirectoryProtocol.Found { Entry: ChildEntry versions })
-            return;
-        var other = await AskAsync(Lookup(order.Target, order.NewName));
-        if (other is DirectoryProtocol.Found { Entry: ChildEntry old })
-        {
-            Learn(order.Source, versions);
-            Learn(order.Target, old);
-            if (target.There is FileEntry { File: var replaced } && file.Displaces is { Versions: not null })
-            {
-                var stays = new DirectoryProtocol.Destination(versions.Id, HiddenNames.VersionOf(replaced), null);
-                var none = ImmutableSortedDictionary<string, string>.Empty;
-                var gone = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.HandOverFile(
-                    old.Id,
-                    call,
-                    stays.Name,
-                    replaced.Id,
-                    stays,
-                    none
-                ));
-                if (gone is not DirectoryProtocol.Done)
-                    return;
-            }
-            var folder = target.Path.Parent.Child(order.NewName);
-            await new PurgeVersionsOperation(request.Head, folder, 0, Who, Facts).RunAsync(Context);
-        }
-        await WithOwnIdAsync(call => MoveEntryAsync(order, call));
     }
 }

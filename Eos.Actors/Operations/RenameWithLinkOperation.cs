@@ -34,12 +34,10 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
         var moved = target.Path.Child(path.Name);
         if ((Limits.ChangeFile(real) ?? Limits.ChangeFile(moved)) is { } limit)
             return Refuse(limit);
-        if (ReservedNames.CheckTarget(moved) is { } reserved)
-            return Refuse(reserved);
 
         var source = found.Directory;
-        var order = new MoveOrder(path, source, path.Name, target.Directory, path.Name, Overwrite: false);
-        var done = await MoveEntryAsync(order, Call);
+        var rename = new Rename(request.Head, $"{real}", $"{moved}", Overwrite: false);
+        var done = await new RenameOperation(rename, Who, Facts).RunAsync(Context);
         if (done is not Done)
             return done;
         var link = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));

@@ -98,7 +98,7 @@ internal sealed class NamespaceEndpoint(
     private static int? StatusOf(EosException refusal, string method, bool isDav) =>
         (refusal.Why, method) switch
         {
-            _ when DavRules.IsLocked(refusal) => StatusCodes.Status423Locked,
+            _ when refusal.Reason == ErrorReason.WebDavLock => StatusCodes.Status423Locked,
             (Errno.NoEntry, "PUT" or "MKCOL") when isDav => StatusCodes.Status409Conflict,
             _ => null,
         };
@@ -190,7 +190,8 @@ internal sealed class NamespaceEndpoint(
         catch (EosException refusal) when (refusal.Why == Errno.IsADirectory && seen is null)
         {
             var takesAll = DavHeaders.Depth(call.Request) is var depth && (depth is null ? call.IsDav : depth > 1);
-            await DavTrees.RemoveDirectoryAsync(call, call.Name, takesAll);
+            await DavTrees.DeleteDirectoryAsync(call, takesAll);
+            return;
         }
 
         call.Response.StatusCode = StatusCodes.Status204NoContent;

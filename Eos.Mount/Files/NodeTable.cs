@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -225,7 +226,7 @@ internal sealed class NodeTable
         path is not null
         && (
             $"{path}/".Contains("/proc/recycle/", StringComparison.Ordinal)
-            || path.Split('/').Any(Api.HiddenNames.IsVersions)
+            || EntryRoles.OfPath(path.Split('/')).IsFileHistory()
         );
 
     private void DropNames(Node node)

@@ -103,7 +103,7 @@ public class FloorPlanTests
         ["Eos.Kv.KvEngine"] = 700,
         ["Eos.Namespace.DirectoryActor"] = 650,
         ["Eos.Namespace.DirectoryState"] = 750,
-        ["Eos.Operations.DirectoryClient"] = 1000,
+
         ["Eos.Raft.RaftLogRows"] = 500,
         ["Eos.Raft.RaftNodeActor"] = 450,
     };

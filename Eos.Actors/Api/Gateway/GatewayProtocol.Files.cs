@@ -44,6 +44,11 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveDirectory(Head Head, string Path) : IPathRequest
     {
+        /// <summary>
+        /// The client removes trees entry by entry, so the recycle bin keeps a record of the directory.
+        /// </summary>
+        internal bool IsRecycled { get; init; }
+
         string IRequest.Command => "RmDir";
     }
 
@@ -60,6 +65,9 @@ public static partial class GatewayProtocol
     {
         /// <summary>As in rename(2): the target is the new name, never a directory to put things into.</summary>
         internal bool IsExact { get; init; }
+
+        /// <summary>Only asks whether the entry could move if the new name were free. Nothing is changed.</summary>
+        internal bool IsTrial { get; init; }
 
         string IRequest.Command => "Rename";
 
@@ -94,6 +102,12 @@ public static partial class GatewayProtocol
 
         /// <summary>Only asks whether the caller may: answered <see cref="Done"/>, and nothing is opened.</summary>
         internal bool IsTrial { get; init; }
+
+        /// <summary>Of a staged upload: the name of the file that it will replace, whose quota it may use.</summary>
+        internal string Supersedes { get; init; } = "";
+
+        /// <summary>The directory with the parts of the file, whose quota it may use. Empty: there is none.</summary>
+        internal string Parts { get; init; } = "";
 
         /// <summary>Filesystems to prefer. A join takes no others: EXDEV.</summary>
         internal ImmutableArray<FsId> Beside { get; init; } = [];

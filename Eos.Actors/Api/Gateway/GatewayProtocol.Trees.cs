@@ -23,6 +23,9 @@ public static partial class GatewayProtocol
         /// <summary>A sudoer's wish that no event of a workflow comes of it.</summary>
         internal bool SkipsWorkflows { get; init; }
 
+        /// <summary>Only asks whether all of it may be removed. Nothing is changed.</summary>
+        internal bool IsTrial { get; init; }
+
         /// <summary>S3 versions stay even if their whole bucket is in the tree.</summary>
         internal bool KeepsHistory { get; init; }
 
@@ -113,7 +116,10 @@ public static partial class GatewayProtocol
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
     }
 
-    public sealed record TreeFault(string Path, Errno Why, string Text);
+    public sealed record TreeFault(string Path, Errno Why, string Text)
+    {
+        internal ErrorReason Reason { get; init; }
+    }
 
     /// <summary>Holds the criteria of a search. An entry must meet all criteria that are specified.</summary>
     public sealed record FindQuery

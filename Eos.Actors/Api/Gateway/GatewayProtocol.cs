@@ -70,6 +70,11 @@ public static partial class GatewayProtocol
 
         /// <summary>`user:password`, which counts instead of any other credential. Empty: none.</summary>
         internal string Login { get; init; } = "";
+
+        /// <summary>
+        /// The caller of S3 who has the permissions of a bucket's owner by a grant. Null: there is none.
+        /// </summary>
+        internal Api.Owner? Grantee { get; init; }
     }
 
     /// <summary>
@@ -133,7 +138,14 @@ public static partial class GatewayProtocol
 
     /// <summary>Indicates that a request was rejected and nothing was changed.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Refused(OpId Op, Errno Why, string Text) : IFinal;
+    public sealed record Refused(OpId Op, Errno Why, string Text) : IFinal
+    {
+        internal ErrorReason Reason { get; init; }
+
+        internal Refusal Refusal => new(Why, Text) { Reason = Reason };
+
+        internal static Refused For(OpId op, Refusal error) => new(op, error.Why, error.Text) { Reason = error.Reason };
+    }
 
     /// <summary>Indicates that the outcome is unknown. The client should retry with the same operation id.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -18,8 +18,9 @@ public static partial class GatewayWire
                 {
                     w.UInt(2, (ulong)m.Why);
                     w.Text(3, m.Text);
+                    w.UInt(4, (ulong)m.Reason);
                 },
-                r => new Refused(OpOf(r), (Errno)r.UInt(2), r.Text(3))
+                r => new Refused(OpOf(r), (Errno)r.UInt(2), r.Text(3)) { Reason = (ErrorReason)r.UInt(4) }
             ),
             Reply<Unknown>("gw.r.unknown", (m, w) => w.Text(2, m.Text), r => new Unknown(OpOf(r), r.Text(2))),
             Reply<Arranged>(

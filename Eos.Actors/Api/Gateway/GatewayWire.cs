@@ -44,8 +44,12 @@ public static partial class GatewayWire
             ),
             Request<RemoveDirectory>(
                 "gw.rmdir",
-                (m, w) => w.Text(2, m.Path),
-                r => new RemoveDirectory(HeadOf(r), r.Text(2))
+                (m, w) =>
+                {
+                    w.Text(2, m.Path);
+                    w.Flag(3, m.IsRecycled);
+                },
+                r => new RemoveDirectory(HeadOf(r), r.Text(2)) { IsRecycled = r.Flag(3) }
             ),
             Request<Rename>(
                 "gw.rename",
@@ -55,8 +59,9 @@ public static partial class GatewayWire
                     w.Text(3, m.To);
                     w.Flag(4, m.Overwrite);
                     w.Flag(5, m.IsExact);
+                    w.Flag(6, m.IsTrial);
                 },
-                r => new Rename(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4)) { IsExact = r.Flag(5) }
+                r => new Rename(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4)) { IsExact = r.Flag(5), IsTrial = r.Flag(6) }
             ),
             Request<OpenWrite>(
                 "gw.open-write",
@@ -76,6 +81,8 @@ public static partial class GatewayWire
                     w.Flag(30, m.Continues);
                     w.Map(22, m.OfNewKey);
                     w.Bytes(31, m.Bytes.Span);
+                    w.Text(32, m.Supersedes);
+                    w.Text(33, m.Parts);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
@@ -89,6 +96,8 @@ public static partial class GatewayWire
                     Continues = r.Flag(30),
                     OfNewKey = r.Map(22),
                     Bytes = r.Bytes(31),
+                    Supersedes = r.Text(32),
+                    Parts = r.Text(33),
                 }
             ),
             Request<AdjustReplicas>(

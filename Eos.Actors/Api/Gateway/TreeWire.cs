@@ -95,8 +95,9 @@ public static partial class GatewayWire
             w.Text(1, v.Path);
             w.UInt(2, (ulong)v.Why);
             w.Text(3, v.Text);
+            w.UInt(4, (ulong)v.Reason);
         },
-        r => new TreeFault(r.Text(1), (Errno)r.UInt(2), r.Text(3))
+        r => new TreeFault(r.Text(1), (Errno)r.UInt(2), r.Text(3)) { Reason = (ErrorReason)r.UInt(4) }
     );
 
     public static IEnumerable<Manifest> TreeManifests =>
@@ -109,12 +110,14 @@ public static partial class GatewayWire
                     w.Flag(12, m.IsForced);
                     w.Flag(14, m.SkipsWorkflows);
                     w.Flag(15, m.KeepsHistory);
+                    w.Flag(16, m.IsTrial);
                 },
                 r => new RemoveTree(HeadOf(r), r.Text(2))
                 {
                     IsForced = r.Flag(12),
                     SkipsWorkflows = r.Flag(14),
                     KeepsHistory = r.Flag(15),
+                    IsTrial = r.Flag(16),
                 }
             ),
             Request<CheckNamespace>(

@@ -78,6 +78,9 @@ internal static class KeyProtocol
 
         /// <summary>Where the path is read; null: it was not asked for, or an open of its own says why not.</summary>
         public Redirect? Opened { get; init; }
+
+        /// <summary>An upload may bring its version id, which takes format 5.</summary>
+        public bool TakesVersionIds { get; init; }
     }
 
     /// <param name="Next">What is left, also where there are fewer rows than were asked for; null: nothing.</param>
@@ -93,13 +96,28 @@ internal sealed record KeyAddress(string Bucket, DirectoryId BucketId, string Ke
 {
     /// <summary>The key is that of a part of this upload. Empty: of an object.</summary>
     public string Upload { get; init; } = "";
+
+    /// <summary>The file name by which the directory of the parts is called. Empty: it is an upload of S3.</summary>
+    public string UploadOf { get; init; } = "";
+
+    /// <summary>The name of the directory of the parts.</summary>
+    public string PartsName => UploadOf.Length > 0 ? HiddenNames.PartsOf(UploadOf, Upload) : ObjectNames.Parts + Upload;
 }
 
 /// <summary>Which rows of a listing are wanted.</summary>
 /// <param name="From">The least key.</param>
-/// <param name="AfterVersion">That key begins after this version; with its latest, if it has no such one.</param>
+/// <param name="AfterVersion">That key begins after this version. See <see cref="MarkerOf"/>.</param>
 internal sealed record KeyRange(string From, string AfterVersion, int Limit, bool WithVersions)
 {
+    public const char BeforeNext = '.';
+
+    /// <summary>
+    /// The version after which a listing goes on, and the next one in case that is removed meanwhile.
+    /// </summary>
+    /// <param name="next">Null: the key has no further version.</param>
+    public static string MarkerOf(FileRecord last, FileRecord? next) =>
+        $"{last.VersionId()}{BeforeNext}{next?.VersionId()}";
+
     /// <summary>The least text after a key.</summary>
     public static string After(string key) => key + '\0';
 
@@ -130,6 +148,9 @@ internal enum KeyAction
 
     /// <summary>A version gets the attributes; an empty value removes one.</summary>
     Describe = 4,
+
+    /// <summary>A staged copy takes the place of the current version in the history, which gets a new id.</summary>
+    Preserve = 5,
 }
 
 /// <summary>What becomes of a key, in one step.</summary>

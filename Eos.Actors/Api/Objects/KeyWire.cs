@@ -63,8 +63,13 @@ internal static class KeyWire
             w.UInt(2, v.BucketId.Value);
             w.Text(3, v.Key);
             w.Text(4, v.Upload);
+            w.Text(5, v.UploadOf);
         },
-        r => new KeyAddress(r.Text(1), new DirectoryId(r.UInt(2)), r.Text(3)) { Upload = r.Text(4) }
+        r => new KeyAddress(r.Text(1), new DirectoryId(r.UInt(2)), r.Text(3))
+        {
+            Upload = r.Text(4),
+            UploadOf = r.Text(5),
+        }
     );
 
     private static readonly Shape<UploadRow> Upload = new(
@@ -116,12 +121,14 @@ internal static class KeyWire
                     w.Part(3, RecordShapes.File, m.File);
                     w.Part(4, RecordShapes.Directory, m.Bucket);
                     w.Part(5, RedirectCodec, m.Opened);
+                    w.Flag(6, m.TakesVersionIds);
                 },
                 r =>
                     new(OpOf(r), r.Text(2), r.OptionalPart(3, RecordShapes.File))
                     {
                         Bucket = r.OptionalPart(4, RecordShapes.Directory),
                         Opened = r.OptionalPart(5, RedirectCodec),
+                        TakesVersionIds = r.Flag(6),
                     }
             ),
             Reply<KeyListing>(

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Eos.Kernel;
 
 namespace Eos.Api;
@@ -17,8 +19,13 @@ internal static class ObjectAttributes
         PartChecksums = System + "part-checksums",
         Upload = System + "upload";
 
-    /// <summary>The file was stored while its bucket kept versions, and its number is its version id.</summary>
+    /// <summary>
+    /// The file was stored while its bucket kept versions. The value is its version id, or <see cref="OwnId"/>.
+    /// </summary>
     public const string Versioned = System + "versioned";
+
+    /// <summary>The version id is the id of the file.</summary>
+    public const string OwnId = "1";
 
     public const string DeleteMarker = System + "delete-marker";
 
@@ -37,6 +44,9 @@ internal static class ObjectAttributes
     /// <summary>Of a bucket.</summary>
     public const string Lifecycle = User + "lifecycle",
         Versioning = User + "versioning";
+
+    /// <summary>Of a bucket: `Enabled`, or its <see cref="DefaultRetention"/>.</summary>
+    public const string ObjectLock = User + "object-lock";
 
     /// <summary>The id of the one version of a key that was stored while versions were not kept.</summary>
     public const string NullVersion = "null";
@@ -58,7 +68,19 @@ internal static class ObjectAttributes
 
     public static bool IsNullVersion(this FileRecord file) => !file.Attributes.ContainsKey(Versioned);
 
-    public static string VersionId(this FileRecord file) => file.IsNullVersion() ? NullVersion : IdOf(file.Id);
+    public static string VersionId(this FileRecord file) => file.IsNullVersion() ? NullVersion : file.ExactVersion();
+
+    /// <summary>Names this very version, also if it is the null version.</summary>
+    public static string ExactVersion(this FileRecord file) =>
+        file.Attributes.GetValueOrDefault(Versioned) is { Length: 16 } id ? id : IdOf(file.Id);
+
+    /// <summary>A version id that no file has as its own, and that is the same for the same text.</summary>
+    public static string DeriveVersionId(string text) =>
+        "f" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..15];
+
+    /// <summary>Whether Eos has made the directory for the parts of an upload. Users can't set the attribute.</summary>
+    public static bool HoldsParts(this DirectoryRecord directory) =>
+        directory.Attributes.GetValueOrDefault(Folder, "").Length > 0;
 
     /// <summary>
     /// When Eos stored the contents, or a later time. Clients set the modification time, and an overwrite keeps the
@@ -70,7 +92,8 @@ internal static class ObjectAttributes
     public static string IdOf(FileId file) => file.Value.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>The null version is also known by its number.</summary>
-    public static bool IsVersion(this FileRecord file, string id) => id == file.VersionId() || id == IdOf(file.Id);
+    public static bool IsVersion(this FileRecord file, string id) =>
+        id == file.VersionId() || id == file.ExactVersion();
 
     public static BucketVersioning VersioningOf(DirectoryRecord bucket) =>
         bucket.Attributes.GetValueOrDefault(Versioning) switch

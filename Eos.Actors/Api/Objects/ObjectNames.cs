@@ -36,6 +36,10 @@ internal static class ObjectNames
 
     public static string FolderOf(string name) => IsPlain(name) ? name : EscapedFolder + name;
 
+    /// <summary>By how many bytes a stored name may exceed the limit, so that every key can have versions.</summary>
+    public static int OverheadOf(string name) =>
+        EntryRoles.OfName(name) == EntryRole.ObjectVersion ? VersionOf("", 0).Length : 0;
+
     /// <summary>What the names of all earlier versions of a key begin with.</summary>
     public static string VersionsOf(string name) => Version + name + BeforeRank;
 

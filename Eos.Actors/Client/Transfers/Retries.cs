@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using Eos.Client;
 using Eos.Kernel;
 
-namespace Eos.Mount;
+namespace Eos.Client;
 
 /// <summary>The tries of one read or commit: a program waits while nodes fail over, and then gets an error.</summary>
 internal sealed class Retries(EosClient client)
@@ -32,7 +31,7 @@ internal sealed class Retries(EosClient client)
 
         // two mounts that take a file from each other must not keep in step
         var spread = 0.5 + ((uint)HashCode.Combine(this, _tries) % 100 / 100.0);
-        await Task.Delay(TimeSpan.FromMilliseconds(((1 << Math.Min(_tries++, 8)) - 1) * 4 * spread));
+        await Pause.ForAsync(TimeSpan.FromMilliseconds(((1 << Math.Min(_tries++, 8)) - 1) * 4 * spread), default);
     }
 
     private bool Judge(TransferFault fault)

@@ -90,13 +90,19 @@ internal sealed class Pause(TransferSettings settings)
 {
     private TimeSpan _next = TimeSpan.Zero;
 
-    public async Task WaitAsync(CancellationToken cancel)
+    public static async Task ForAsync(TimeSpan time, CancellationToken cancel)
+    {
+        if (time == TimeSpan.Zero)
+            return;
+
+        using var timer = new PeriodicTimer(time);
+        await timer.WaitForNextTickAsync(cancel);
+    }
+
+    public Task WaitAsync(CancellationToken cancel)
     {
         var now = _next;
         _next = now == TimeSpan.Zero ? settings.Pause : now * 2;
-        if (now == TimeSpan.Zero)
-            return;
-        using var timer = new PeriodicTimer(now);
-        await timer.WaitForNextTickAsync(cancel);
+        return ForAsync(now, cancel);
     }
 }

@@ -14,10 +14,16 @@ namespace Eos.Namespace;
 public readonly record struct Usage(ulong Files, ulong Logical, ulong Physical, ulong BookedFiles, ulong BookedBytes)
 {
     public static Usage Measure(FileRecord file) =>
-        new(1, file.Content.Size, file.Content.Layout.PhysicalOf(file.Content.Size), 0, 0);
+        new(
+            file.Attributes.ContainsKey(SharedNames.CountedKey) ? 0UL : 1,
+            file.Content.Size,
+            file.Content.Layout.PhysicalOf(file.Content.Size),
+            0,
+            0
+        );
 
     public static Usage Measure(DirectoryProtocol.OpenRecord open) =>
-        new(0, 0, 0, 1, open.Plan.Layout.PhysicalOf(open.Plan.Booking));
+        open.IsIdle ? default : new(0, 0, 0, 1, open.Plan.Layout.PhysicalOf(open.Plan.Booking));
 
     public static Usage operator +(Usage a, Usage b) =>
         unchecked(

@@ -38,6 +38,7 @@ public static class AttributeRules
         RecycleNames.PathKey,
         RecycleNames.TraceKey,
         RecycleNames.VersionKey,
+        RecycleNames.EmptiedKey,
     ];
 
     /// <summary>
@@ -133,6 +134,10 @@ public static class AttributeRules
                 ?? Conversion.Check(key, value),
         };
 
+    /// <summary>What a new file takes over from the one that it replaces, by every protocol.</summary>
+    internal static ImmutableSortedDictionary<string, string> InheritedFrom(FileRecord replaced) =>
+        AfterOverwrite(ObjectAttributes.AfterOverwrite(TapeCopy.AfterOverwrite(replaced.Attributes)));
+
     /// <summary>A file that is replaced loses its own rules, unless it says that they count.</summary>
     public static ImmutableSortedDictionary<string, string> AfterOverwrite(
         ImmutableSortedDictionary<string, string> attributes
@@ -179,7 +184,12 @@ public static class AttributeRules
         var attributes = parent.Attributes.RemoveRange(
             parent.Attributes.Keys.Where(key => DavRules.IsKey(key) || ObjectAttributes.IsKey(key))
         );
-        return HiddenNames.IsHidden(name) ? attributes.RemoveRange(NotOfHidden) : attributes;
+        return EntryRoles.OfName(name) switch
+        {
+            EntryRole.StagedUpload => SizeRules.ForParts(attributes.RemoveRange(NotOfHidden)),
+            EntryRole.VersionDirectory => attributes.RemoveRange(NotOfHidden),
+            _ => attributes,
+        };
     }
 
     private static readonly string[] NotOfHidden =

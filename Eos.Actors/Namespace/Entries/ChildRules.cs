@@ -40,6 +40,9 @@ public static class ChildRules
             Times.At(facts.Now),
             DavRules.PassOn(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
+        if (c.Template is { } template && c.Call.Caller.IsRoot)
+            seed = template with { Id = c.Child, Parent = parent.Id, IsQuotaNode = false };
+
         return Decision.Accept(
             new ChildAdded(c.StampAt(facts), c.Name, seed),
             new ChildMade(c.Directory, c.Call.Op, seed)

@@ -31,6 +31,17 @@ public static class EntryRules
             return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
         if (WriterRules.ValidateRemoving(s, c.Name, file, c.Unwritten) is { } written)
             return c.Refuse(written);
+        if (
+            c.AsVersion is { } plan
+            && FormerName.Find(file, facts.Now) is { } name
+            && HandoverRules.AgainstVersions(s, name) is null
+        )
+        {
+            var leaves = HandoverRules.ToVersions(s, new FileEntry(name, file), plan, c.Call.Op, default, facts);
+            var removed = new FileRemoved(c.StampAt(facts), c.Name) { Leaves = leaves };
+            return Decision.Accept(removed, c.Done(), HandoverRules.Order(s, leaves)) with { Until = leaves.Number };
+        }
+
         if (c.IsAlone && s.Entries.Find(HiddenNames.VersionsOf(c.Name)) is ChildEntry)
             return c.Refuse(Errno.NotEmpty, $"'{c.Name}' has versions");
 
@@ -63,8 +74,13 @@ public static class EntryRules
         var (leaves, effects) = HandoverRules.Displaced(s, target, c.Displaces, c.Call.Op, source, facts);
         var renamed = new EntryRenamed(c.StampAt(facts), c.From, c.To) { Leaves = leaves };
         var decision = Decision.Accept(renamed, c.Done(), [.. effects]);
-        var inVersionedBucket = c.Displaces is { InVersionedBucket: true };
-        return KeyHistory.Keep(s, c.To, decision, inVersionedBucket) with { Until = leaves?.Number };
+        decision = KeyHistory.Keep(s, c.To, decision, c.Displaces?.Bucket) with { Until = leaves?.Number };
+        return
+            source is FileEntry { File.IsLink: false }
+            && c.Displaces is { Versions: not null }
+            && facts.Format >= Levels.OfEntryRoles
+            ? decision.And(FormerName.Note(renamed))
+            : decision;
     }
 
     /// <summary>What is against an entry taking the place of another; null: nothing, or there is no other.</summary>
@@ -101,9 +117,16 @@ public static class EntryRules
             return c.Refuse(shared);
 
         var link = EmptyFile(s, c.Call, c.File, LinkMode, default, facts) with { Link = c.Target };
-        var (_, orders) = HandoverRules.Displaced(s, old, null, c.Call.Op, new FileEntry(c.Name, link), facts);
+        var (_, orders) = HandoverRules.Displaced(
+            s,
+            old,
+            new(null, null) { Bucket = c.Bucket },
+            c.Call.Op,
+            new FileEntry(c.Name, link),
+            facts
+        );
         var made = Decision.Accept(new FileMade(c.StampAt(facts), c.Name, link), c.Done(), [.. orders]);
-        return KeyHistory.Keep(s, c.Name, made, inVersionedBucket: false);
+        return KeyHistory.Keep(s, c.Name, made, c.Bucket);
     }
 
     public static Decision TouchFile(DirectoryState s, TouchFile c, Facts facts) =>
@@ -122,14 +145,28 @@ public static class EntryRules
             ? c.Refuse(denied)
             : Decision.Answer(LinkMet.Of(c, link.File));
 
-    private static Decision TouchExisting(DirectoryState s, TouchFile c, FileEntry file, Facts facts) =>
-        AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file) is { } denied
-            ? c.Refuse(denied)
-            : Decision.Accept(
-                new FileTouched(c.StampAt(facts), c.Name, c.Truncate),
-                c.Done(),
-                c.Truncate ? [.. DeletionRules.OrdersFor(c.Directory, file.File)] : []
-            );
+    private static Decision TouchExisting(DirectoryState s, TouchFile c, FileEntry file, Facts facts)
+    {
+        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file) is { } denied)
+            return c.Refuse(denied);
+
+        var stamp = c.StampAt(facts);
+        if (c.Truncate && file.File.Content.Size > 0 && KeyHistory.NameToKeep(s, file, c.Bucket) is not null)
+        {
+            var empty = EmptyFile(s, c.Call, c.File, file.File.Mode, file.File.Content.Layout, facts) with
+            {
+                Attributes = AttributeRules.InheritedFrom(file.File),
+            };
+            var made = new FileMade(stamp, c.Name, RewriteRules.Continue(file.File, empty, isOldKept: true));
+            return KeyHistory.Keep(s, c.Name, Decision.Accept(made, c.Done()), c.Bucket);
+        }
+
+        return Decision.Accept(
+            new FileTouched(stamp, c.Name, c.Truncate),
+            c.Done(),
+            c.Truncate ? [.. DeletionRules.OrdersFor(c.Directory, file.File)] : []
+        );
+    }
 
     private static Decision MakeEmpty(DirectoryState s, TouchFile c, Facts facts)
     {
@@ -149,7 +186,12 @@ public static class EntryRules
             Special = c.Special,
             SetIds = OwnershipRules.AllowedSetIds(c.Call.Caller, file.Owner, c.SetIds),
         };
-        return Decision.Accept(new FileMade(c.StampAt(facts), c.Name, file), c.Done());
+        return KeyHistory.Keep(
+            s,
+            c.Name,
+            Decision.Accept(new FileMade(c.StampAt(facts), c.Name, file), c.Done()),
+            c.Bucket
+        );
     }
 
     /// <summary>

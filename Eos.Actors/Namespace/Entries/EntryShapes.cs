@@ -65,7 +65,8 @@ public static class EntryShapes
             w.Flag(20, v.IsHeldOpen);
             w.Flag(30, v.Continues);
             w.Flag(45, v.IsAppend);
-            w.Flag(46, v.InVersionedBucket);
+            w.Part(47, BucketRules.Codec, v.Bucket);
+            w.Optional(48, v.Preserves?.Value);
             if (v.OfNewKey is { } attributes)
                 w.Map(21, attributes);
         },
@@ -81,7 +82,8 @@ public static class EntryShapes
             IsHeldOpen = r.Flag(20),
             Continues = r.Flag(30),
             IsAppend = r.Flag(45),
-            InVersionedBucket = r.Flag(46),
+            Bucket = r.OptionalPart(47, BucketRules.Codec),
+            Preserves = r.Optional(48) is { } copy ? new FileId(copy) : null,
             OfNewKey = r.Map(21) is { IsEmpty: false } attributes ? attributes : null,
         }
     );
@@ -98,6 +100,7 @@ public static class EntryShapes
             w.Part(6, Plan, v.Plan);
             w.Flag(7, v.Fresh);
             w.At(8, v.Expires);
+            w.Flag(9, v.IsIdle);
         },
         r => new OpenRecord(
             r.Part(1, KernelShapes.Open),
@@ -109,6 +112,9 @@ public static class EntryShapes
             r.Flag(7),
             r.At(8)
         )
+        {
+            IsIdle = r.Flag(9),
+        }
     );
 
     /// <summary>

@@ -11,11 +11,11 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OpenRules
 {
-    /// <summary>Data servers renew an open every 10 s. One renewal in this time is stored.</summary>
-    private static readonly TimeSpan RenewalsStoredEvery = TimeSpan.FromSeconds(30);
+    /// <summary>Data servers renew an open every 10 s. A renewal that comes sooner is not stored.</summary>
+    private static readonly TimeSpan RenewalsStoredEvery = TimeSpan.FromSeconds(8);
 
     /// <summary>Without a stored renewal for so long, its client has most likely gone, or has never come.</summary>
-    private static readonly TimeSpan SilentAfter = 3 * RenewalsStoredEvery;
+    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(32);
 
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
@@ -83,6 +83,40 @@ public static class OpenRules
     internal static bool IsInUse(OpenRecord open, Facts facts) =>
         open.Expires > facts.Now && SinceStored(open, facts) < SilentAfter;
 
+    /// <summary>An upload that seems dead frees its quota. It may still go on, and then reserves it again.</summary>
+    internal static IEnumerable<IEvent> ReleaseIdle(DirectoryState s, Stamp stamp, Facts facts) =>
+        from open in s.Opens.Values
+        where facts.Format >= Levels.OfEntryRoles && !open.IsIdle && open.Expires > facts.Now && !IsInUse(open, facts)
+        orderby open.Name
+        select new OpenRenewed(stamp, open.Id, open.Expires) { IsIdle = true };
+
+    /// <summary>The time until the next open seems dead, at most <paramref name="max"/>.</summary>
+    internal static TimeSpan TimeToNextIdle(DirectoryState s, Facts facts, TimeSpan max) =>
+        facts.Format < Levels.OfEntryRoles
+            ? max
+            : s
+                .Opens.Values.Where(open => !open.IsIdle && open.Expires > facts.Now)
+                .Select(open =>
+                    TimeSpan.FromSeconds(1 + Math.Max(0, (SilentAfter - SinceStored(open, facts)).TotalSeconds))
+                )
+                .Append(HasBookingsBelow(s, facts) ? RenewalsStoredEvery : max)
+                .Append(max)
+                .Min();
+
+    internal static bool HasBookingsBelow(DirectoryState s, Facts facts) =>
+        facts.Format >= Levels.OfEntryRoles && HasBookings(s.Totals.Below);
+
+    /// <summary>A directory whose node has died sleeps on with its opens. A note about no file wakes it.</summary>
+    internal static IEnumerable<Effect> WakeBookers(DirectoryState s, Facts facts, OpId op) =>
+        HasBookingsBelow(s, facts)
+            ? from row in s.Totals.Rows
+            where HasBookings(row.Value.Totals)
+            orderby row.Key.Value
+            select new Effect.SendTotals(new NoteAccess(row.Key, op, "", default, TimeSpan.Zero))
+            : [];
+
+    private static bool HasBookings(TreeTotals tree) => tree.Usage.Any(owner => owner.Usage.BookedFiles > 0);
+
     private static TimeSpan SinceStored(OpenRecord open, Facts facts) =>
         facts.Settings.OpenExpiry - (open.Expires - facts.Now);
 
@@ -122,27 +156,56 @@ public static class OpenRules
         var stamp = new Stamp(c.Op, 0, facts.Now);
         var answer = new FstProtocol.Committed(c.Op, c.File);
         if (open.Plan.Updates is not null)
-            return Decision.Accept(
-                new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified)
-                {
-                    Next = c.Next is { } next ? Continued(open, next, c.Locations, facts) : null,
-                },
-                answer,
-                [.. open.Plan.LeftBehind(c.Locations).Select(fs => DeletionRules.Order(fs, c.Directory, c.File))]
-            );
+            return CommitUpdate(s, c, open, (FileEntry)entry!, facts);
 
         var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified);
-        if (entry is not FileEntry replaced)
-            return Decision.Accept(committed, answer);
-        var isVersion = KeyHistory.NameToKeep(s, replaced, open.Plan.InVersionedBucket) is not null;
-        if (isVersion && !RewriteRules.FillsEmptied(open.Plan, replaced.File))
-            return KeyHistory.Keep(s, open.Name, Decision.Accept(committed, answer), open.Plan.InVersionedBucket);
-        if (open.Plan.Versions is not { } plan)
-            return Decision.Accept(committed, answer, [.. DeletionRules.OrdersFor(c.Directory, replaced.File)]);
+        var (bucket, decision) = (open.Plan.Bucket, Decision.Accept(committed, answer));
+        if (
+            entry is not FileEntry replaced
+            || (
+                KeyHistory.NameToKeep(s, replaced, bucket) is not null
+                && !RewriteRules.FillsEmptied(open.Plan, replaced.File)
+            )
+        )
+            return KeyHistory.Keep(s, open.Name, decision, bucket);
 
-        var leaves = HandoverRules.ToVersions(s, replaced, plan, c.Op, c.File, facts);
-        var decision = Decision.Accept(committed with { Leaves = leaves }, answer, HandoverRules.Order(s, leaves));
-        return decision with { Until = leaves.Number };
+        if (open.Plan.Versions is { } plan)
+        {
+            var leaves = HandoverRules.ToVersions(s, replaced, plan, c.Op, c.File, facts);
+            decision = Decision.Accept(committed with { Leaves = leaves }, answer, HandoverRules.Order(s, leaves)) with
+            {
+                Until = leaves.Number,
+            };
+        }
+        else
+            decision = decision with { Effects = [.. DeletionRules.OrdersFor(c.Directory, replaced.File)] };
+        return KeyHistory.Keep(s, open.Name, decision, bucket, keepsOld: false);
+    }
+
+    private static Decision CommitUpdate(
+        DirectoryState s,
+        FstProtocol.CommitFile c,
+        OpenRecord open,
+        FileEntry old,
+        Facts facts
+    )
+    {
+        var stamp = new Stamp(c.Op, 0, facts.Now);
+        if ((open.Plan.Preserves is { } copy ? KeyHistory.Preserve(s, old, copy, stamp) : []) is not { } preserving)
+            return Refuse(c, new Refusal(Errno.Busy, "the copy of the earlier version is gone"));
+
+        var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified)
+        {
+            Next = c.Next is { } next ? Continued(open, next, c.Locations, facts) : null,
+        };
+        var decision = new Decision(
+            [.. preserving, committed],
+            new FstProtocol.Committed(c.Op, c.File),
+            [.. open.Plan.LeftBehind(c.Locations).Select(fs => DeletionRules.Order(fs, c.Directory, c.File))]
+        );
+        return open.Plan.Bucket is { } bucket
+            ? KeyHistory.KeepUpdated(preserving.Aggregate(s, (state, e) => state.Apply(e)), old, decision, bucket)
+            : decision;
     }
 
     /// <summary>The same client goes on changing what it has just written.</summary>
@@ -150,7 +213,7 @@ public static class OpenRules
         open with
         {
             Id = next,
-            Plan = open.Plan with { Updates = open.Id, Locations = locations },
+            Plan = open.Plan with { Updates = open.Id, Locations = locations, Preserves = null },
             Expires = facts.Now + facts.Settings.OpenExpiry,
         };
 

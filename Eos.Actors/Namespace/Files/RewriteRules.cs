@@ -31,8 +31,11 @@ internal static class RewriteRules
         && file.Owner.Uid == c.Call.Caller.Uid;
 
     /// <summary>A mount empties a file before it writes it again. That empty file is no S3 version to keep.</summary>
-    public static bool FillsEmptied(OpenPlan plan, FileRecord old) =>
-        plan.Continues && old.Content.Size == 0 && !old.Attributes.ContainsKey(ObjectAttributes.ETag);
+    public static bool FillsEmptied(OpenPlan plan, FileRecord old) => plan.Continues && IsPlaceholder(old);
+
+    /// <summary>An empty file that S3 has not stored.</summary>
+    public static bool IsPlaceholder(FileRecord old) =>
+        old.Content.Size == 0 && !old.Attributes.ContainsKey(ObjectAttributes.ETag);
 
     /// <param name="isOldKept">It lives on as a version, and keeps its inode.</param>
     public static FileRecord Continue(FileRecord old, FileRecord uploaded, bool isOldKept) =>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
@@ -27,6 +28,14 @@ public static class SizeRules
 
     internal static ulong Smallest(IReadOnlyDictionary<string, string> attributes) =>
         Number(attributes, MinSizeKey) ?? 0;
+
+    /// <summary>The attributes of a directory of parts. Only the finished file must have the minimum size.</summary>
+    internal static ImmutableSortedDictionary<string, string> ForParts(
+        ImmutableSortedDictionary<string, string> attributes
+    ) =>
+        attributes.ContainsKey(AttributeRules.LinkKey)
+            ? attributes.SetItem(MinSizeKey, "0")
+            : attributes.Remove(MinSizeKey);
 
     /// <summary>Why a directory may not have this attribute; null: it may.</summary>
     public static Refusal? Check(string key, string value) =>

@@ -10,7 +10,7 @@ namespace Eos.Namespace;
 /// <summary>What a directory is asked about the keys of S3 in it. A name here is the last part of a key.</summary>
 internal static class KeyCommands
 {
-    /// <param name="Marker">The number of a delete marker, if one is made.</param>
+    /// <param name="Marker">The id of a delete marker, if one is made, or that of the copy to preserve.</param>
     public sealed record AlterKey(DirectoryId Directory, Call Call, string Name, KeyChange Change, FileId Marker)
         : IFileCommand
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Eos.Api;
 using static Eos.Namespace.KeyCommands;
 
@@ -66,16 +67,40 @@ internal static class KeyOrder
             .Where(one => one.Entry is ChildEntry && !ObjectNames.IsPlain(one.Name));
         var escapedFiles =
             from one in Scan(s, ObjectNames.EscapedFile, @from)
-            where one.Entry is FileEntry { File.IsLink: false } && StoredKey.PlainFile(s, one.Name) is null
+            where new StoredKey(s, one.Name).Current?.Name == one.Entry.Name
             select RowOf(one.Name, one.Entry);
         var rows = Merge(Merge(plain, escapedFiles), WithFolders(s, ObjectNames.EscapedFolder, from, escapedFolders));
         if (!range.WithVersions)
             return rows;
 
         rows = MarkLatest(Merge(rows, Versions(s, from)));
-        return range.AfterVersion.Length > 0 && new StoredKey(s, from).Find(range.AfterVersion) is { } last
-            ? rows.SkipWhile(row => row.Key == from && row.File?.Id != last.File.Id).Skip(1)
-            : rows;
+        return range.AfterVersion.Length > 0 ? Resume(rows, new StoredKey(s, from), range) : rows;
+    }
+
+    /// <summary>
+    /// The client may have removed the last version that it was given. Then the marker tells the one after it. Failing
+    /// that, file ids tell the age.
+    /// </summary>
+    private static IEnumerable<KeyRow> Resume(IEnumerable<KeyRow> rows, StoredKey key, KeyRange range)
+    {
+        var ids = range.AfterVersion.Split(KeyRange.BeforeNext);
+        if (ids[0].Length > 0 && key.Find(ids[0]) is { } last)
+            return SkipWhile(file => file.Id != last.File.Id).Skip(1);
+        if (ids is [_, var id])
+        {
+            if (id.Length == 0)
+                return SkipWhile(_ => true);
+            if (key.Find(id) is { } next)
+                return SkipWhile(file => file.Id != next.File.Id);
+        }
+
+        var isFileId =
+            long.TryParse(ids[0], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var gone)
+            && gone > 0;
+        return SkipWhile(file => !isFileId || file.Id.Value > (ulong)gone);
+
+        IEnumerable<KeyRow> SkipWhile(Func<FileRecord, bool> wasListed) =>
+            rows.SkipWhile(row => row.Key == range.From && row.File is { } file && wasListed(file));
     }
 
     /// <summary>Leaps over the reserved names.</summary>
@@ -115,7 +140,10 @@ internal static class KeyOrder
                 yield return waiting.Pop();
             if (entry is ChildEntry)
                 waiting.Push(RowOf(name, entry));
-            else if (entry is FileEntry { File.IsLink: false })
+            else if (
+                entry is FileEntry { File.IsLink: false }
+                || (StoredKey.IsObject(entry) && new StoredKey(s, name).Current?.Name == name)
+            )
                 yield return RowOf(name, entry);
         }
 

@@ -28,8 +28,13 @@ internal static class KeyRules
             return FindUpload(s, c) is { } upload ? Without(Done(c), upload, c, facts) : Done(c);
         if (ValidateAttributes(change.Attributes) is { } bad)
             return c.Refuse(bad);
+        if (change.Action == KeyAction.Describe && HardLinkRules.FindShared(s, change.Source) is { } shared)
+            return Describe(s, c, shared, facts);
 
         var key = new StoredKey(s, c.Name);
+        if (change.Action == KeyAction.Publish && WasPublished(key, change) && FindUpload(s, c) is { } repeated)
+            return Without(Done(c), repeated, c, facts);
+
         var meant = change.Version.Length > 0 ? key.Find(change.Version) : key.Current;
         if (change.Expects is { } expected && expected != (meant?.File.Open ?? default))
             return c.Refuse(Errno.Stale, $"'{c.Name}' has changed meanwhile");
@@ -38,6 +43,7 @@ internal static class KeyRules
             KeyAction.Publish => Publish(s, c, key, facts),
             KeyAction.Remove when change.Version.Length == 0 => Hide(s, c, key, facts),
             KeyAction.Remove => meant is null ? Done(c) : RemoveVersion(s, c, key, meant, facts),
+            KeyAction.Preserve when meant is not null && c.Call.Caller.IsRoot => Preserve(s, c, meant, facts),
             KeyAction.Describe when meant is not null => Describe(s, c, meant, facts),
             KeyAction.Describe => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
             _ => c.Refuse(Errno.Invalid, "no such change of a key"),
@@ -63,7 +69,14 @@ internal static class KeyRules
         var made = ChildRules.MakeChild(s, new MakeChild(c.Directory, c.Call, c.Name, c.Child, Mode: null), facts);
         if (made.Events is not [ChildAdded added])
             return made;
-        var seed = added.Seed with { Attributes = added.Seed.Attributes.SetItem(ObjectAttributes.Folder, c.Note) };
+        // A folder is only a part of its keys, so it gives everybody the permissions that he has above it.
+        var parent = s.Self!;
+        var inherited = AttributeRules.Inherited(parent with { Mode = parent.Mode | Permission.Inherit }, c.Name);
+        var seed = added.Seed with
+        {
+            Owner = c.Note.Length > 0 ? added.Seed.Owner : parent.Owner,
+            Attributes = inherited.SetItems(added.Seed.Attributes).SetItem(ObjectAttributes.Folder, c.Note),
+        };
         return new Decision(steps.Add(added with { Seed = seed }), new ChildMade(c.Directory, c.Call.Op, seed), []);
     }
 
@@ -95,10 +108,37 @@ internal static class KeyRules
         if (replaced is not null && HandoverRules.AgainstDisplacing(s, replaced, c.Displaces) is { } error)
             return c.Refuse(error);
         var (leaves, effects) = HandoverRules.Displaced(s, replaced, c.Displaces, c.Call.Op, upload, facts);
+        var inherited = key.Current is { } old
+            ? AttributeRules.InheritedFrom(old.File).RemoveRange([ObjectAttributes.Versioned, HardLinkRules.MakerKey])
+            : null;
+        var attributes = inherited?.SetItems(NewAttributes(c.Change)) ?? NewAttributes(c.Change);
         decision = decision
-            .And(new AttributesChanged(stamp, upload.Name, NewAttributes(c.Change), []))
+            .And(new AttributesChanged(stamp, upload.Name, attributes, []))
             .And(new EntryRenamed(stamp, upload.Name, key.Place) { Leaves = leaves });
         return decision with { Effects = decision.Effects.AddRange(effects), Until = leaves?.Number };
+    }
+
+    /// <summary>Two requests that complete one upload make one version.</summary>
+    private static bool WasPublished(StoredKey key, KeyChange change) =>
+        change.Attributes.TryGetValue(ObjectAttributes.Upload, out var upload)
+        && key.Find(change.Attributes.GetValueOrDefault(ObjectAttributes.Versioned, ""))
+            ?.File.Attributes.GetValueOrDefault(ObjectAttributes.Upload) == upload;
+
+    private static Decision Preserve(DirectoryState s, AlterKey c, FileEntry current, Facts facts)
+    {
+        var stamp = c.StampAt(facts);
+        if (KeyHistory.Preserve(s, current, c.Marker, stamp) is not { } steps)
+            return c.Refuse(Errno.Stale, $"the copy of '{c.Name}' is gone");
+
+        var id = c.Change.Attributes.SetItem(
+            ObjectAttributes.Versioned,
+            ObjectAttributes.DeriveVersionId($"{c.Marker}")
+        );
+        return new Decision(
+            steps.Add(new AttributesChanged(stamp, current.Name, id, [ObjectAttributes.Upload])),
+            c.Done(),
+            []
+        );
     }
 
     /// <summary>Puts a delete marker on top of the versions.</summary>
@@ -136,8 +176,11 @@ internal static class KeyRules
             return (steps, refusal ?? RetentionRules.Validate(caller, intent, key.Current?.File));
 
         var (first, second) = key.NextVersions();
-        refusal ??= c.Name.Contains(ObjectNames.BeforeRank)
-            ? new Refusal(Errno.Invalid, "a key with U+0001 can't have versions")
+        refusal ??=
+            c.Name.Contains(ObjectNames.BeforeRank)
+                ? new Refusal(Errno.Invalid, "a key with U+0001 can't have versions")
+            : facts.Format < Levels.OfEntryRoles && Encoding.UTF8.GetByteCount(first) > EosPath.MaxName
+                ? new Refusal(Errno.NameTooLong, $"'{c.Name}' is too long to have versions until `eos upgrade finish`")
             : ValidateName(s, first) ?? ValidateName(s, second);
         var goes = c.Change.Versioning == BucketVersioning.Suspended ? key.Find(ObjectAttributes.NullVersion) : null;
         if (goes is not null)
@@ -205,9 +248,12 @@ internal static class KeyRules
             : null;
 
     private static ImmutableSortedDictionary<string, string> NewAttributes(KeyChange change) =>
-        change.Versioning == BucketVersioning.Enabled
-            ? change.Attributes.SetItem(ObjectAttributes.Versioned, "1")
-            : change.Attributes;
+        change.Versioning != BucketVersioning.Enabled
+            ? change.Attributes.Remove(ObjectAttributes.Versioned)
+            : change.Attributes.SetItem(
+                ObjectAttributes.Versioned,
+                change.Attributes.GetValueOrDefault(ObjectAttributes.Versioned, ObjectAttributes.OwnId)
+            );
 
     private static Refusal? ValidateMoving(DirectoryState s, Caller caller, Intent intent, FileEntry entry) =>
         AccessRules.Check(caller, s.Self!, intent, RetentionRules.Unlocked(entry.File));

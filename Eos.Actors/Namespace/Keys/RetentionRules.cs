@@ -8,11 +8,6 @@ namespace Eos.Namespace;
 /// <summary>Object lock: a retention or a legal hold keeps a file as it is, against every protocol and root.</summary>
 internal static class RetentionRules
 {
-    private const string Locked = "object lock:";
-
-    /// <summary>Whether the text of a refusal is that of a lock.</summary>
-    public static bool IsLocked(string refusal) => refusal.Contains(Locked, StringComparison.Ordinal);
-
     public static Refusal? Validate(Caller caller, Intent intent, FileRecord? file) =>
         caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read
             ? null
@@ -43,8 +38,11 @@ internal static class RetentionRules
     public static Refusal? ValidateChange(FileRecord file, Retention? wanted) =>
         Retention.Of(file.Attributes) is { } kept
         && (wanted is null || wanted.Until < kept.Until || wanted.IsCompliance != kept.IsCompliance)
-            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained in mode {kept.Mode} until {kept.End:u}")
+            ? Locked($"the file is retained in mode {kept.Mode} until {kept.End:u}")
             : null;
+
+    private static Refusal Locked(string text) =>
+        new(Errno.NotPermitted, $"object lock: {text}") { Reason = ErrorReason.ObjectLock };
 
     /// <param name="second">0: expiry is paused.</param>
     private static Refusal? At(long second, FileRecord? file)
@@ -52,11 +50,11 @@ internal static class RetentionRules
         if (file is null || file.Attributes.IsEmpty)
             return null;
         if (file.Attributes.GetValueOrDefault(ObjectAttributes.LegalHold) == "ON")
-            return new Refusal(Errno.NotPermitted, $"{Locked} the file is under a legal hold");
+            return Locked("the file is under a legal hold");
 
         var pause = second == 0 ? $", and while {DeletionPause.Refusal.Text}" : "";
         return Retention.Of(file.Attributes) is { } kept && kept.HoldsAt(second)
-            ? new Refusal(Errno.NotPermitted, $"{Locked} the file is retained until {kept.End:u}{pause}")
+            ? Locked($"the file is retained until {kept.End:u}{pause}")
             : null;
     }
 }

@@ -6,7 +6,10 @@ namespace Eos.Namespace;
 internal sealed class StoredKey(DirectoryState s, string name)
 {
     /// <summary>The file that the key means; null: there is none, or a delete marker hides it.</summary>
-    public FileEntry? Current { get; } = PlainFile(s, name) ?? FileAt(s, ObjectNames.EscapedFile + name);
+    public FileEntry? Current { get; } =
+        PlainFile(s, name) is { File.IsHardLink: false } file
+            ? file
+            : FileAt(s, ObjectNames.EscapedFile + name) ?? PlainFile(s, name);
 
     /// <summary>The other versions and the delete markers, the newest first.</summary>
     public IEnumerable<FileEntry> Earlier =>
@@ -20,6 +23,10 @@ internal sealed class StoredKey(DirectoryState s, string name)
     public string Place =>
         Current?.Name
         ?? (ObjectNames.IsPlain(name) && s.Entries.Find(name) is null ? name : ObjectNames.EscapedFile + name);
+
+    /// <summary>S3 sees files and hard links, and no symbolic links.</summary>
+    public static bool IsObject(DirectoryEntry entry) =>
+        entry is FileEntry { File: { IsLink: false } or { IsHardLink: true } };
 
     /// <summary>The file that has the very name of a key.</summary>
     public static FileEntry? PlainFile(DirectoryState s, string name) =>
@@ -44,5 +51,5 @@ internal sealed class StoredKey(DirectoryState s, string name)
     }
 
     private static FileEntry? FileAt(DirectoryState s, string name) =>
-        s.Entries.Find(name) is FileEntry { File.IsLink: false } file ? file : null;
+        s.Entries.Find(name) is FileEntry file && IsObject(file) ? file : null;
 }

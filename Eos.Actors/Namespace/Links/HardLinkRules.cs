@@ -15,9 +15,22 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class HardLinkRules
 {
+    /// <summary>Of a link: the user who has made it, as `UID:GID`.</summary>
+    public const string MakerKey = "sys.eos.linked-by";
+
+    /// <summary>Null: the link does not say.</summary>
+    public static Owner? MakerOf(FileRecord link) =>
+        link.Attributes.GetValueOrDefault(MakerKey)?.Split(':') is [var user, var group]
+        && uint.TryParse(user, out var uid)
+        && uint.TryParse(group, out var gid)
+            ? new Owner(uid, gid)
+            : null;
+
     /// <summary>Whether it is the hidden file of hard links.</summary>
     public static bool IsShared(DirectoryEntry entry) =>
-        HiddenNames.IsShared(entry.Name) && entry is FileEntry file && SharedNames.AreIn(file.File);
+        EntryRoles.OfName(entry.Name) == EntryRole.HardLinkTarget
+        && entry is FileEntry file
+        && SharedNames.AreIn(file.File);
 
     /// <summary>Null: this is not its home.</summary>
     public static FileEntry? FindShared(DirectoryState s, string hidden) =>
@@ -50,7 +63,7 @@ internal static class HardLinkRules
             return c.Refuse(Errno.Busy, $"the name '{c.To}' is taken");
 
         var stamp = c.StampAt(facts);
-        var (events, link) = Share(source!, stamp, c.Numbers);
+        var (events, link) = Share(source!, stamp, c.Numbers, c.Call.Caller, facts);
         return new Decision(events.Add(new FileMade(stamp, c.To, link)), c.Done(), []);
     }
 
@@ -64,7 +77,7 @@ internal static class HardLinkRules
             return MoveRules.Abort(c, error, facts);
 
         var stamp = c.StampAt(facts);
-        var (events, link) = Share(source!, stamp, c.Numbers);
+        var (events, link) = Share(source!, stamp, c.Numbers, c.Call.Caller, facts);
         return new Decision(
             events.Add(new LinkSent(stamp, c.Target, c.NewName, link)),
             new MoveCommitted(c.Directory, c.Call.Op, new FileEntry(c.NewName, link)),
@@ -123,24 +136,35 @@ internal static class HardLinkRules
     private static (ImmutableArray<IEvent> Events, FileRecord Link) Share(
         FileEntry source,
         Stamp stamp,
-        NewLinks numbers
+        NewLinks numbers,
+        Caller maker,
+        Facts facts
     )
     {
         var file = source.File;
         var hidden = HiddenOf(source);
-        if (hidden != source.Name)
-            return (
-                [
-                    new FileHidden(stamp, source.Name, LinkOf(numbers.First)),
-                    new NamesCounted(stamp, hidden, [source.Name], [numbers.Link]),
-                ],
-                LinkOf(numbers.Link)
-            );
+        var none = ImmutableSortedDictionary<string, string>.Empty;
+        var hasAttributes = facts.Format >= Levels.OfEntryRoles;
+        var link = LinkOf(numbers.Link, new Owner(maker.Uid, maker.Gid));
+        if (hidden == source.Name)
+        {
+            var names = SharedNames.Of(file);
+            return ([new NamesCounted(stamp, hidden, names.Here, names.Away.Add(numbers.Link))], link);
+        }
 
-        var names = SharedNames.Of(file);
-        return ([new NamesCounted(stamp, hidden, names.Here, names.Away.Add(numbers.Link))], LinkOf(numbers.Link));
+        ImmutableArray<IEvent> events =
+        [
+            new FileHidden(stamp, source.Name, LinkOf(numbers.First, file.Owner)),
+            new NamesCounted(stamp, hidden, [source.Name], [numbers.Link]),
+        ];
+        return (
+            hasAttributes
+                ? events.Add(new AttributesChanged(stamp, hidden, none.Add(SharedNames.CountedKey, "1"), []))
+                : events,
+            link
+        );
 
-        FileRecord LinkOf(FileId id) =>
+        FileRecord LinkOf(FileId id, Owner by) =>
             new(
                 id,
                 new OpenId(stamp.Op),
@@ -148,7 +172,7 @@ internal static class HardLinkRules
                 file.Mode,
                 Times.At(stamp.At),
                 new Content(0, Checksum.None, default, []),
-                ImmutableSortedDictionary<string, string>.Empty
+                hasAttributes ? none.Add(MakerKey, $"{by.Uid}:{by.Gid}") : none
             )
             {
                 Link = hidden,

@@ -24,7 +24,7 @@ internal static class LinkCounts
         var before = touched.Select(name => FindLink(s, name)).OfType<FileRecord>().ToList();
         var coming = decision.Events.OfType<MoveFinished>().Select(moved => (moved.Entry as FileEntry)?.File);
         var files = touched
-            .Where(HiddenNames.IsShared)
+            .Where(name => EntryRoles.OfName(name) == EntryRole.HardLinkTarget)
             .Concat(before.Concat(coming).Where(link => link is { IsHardLink: true }).Select(link => link!.Link))
             .Distinct()
             .ToList();
@@ -35,7 +35,7 @@ internal static class LinkCounts
         var stamp = decision.Events[0].Stamp;
         var leaving = decision.Events.OfType<EntryMoved>().Select(e => FindLink(s, e.Name)).OfType<FileRecord>();
         var staying = touched.Select(name => FindLink(after, name)).OfType<FileRecord>();
-        var lost = before.Except(leaving).ExceptBy(staying.Select(link => link.Id), link => link.Id).ToList();
+        var lost = before.ExceptBy(leaving.Concat(staying).Select(link => link.Id), link => link.Id).ToList();
         foreach (var hidden in files)
         {
             if (FindShared(after, hidden) is { } shared)

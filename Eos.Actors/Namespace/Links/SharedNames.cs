@@ -16,6 +16,9 @@ internal sealed record SharedNames(ImmutableArray<string> Here, ImmutableArray<F
     /// <summary>So many of the longest names fit into an attribute. Further ones are known by their numbers.</summary>
     public const int MaxLocal = 250;
 
+    /// <summary>Quota counts the names of the file, and not the file as well.</summary>
+    public const string CountedKey = "sys.eos.counted-by-names";
+
     private const string HereKey = "sys.eos.names",
         AwayKey = "sys.eos.links";
 
@@ -23,6 +26,12 @@ internal sealed record SharedNames(ImmutableArray<string> Here, ImmutableArray<F
 
     /// <summary>Its directory has no use for it.</summary>
     public bool IsStranded => Here.IsEmpty && !Away.IsEmpty;
+
+    /// <summary>A path that users know the file by, if its directory has one.</summary>
+    public static EosPath VisiblePath(EosPath path, FileRecord? file) =>
+        file is not null && path.Role == EntryRole.HardLinkTarget && Of(file).Here is [var name, ..]
+            ? path.Parent.Child(name)
+            : path;
 
     public static bool AreIn(FileRecord file) => file.Attributes.ContainsKey(HereKey) || HasAway(file);
 
@@ -38,12 +47,12 @@ internal sealed record SharedNames(ImmutableArray<string> Here, ImmutableArray<F
     public static FileRecord Without(FileRecord file) =>
         file with
         {
-            Attributes = file.Attributes.Remove(HereKey).Remove(AwayKey),
+            Attributes = file.Attributes.RemoveRange([HereKey, AwayKey, CountedKey]),
         };
 
     public FileRecord Into(FileRecord file)
     {
-        var attributes = Without(file).Attributes;
+        var attributes = file.Attributes.Remove(HereKey).Remove(AwayKey);
         if (!Here.IsEmpty)
             attributes = attributes.Add(HereKey, string.Join('/', Here));
         if (!Away.IsEmpty)

@@ -17,16 +17,11 @@ internal static class DavRules
     /// <summary>Shared locks on one entry.</summary>
     public const int MaxLocks = 64;
 
-    private const string LockedText = "locked by a WebDAV client";
-
     public static bool IsKey(string key) =>
         WriteLock.IsKey(key) || key.StartsWith(PropertyPrefix, StringComparison.Ordinal);
 
-    public static Refusal Locked(WriteLock by) => new(Errno.Busy, $"{LockedText} of uid {by.Uid}");
-
-    /// <summary>Whether a refusal is that of a lock.</summary>
-    public static bool IsLocked(EosException refusal) =>
-        refusal.Why == Errno.Busy && refusal.Message.Contains(LockedText, StringComparison.Ordinal);
+    public static Refusal Locked(WriteLock by) =>
+        new(Errno.Busy, $"locked by a WebDAV client of uid {by.Uid}") { Reason = ErrorReason.WebDavLock };
 
     /// <summary>A directory's lock guards its names, and a deep one also the contents of its files.</summary>
     public static Refusal? Validate(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)

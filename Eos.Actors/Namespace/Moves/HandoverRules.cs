@@ -91,7 +91,7 @@ public static class HandoverRules
     {
         if (old is not FileEntry replaced || s.Self is not { } self)
             return (null, []);
-        if (KeyHistory.NameToKeep(s, replaced, plan is { InVersionedBucket: true }) is not null)
+        if (KeyHistory.NameToKeep(s, replaced, plan?.Bucket) is not null)
             return (null, []);
         var successorFile = successor is FileEntry { File.Id: var id } ? id : default;
         var leaves = LeavingAs(plan, s, replaced, op, successorFile, facts);

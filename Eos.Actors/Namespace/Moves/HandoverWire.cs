@@ -91,9 +91,12 @@ public static class HandoverWire
         {
             w.Part(1, Plan, v.Versions);
             w.Part(2, Bin, v.Bin);
-            w.Flag(3, v.InVersionedBucket);
+            w.Part(4, BucketRules.Codec, v.Bucket);
         },
-        r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, Bin)) { InVersionedBucket = r.Flag(3) }
+        r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, Bin))
+        {
+            Bucket = r.OptionalPart(4, BucketRules.Codec),
+        }
     );
 
     private static readonly Shape<string> NameCodec = new("name", (v, w) => w.Text(1, v), r => r.Text(1));

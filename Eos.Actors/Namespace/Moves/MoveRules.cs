@@ -149,7 +149,7 @@ public static class MoveRules
     internal static Decision Abort(IMove c, Refusal refusal, Facts facts) =>
         Decision.Accept(
             new MoveAborted(c.StampAt(facts), refusal.Why, refusal.Text),
-            new MoveRefused(c.Directory, c.Call.Op, refusal.Why, refusal.Text)
+            new MoveRefused(c.Directory, c.Call.Op, refusal.Why, refusal.Text) { Reason = refusal.Reason }
         );
 
     /// <summary>In the target: the source has decided.</summary>
@@ -166,7 +166,7 @@ public static class MoveRules
     /// <summary>In the target: the answer to <see cref="AskMove"/>.</summary>
     public static Decision HandleDecided(DirectoryState s, MoveDecided m, Facts facts) =>
         s.Prepared.TryGetValue(m.Name, out var held) && held.Op == m.Op && held.Source == m.Directory
-            ? TapeNotices.Add(s, m, LinkCounts.Add(s, End(s, held, m.Entry, null, facts)), facts)
+            ? TapeNotices.Add(s, m, EscapedKeys.Add(s, LinkCounts.Add(s, End(s, held, m.Entry, null, facts))), facts)
             : Decision.Nothing;
 
     /// <summary>The held name becomes the entry's, or is free again.</summary>
@@ -186,8 +186,7 @@ public static class MoveRules
         var (leaves, effects) = HandoverRules.Displaced(s, replaced, held.Displaces, held.Op, entry, facts);
         var finished = new MoveFinished(stamp, held.Name, entry) { Leaves = leaves };
         var decision = Decision.Accept(finished, reply, [.. effects, .. settling]);
-        var inVersionedBucket = held.Displaces is { InVersionedBucket: true };
-        return KeyHistory.Keep(s, held.Name, decision, inVersionedBucket) with { Until = leaves?.Number };
+        return KeyHistory.Keep(s, held.Name, decision, held.Displaces?.Bucket) with { Until = leaves?.Number };
     }
 
     /// <summary>

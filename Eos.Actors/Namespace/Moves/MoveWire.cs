@@ -125,8 +125,9 @@ public static class MoveWire
                 {
                     w.UInt(3, (ulong)m.Why);
                     w.Text(4, m.Text);
+                    w.UInt(5, (ulong)m.Reason);
                 },
-                r => new MoveRefused(To(r), OpOf(r), (Errno)r.UInt(3), r.Text(4))
+                r => new MoveRefused(To(r), OpOf(r), (Errno)r.UInt(3), r.Text(4)) { Reason = (ErrorReason)r.UInt(5) }
             ),
             Reply<MoveDecided>(
                 "dir.move-decided",

@@ -33,7 +33,18 @@ public static class AccessRules
         entry switch
         {
             null => Judge(caller, directory, intent, null, null),
+            FileEntry file when caller.Versions?.Directory == directory.Id && !IsVersion(file) => Check(
+                caller,
+                directory,
+                intent,
+                file.File
+            ) ?? Check(caller with { Versions = null }, directory, intent, file.File),
             FileEntry file => Check(caller, directory, intent, file.File),
+            ChildEntry child when intent == Intent.Delete && IsOwnUpload(caller, child.Seed, null) => Check(
+                caller,
+                directory,
+                Intent.Create
+            ),
             ChildEntry child => Judge(caller, directory, intent, child.Seed.Owner, null),
             _ => throw new InvalidOperationException($"no owner of {entry.GetType().Name}"),
         };
@@ -41,6 +52,19 @@ public static class AccessRules
     /// <summary>With one of a directory's files.</summary>
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, FileRecord file) =>
         Judge(caller, directory, intent, file.Owner, file);
+
+    /// <param name="file">The current file. Null: it has been removed, and its directory decides.</param>
+    internal static VersionAccess ForVersions(
+        Caller caller,
+        DirectoryRecord directory,
+        ChildEntry versions,
+        FileEntry? file
+    ) =>
+        new(
+            versions.Id,
+            JudgeRights(caller, directory, Intent.Read, null, file?.File) is null,
+            JudgeRights(caller, directory, Intent.Delete, file?.File.Owner ?? directory.Owner, file?.File) is null
+        );
 
     /// <summary>A file that is open stays so through changes of modes and rules, but for `i` and a retention.</summary>
     internal static Refusal? CheckHeldOpen(Caller caller, DirectoryRecord directory, FileRecord? file) =>
@@ -103,6 +127,19 @@ public static class AccessRules
     {
         if (caller.IsRoot)
             return null;
+        if (caller.Versions is { } versions && versions.Directory == directory.Id)
+            return JudgeVersion(
+                versions,
+                intent,
+                RightsOf(caller, directory with { Attributes = directory.Attributes.Clear() }, file)
+            );
+        if (
+            intent is Intent.Read or Intent.Update or Intent.Delete
+            && IsOwnUpload(caller, directory, of)
+            && JudgeRights(caller, directory, Intent.Create, null, null) is null
+        )
+            return null;
+
         if (caller.Token?.LimitIn(directory.Owner.Uid, caller.Uid) is { } issuer)
         {
             var refusalOfIssuer = JudgeRights(WithoutToken(issuer, caller), directory, intent, of, file);
@@ -135,6 +172,31 @@ public static class AccessRules
             _ => null,
         };
     }
+
+    /// <summary>
+    /// A rule of the version itself still denies reading, so that a new file never opens the old contents.
+    /// </summary>
+    private static Refusal? JudgeVersion(VersionAccess access, Intent intent, AclRights own) =>
+        intent switch
+        {
+            Intent.Enter => access.MayRead || access.MayRemove
+                ? null
+                : new(Errno.AccessDenied, "no permission to enter"),
+            Intent.Read => access.MayRead && !own.Denies(AclFlags.Read)
+                ? null
+                : new(Errno.AccessDenied, "no permission to read"),
+            Intent.Delete or Intent.RenameOut => access.MayRemove ? null : No("no permission to remove"),
+            _ => No("a version can't be changed"),
+        };
+
+    private static bool IsVersion(FileEntry entry) =>
+        EntryRoles.OfFile(EntryRole.VersionDirectory, entry.Name, entry.File) == EntryRole.FileVersion;
+
+    /// <summary>All steps of an upload in parts need only the permission to create a file.</summary>
+    private static bool IsOwnUpload(Caller caller, DirectoryRecord directory, Owner? ofFile) =>
+        directory.HoldsParts()
+        && directory.Owner.Uid == OwnershipRules.OwnerOfNew(caller, directory).Uid
+        && (ofFile ?? directory.Owner).Uid == directory.Owner.Uid;
 
     private static bool MayEnter(Caller caller, Need bits, AclRights rights)
     {

@@ -23,6 +23,9 @@ public static partial class DirectoryProtocol
     public sealed record MakeChild(DirectoryId Directory, Call Call, string Name, DirectoryId Child, uint? Mode)
         : INamedCommand
     {
+        /// <summary>The directory whose owner, mode, times and attributes root wants it to have. Null: none.</summary>
+        internal DirectoryRecord? Template { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.MakeChild(directory, this, facts);

@@ -26,6 +26,9 @@ public static partial class DirectoryProtocol
         bool Replace
     ) : IFileCommand
     {
+        /// <inheritdoc cref="OpenPlan.Bucket"/>
+        internal BucketRules? Bucket { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.MakeLink(directory, this, facts);
@@ -54,6 +57,9 @@ public static partial class DirectoryProtocol
         internal uint? NewMode { get; init; }
 
         internal SpecialFile Special { get; init; }
+
+        /// <inheritdoc cref="OpenPlan.Bucket"/>
+        internal BucketRules? Bucket { get; init; }
 
         /// <inheritdoc cref="OpenFile.MustExist"/>
         internal bool MustExist { get; init; }
@@ -166,8 +172,12 @@ public static class EntryWire
                     w.UInt(4, m.File.Value);
                     w.Text(5, m.Target);
                     w.Flag(6, m.Replace);
+                    w.Part(7, BucketRules.Codec, m.Bucket);
                 },
                 r => new MakeLink(To(r), CallOf(r), r.Text(3), new FileId(r.UInt(4)), r.Text(5), r.Flag(6))
+                {
+                    Bucket = r.OptionalPart(7, BucketRules.Codec),
+                }
             ),
             Command<TouchFile>(
                 "dir.touch",
@@ -183,6 +193,7 @@ public static class EntryWire
                     w.UInt(32, m.Special.Device);
                     w.UInt(40, m.SetIds);
                     w.Flag(41, m.MustExist);
+                    w.Part(42, BucketRules.Codec, m.Bucket);
                 },
                 r => new TouchFile(
                     To(r),
@@ -198,6 +209,7 @@ public static class EntryWire
                     Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
                     SetIds = r.UInt32(40),
                     MustExist = r.Flag(41),
+                    Bucket = r.OptionalPart(42, BucketRules.Codec),
                 }
             ),
             Command<TagPlace>(

@@ -71,8 +71,13 @@ public static partial class DirectoryProtocol
         /// <summary>See <see cref="Gateway.GatewayProtocol.OpenWrite.OfNewKey"/>; null: it is a plain file.</summary>
         internal ImmutableSortedDictionary<string, string>? OfNewKey { get; init; }
 
-        /// <summary>An S3 object that is replaced stays as a version, even if it has no version id.</summary>
-        internal bool InVersionedBucket { get; init; }
+        /// <summary>Null: the file does not lie in a versioned bucket.</summary>
+        internal BucketRules? Bucket { get; init; }
+
+        /// <summary>
+        /// Of an update: the staged copy that keeps the S3 version which it changes. Null: there is none.
+        /// </summary>
+        internal FileId? Preserves { get; init; }
 
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
@@ -109,6 +114,11 @@ public static partial class DirectoryProtocol
 
         /// <summary>A sudoer wants no workflows, so a copy on tape stays there.</summary>
         internal bool SkipsWorkflows { get; init; }
+
+        /// <summary>
+        /// It is an editor's backup, and becomes a version of its <see cref="FormerName"/>. Null: it goes.
+        /// </summary>
+        internal VersionPlan? AsVersion { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
@@ -177,9 +187,12 @@ public static partial class DirectoryProtocol
 
     internal sealed record OpenRenewed(Stamp Stamp, OpenId Open, Instant Expires) : IRepeatableEvent
     {
+        /// <inheritdoc cref="OpenRecord.IsIdle"/>
+        public bool IsIdle { get; init; }
+
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory.Opens.TryGetValue(Open, out var open)
-                ? directory.WithOpen(open with { Expires = Expires })
+                ? directory.WithOpen(open with { Expires = Expires, IsIdle = IsIdle })
                 : directory;
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
@@ -287,5 +300,9 @@ public static partial class DirectoryProtocol
         OpenPlan Plan,
         bool Fresh,
         Instant Expires
-    );
+    )
+    {
+        /// <summary>Its data server has stopped renewing it, so it reserves no quota.</summary>
+        internal bool IsIdle { get; init; }
+    }
 }

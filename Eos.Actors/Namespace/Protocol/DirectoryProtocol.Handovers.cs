@@ -163,8 +163,8 @@ public static partial class DirectoryProtocol
     /// <param name="Bin">It goes to the recycle bin, if it does not become a version.</param>
     public sealed record Displacement(VersionPlan? Versions, BinPlan? Bin)
     {
-        /// <inheritdoc cref="OpenPlan.InVersionedBucket"/>
-        internal bool InVersionedBucket { get; init; }
+        /// <inheritdoc cref="OpenPlan.Bucket"/>
+        internal BucketRules? Bucket { get; init; }
     }
 
     /// <summary>How a file goes to the recycle bin.</summary>

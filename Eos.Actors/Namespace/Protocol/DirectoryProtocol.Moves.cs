@@ -98,7 +98,12 @@ public static partial class DirectoryProtocol
     public sealed record MoveCommitted(DirectoryId Directory, OpId Op, DirectoryEntry Entry) : IReply;
 
     /// <summary>It will never happen.</summary>
-    public sealed record MoveRefused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IRememberedReply;
+    public sealed record MoveRefused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IRememberedReply
+    {
+        internal ErrorReason Reason { get; init; }
+
+        internal Refusal Refusal => new(Why, Text) { Reason = Reason };
+    }
 
     /// <param name="Name">The one that the target holds.</param>
     /// <param name="Entry">What comes; null: nothing.</param>

@@ -152,7 +152,12 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>The rules said no; nothing changed.</summary>
-    public sealed record Refused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IReply;
+    public sealed record Refused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IReply
+    {
+        internal ErrorReason Reason { get; init; }
+
+        internal Refusal Refusal => new(Why, Text) { Reason = Reason };
+    }
 
     /// <summary>
     /// Nobody can say whether it happened, or it can't be decided yet: repeat with the same operation id.

@@ -55,8 +55,12 @@ public static class DirectoryWire
                     w.Text(3, m.Name);
                     w.UInt(4, m.Child.Value);
                     w.Optional(5, m.Mode);
+                    w.Part(6, RecordShapes.Directory, m.Template);
                 },
                 r => new MakeChild(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(4)), (uint?)r.Optional(5))
+                {
+                    Template = r.OptionalPart(6, RecordShapes.Directory),
+                }
             ),
             Command<RemoveChild>(
                 "dir.remove-child",
@@ -100,10 +104,12 @@ public static class DirectoryWire
                     if (m.Unwritten is { } open)
                         w.Value(14, KernelShapes.Open, open);
                     w.Flag(15, m.SkipsWorkflows);
+                    w.Part(16, HandoverWire.Plan, m.AsVersion);
                 },
                 r => new RemoveFile(To(r), CallOf(r), r.Text(3))
                 {
                     SkipsWorkflows = r.Flag(15),
+                    AsVersion = r.OptionalPart(16, HandoverWire.Plan),
                     IsAlone = r.Flag(12),
                     Only = r.Optional(13) is { } only ? new FileId(only) : null,
                     Unwritten = r.OptionalValue(14, KernelShapes.Open),
@@ -197,8 +203,9 @@ public static class DirectoryWire
                 {
                     w.UInt(3, (ulong)m.Why);
                     w.Text(4, m.Text);
+                    w.UInt(5, (ulong)m.Reason);
                 },
-                r => new Refused(To(r), OpOf(r), (Errno)r.UInt(3), r.Text(4))
+                r => new Refused(To(r), OpOf(r), (Errno)r.UInt(3), r.Text(4)) { Reason = (ErrorReason)r.UInt(5) }
             ),
             Reply<Unknown>("dir.unknown", (_, _) => { }, r => new Unknown(To(r), OpOf(r))),
             Reply<Unborn>("dir.unborn", (_, _) => { }, r => new Unborn(To(r), OpOf(r))),

@@ -45,6 +45,11 @@ public static class RecycleNames
     /// <summary>Of a file in the bin: the restore key of its versions.</summary>
     public const string VersionKey = "sys.recycle.version.key";
 
+    /// <summary>
+    /// Of a directory in the bin: its entries were removed before it, and lie in the bin by themselves.
+    /// </summary>
+    internal const string EmptiedKey = "sys.recycle.emptied";
+
     private const string Slash = "#:#";
     private const int Tail = 1 + 16 + 2;
 

@@ -47,7 +47,7 @@ public sealed partial record DirectoryState
 
     /// <summary>Programs don't see where the hidden file of hard links lies.</summary>
     internal DirectoryState WithNameChanged(string name, Instant at) =>
-        Api.HiddenNames.IsShared(name) ? this : ModifiedAt(at);
+        Api.EntryRoles.OfName(name) == Api.EntryRole.HardLinkTarget ? this : ModifiedAt(at);
 
     internal DirectoryState WithMove(MoveOutcome outcome) => this with { Moves = Moves.SetItem(outcome.Op, outcome) };
 

@@ -96,9 +96,7 @@ public sealed partial record DirectoryState
             new Content(x.Size, x.Checksum, open.Plan.Layout, x.Locations),
             old is null
                 ? open.Plan.OfNewKey ?? ImmutableSortedDictionary<string, string>.Empty
-                : AttributeRules.AfterOverwrite(
-                    ObjectAttributes.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
-                )
+                : AttributeRules.InheritedFrom(old)
         );
         if (open.Plan.Continues && old is not null)
             file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is not null);

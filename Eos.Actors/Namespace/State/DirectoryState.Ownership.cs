@@ -50,11 +50,6 @@ public sealed partial record DirectoryState
     {
         if (Entries.Find(name) is not FileEntry entry)
             return this;
-        var changed = entry with { File = change(entry.File).ChangedAt(at) };
-        return this with
-        {
-            Entries = Entries.Set(changed),
-            Totals = changed.File.Owner == entry.File.Owner ? Totals : Totals.Without(entry).With(changed),
-        };
+        return WithRecord(entry, change(entry.File).ChangedAt(at));
     }
 }

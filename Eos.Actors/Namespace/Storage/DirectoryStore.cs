@@ -145,8 +145,12 @@ public static class DirectoryStore
                 {
                     w.Value(2, KernelShapes.Open, m.Open);
                     w.UInt(3, (ulong)m.Expires.Nanoseconds);
+                    w.Flag(4, m.IsIdle);
                 },
                 r => new OpenRenewed(At(r), r.Part(2, KernelShapes.Open), new Instant((long)r.UInt(3)))
+                {
+                    IsIdle = r.Flag(4),
+                }
             ),
             Event<OpensEnded>(
                 "dir.e.opens-ended",

@@ -64,9 +64,15 @@ public static class AccessJudge
     /// <summary>Null: it is let in.</summary>
     public static AccessVerdict? Judge(AccessBook book, AccessQuestion q)
     {
-        if (book.IsEmpty || IsExempt(q.Who))
+        if (book.IsEmpty)
             return null;
-        return Unlisted(book, q) ?? Held(book, q) ?? Sent(book, q);
+
+        var ofPrincipal =
+            q.Who.Principal is { } principal && !IsExempt(principal)
+                ? (q.Who.IsByGrant ? Unlisted(book, q with { Who = principal }) : null)
+                    ?? Banned(book, q with { Who = principal })
+                : null;
+        return ofPrincipal ?? (IsExempt(q.Who) ? null : Unlisted(book, q) ?? Held(book, q) ?? Sent(book, q));
     }
 
     /// <summary>Where a refused read is to be asked again, for errnos that have a rule.</summary>
@@ -83,6 +89,15 @@ public static class AccessJudge
 
     private static bool IsExempt(VirtualIdentity who) => who.Uid <= LastExempt && who.Caller.Token is null;
 
+    private static AccessVerdict? Banned(AccessBook book, AccessQuestion q) =>
+        book.Banned.Any(row => Fits(row, q))
+            ? new AccessVerdict.Stall(
+                BanPause + Spread * q.Chance,
+                "you are banned from this instance: contact its administrator",
+                Errno.NotPermitted
+            )
+            : null;
+
     private static AccessVerdict? Held(AccessBook book, AccessQuestion q)
     {
         if (book.NoStallHosts.Any(IsCaller) || (!book.StallHosts.IsEmpty && !book.StallHosts.Any(IsCaller)))
@@ -92,8 +107,8 @@ public static class AccessJudge
             return Stall(RatePause, "too many requests run at once");
         if (book.ThreadsOf(user, q.Who.Uid) is { } own && (ulong)q.Running > own)
             return Stall(RatePause, $"too many requests of {user} run at once");
-        if (book.Banned.Any(row => Fits(row, q)))
-            return Stall(BanPause, "you are banned from this instance: contact its administrator", Errno.NotPermitted);
+        if (Banned(book, q) is { } ban)
+            return ban;
         foreach (var key in new[] { "*", q.IsWrite ? "w:*" : "r:*" })
             if (book.Stalls.TryGetValue(key, out var pause) && pause > TimeSpan.Zero)
                 return Stall(
@@ -108,8 +123,7 @@ public static class AccessJudge
 
         ulong? Limit(string key) => book.Limits.TryGetValue(key, out var limit) ? limit : null;
 
-        AccessVerdict Stall(TimeSpan pause, string text, Errno why = Errno.None) =>
-            new AccessVerdict.Stall(pause + Spread * q.Chance, text, why);
+        AccessVerdict Stall(TimeSpan pause, string text) => new AccessVerdict.Stall(pause + Spread * q.Chance, text);
 
         AccessVerdict? TooFast(ulong? limit, double rate)
         {

@@ -14,7 +14,7 @@ internal sealed class LinkCheck(IOperationContext context, CheckFindings finding
 
     public async Task RunAsync(TreeNode directory, FileEntry link)
     {
-        var files = new SharedFiles(facts, context) { InSleep = true };
+        var files = new SharedFiles(DirectorySession.OfRoot(facts, context)) { InSleep = true };
         SharedFiles.Home? home = null;
         for (var look = 0; look < Looks; look++)
         {

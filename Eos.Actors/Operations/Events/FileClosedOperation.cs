@@ -17,17 +17,23 @@ internal sealed class FileClosedOperation(
     OperationFacts facts
 ) : HeldFileOperation(request.Head, SignedCapability.Peek(request.Capability)!, facts)
 {
+    private string? _realName;
+
+    internal override string? RealNameOf(string text) => text == Opened.Path ? _realName : null;
+
     protected override async Task<IFinal> RunAsync()
     {
         if (!who.IsRoot || Opened is not { Client: { } client })
             return Refuse(Errno.NotPermitted, "only data servers tell of closed files");
-        if (client.Workflow.Length == 0 && !PolicyConversions.AreOn(Facts))
+        if (client.Workflow.Length == 0 && !PolicyConversions.AreOn(Facts) && Named.Role != EntryRole.HardLinkTarget)
             return new Done(Op); // the audit log has it now
 
         var answer = await WithFileAsync(request.File, async (real, found) =>
         {
             var file = ((FileEntry)found.Entry!).File;
-            await QueueConversionAsync(file);
+            _realName = Named.Role == EntryRole.HardLinkTarget ? $"{SharedNames.VisiblePath(real, file)}" : null;
+            if (real.Role != EntryRole.UploadPart)
+                await QueueConversionAsync(file);
             return await FireAsync(client, real, found.Self, file) ?? (IFinal)new Done(Op);
         });
         return answer ?? new Done(Op);

@@ -27,7 +27,9 @@ internal sealed class TapeDeleteOperation(TapeNotice notice, Head head, Operatio
         var path = named.Parent.Child(EntryRoles.VisibleName(named.Name));
 
         // A folder of the bin has no workflows of its own, and a version directory may be older than them.
-        var usesOriginal = depthInBin == 1 || (isVersion && !await events.HasTapeDeleteAsync(notice.Directory));
+        var usesOriginal =
+            depthInBin == 1
+            || (isVersion && !await events.HasTapeAsync(Workflows.WorkflowNames.Delete, notice.Directory));
         var directory = usesOriginal ? await FindNearestAsync(path.Parent) : notice.Directory;
         return await events.FireTapeDeleteAsync(path, directory, notice.File) ?? (IFinal)new Done(Op);
     }

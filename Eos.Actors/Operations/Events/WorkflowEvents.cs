@@ -28,24 +28,45 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
     {
         if (!SwitchesOf(facts).Records || (workflow == WorkflowNames.None && who.IsSudoer))
             return null;
+        var fallsBack = !who.Caller.IsPrivileged;
+        who = who.Author;
         var client = new TransferClient(who.Name, who.Host, who.Protocol, who.App)
         {
             Workflow = workflow is null or WorkflowNames.None ? WorkflowNames.Default : workflow,
         };
-        return new WorkflowEvents(head, new WorkflowCaller(who.Uid, who.Gid, client), facts, context);
+        return new WorkflowEvents(head, new WorkflowCaller(who.Uid, who.Gid, client), facts, context)
+        {
+            FallsBack = fallsBack,
+        };
     }
 
     public static WorkflowSwitches SwitchesOf(OperationFacts facts) =>
         new(facts.View().Configuration.SpaceKeys(WorkflowSwitches.Space));
 
-    public string Workflow => caller.Client.Workflow;
+    /// <summary>The name of the workflow. It is settled when the attributes of the directory are read.</summary>
+    public string Workflow { get; private set; } = caller.Client.Workflow;
+
+    /// <summary>
+    /// A workflow that the directory does not know means the default one, so that no user skips that.
+    /// </summary>
+    private bool FallsBack { get; init; }
 
     /// <summary>Whether the directory has an action for the event.</summary>
     public async Task<bool> HasAsync(string name, DirectoryRecord directory) =>
         WorkflowNames.Has(await AttributesOfAsync(directory), name, Workflow);
 
-    public Task<ImmutableSortedDictionary<string, string>> AttributesOfAsync(DirectoryRecord directory) =>
-        EffectiveAsync(directory);
+    public async Task<ImmutableSortedDictionary<string, string>> AttributesOfAsync(DirectoryRecord directory)
+    {
+        var attributes = await EffectiveAsync(directory);
+        var asked = caller.Client.Workflow;
+        var isKnown = attributes.Keys.Any(key =>
+            key.StartsWith(WorkflowNames.Prefix, StringComparison.Ordinal)
+            && key.Split('.') is [_, _, _, var workflow]
+            && workflow == asked
+        );
+        Workflow = FallsBack && !isKnown ? WorkflowNames.Default : asked;
+        return attributes;
+    }
 
     /// <inheritdoc cref="FireAsync(string, EosPath, DirectoryRecord, FileId, FileRecord?, string)"/>
     public Task<Refused?> FireAsync(
@@ -68,8 +89,11 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         string detail = ""
     )
     {
-        if (!SwitchesOf(Facts).Records)
+        if (!SwitchesOf(Facts).Records || path.Role.IsUnfinished())
             return null;
+
+        var stored = path;
+        path = SharedNames.VisiblePath(path, record);
         var attributes = await AttributesOfAsync(directory);
         var what = new WorkflowEvent(name, Workflow, caller, path.ToString(), file, record, directory.Id, attributes)
         {
@@ -84,7 +108,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             ActionOf(atOnce) is { } action
             && !(hasNotice && WorkflowAction.IsTape(action))
             && SwitchesOf(Facts).Runs
-            && await RunAsync(atOnce, action, path) is { } failure
+            && await RunAsync(atOnce, action, stored) is { } failure
         )
             return failure;
         return ActionOf(what) is { } queued && !(hasNotice && WorkflowAction.IsTape(queued))
@@ -92,8 +116,9 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             : null;
     }
 
-    public async Task<bool> HasTapeDeleteAsync(DirectoryRecord directory) =>
-        TapeDeleteOf(await AttributesOfAsync(directory)) is not null;
+    /// <summary>Whether the directory tells the tape system of the event.</summary>
+    public async Task<bool> HasTapeAsync(string name, DirectoryRecord directory) =>
+        TapeActionOf(name, await AttributesOfAsync(directory)) is not null;
 
     /// <summary>
     /// Tells the tape system of a copy whose file is gone. A synchronous action that fails, or may not run now, is
@@ -103,7 +128,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
     public async Task<Refused?> FireTapeDeleteAsync(EosPath path, DirectoryRecord directory, FileRecord file)
     {
         var attributes = await AttributesOfAsync(directory);
-        if (TapeDeleteOf(attributes) is not { } action)
+        if (TapeActionOf(WorkflowNames.Delete, attributes) is not { } action)
             return null;
         var name = WorkflowNames.Delete;
         var what = new WorkflowEvent(name, Workflow, caller, $"{path}", file.Id, file, directory.Id, attributes)
@@ -115,8 +140,8 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         return runsNow && await RunAsync(atOnce, action, path) is null ? null : await QueueAsync(what, action);
     }
 
-    private string? TapeDeleteOf(ImmutableSortedDictionary<string, string> attributes) =>
-        ((string[])[WorkflowNames.Sync + WorkflowNames.Delete, WorkflowNames.Delete])
+    private string? TapeActionOf(string of, ImmutableSortedDictionary<string, string> attributes) =>
+        ((string[])[WorkflowNames.Sync + of, of])
             .Select(name => attributes.GetValueOrDefault(WorkflowNames.KeyOf(name, Workflow), ""))
             .FirstOrDefault(WorkflowAction.IsTape);
 

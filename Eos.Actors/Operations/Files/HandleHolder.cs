@@ -27,8 +27,16 @@ internal sealed record HandleHolder(VirtualIdentity Who)
             w.Optional(6, h.Mode);
             w.Map(7, h.Options);
             w.Optional(8, h.Replaces?.Value);
+            w.Part(9, CallerWire.Shape, h.Who.Principal?.Caller);
         },
-        r => new HandleHolder(new VirtualIdentity(r.Part(1, CallerWire.Shape), r.Text(2), r.Text(3), (Proof)r.UInt(4)))
+        r => new HandleHolder(
+            new VirtualIdentity(r.Part(1, CallerWire.Shape), r.Text(2), r.Text(3), (Proof)r.UInt(4))
+            {
+                Principal = r.OptionalPart(9, CallerWire.Shape) is { } principal
+                    ? new(principal, "", r.Text(3), (Proof)r.UInt(4))
+                    : null,
+            }
+        )
         {
             Overwrites = r.Flag(5),
             Mode = (uint?)r.Optional(6),

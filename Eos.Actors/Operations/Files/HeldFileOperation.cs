@@ -51,7 +51,7 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
 
     /// <summary>A version, or in a recycle bin: those keep the bytes that they had.</summary>
     private bool IsRemoved(EosPath path) =>
-        path.Names.Any(HiddenNames.IsVersions) || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
+        path.Role.IsFileHistory() || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
 
     private async Task<EosPath?> FindPathAsync(FileId file) =>
         await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is { Name.Length: > 0 } spot

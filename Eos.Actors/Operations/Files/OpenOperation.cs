@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Traffic;
 using Eos.Views;
@@ -52,11 +53,12 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
     private protected async Task<TransferClient> ClientOfAsync(
         VirtualIdentity who,
         RequestOptions options,
+        EosPath real,
         DirectoryRecord directory,
         bool writes
     )
     {
-        var events = EventsOf(who, options);
+        var events = real.Role.IsUnfinished() ? null : EventsOf(who, options);
         var close = writes ? WorkflowNames.CloseWrite : WorkflowNames.CloseRead;
         var hasEvent = events is not null && await events.HasAsync(close, directory);
         return new TransferClient(who.Name, who.Host, who.Protocol, who.App)

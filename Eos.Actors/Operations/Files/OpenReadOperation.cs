@@ -39,7 +39,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
-        return AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied
+        return await CheckReadAsync(found) is { } denied
             ? Refuse(denied, path)
             : await OpenAsync(path, real, found, options);
     }
@@ -65,7 +65,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var holders = Holders(file.File, options);
         while (!holders.IsEmpty && await HasLostAsync([holders[0]]))
             holders = Holders(file.File, options);
-        var client = await ClientOfAsync(Who, options, found.Self, writes: false);
+        var client = await ClientOfAsync(Who, options, real, found.Self, writes: false);
         if (PolicyConversions.Find(Facts, ConversionPolicy.Access, file.File.Content) is not null)
             client = client with { TellsClose = true };
         var answer = RedirectTo(path, found.Self, file.File, options, holders, client);

@@ -52,6 +52,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (ValidateUpdating(file) is { } error)
             return Refuse(error, path);
         var isLook = Held is { IsLook: true };
+        if (!isLook && ReservedNames.CheckUpdate(real) is { } immutable)
+            return Refuse(immutable);
+
         var readOnly = isLook ? [] : MountedReadOnly(file.Content);
         if (!readOnly.IsEmpty && file.Content.Locations.Length - readOnly.Length < file.Content.Layout.Needed)
             return Refuse(Errno.ReadOnly, $"{path}: filesystem {readOnly[0]} is mounted read-only; drain it");
@@ -68,7 +71,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
 
         var attributes = AttributeRules.Effective(Caller, found.Self);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
-        var left = Writer.Uid == 0 ? null : await AskVolumeLeftAsync(directory, space, file.Owner);
+        var left = Writer.Uid == 0 ? null : await Quota.AskVolumeLeftAsync(directory, space, file.Owner);
         var capability = CapabilityFor(path, found, file, places) with
         {
             Pace = Pace(space, attributes, RequestOptions.None, writes: true),
@@ -77,20 +80,44 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (isLook)
             return RedirectTo(capability.ToReadBasis());
         if (Held is { Modified: not null })
-            return await StoreOpenAsync(path, real, file, capability);
+            return await StoreOpenAsync(path, real, directory, file, capability);
         capability = capability with
         {
-            Client = await ClientOfAsync(Writer, RequestOptions.None, found.Self, writes: true),
+            Client = await ClientOfAsync(Writer, RequestOptions.None, real, found.Self, writes: true),
         };
         if (request.Opening == Opening.Transfer)
-            return await StoreOpenAsync(path, real, file, capability with { Handle = HandleHolder.Direct(Writer) });
+            return await StoreOpenAsync(
+                path,
+                real,
+                directory,
+                file,
+                capability with
+                {
+                    Handle = HandleHolder.Direct(Writer),
+                }
+            );
         var isAllOrNothing = request.Opening == Opening.HandleAllOrNothing;
         var terms = new HandleTerms(new HandleHolder(Who).Write(), isAllOrNothing, IsNew: false);
         return RedirectTo(capability with { Handle = terms });
     }
 
-    private async Task<IFinal> StoreOpenAsync(EosPath path, EosPath real, FileRecord file, Capability capability)
+    private async Task<IFinal> StoreOpenAsync(
+        EosPath path,
+        EosPath real,
+        KnownPlace directory,
+        FileRecord file,
+        Capability capability
+    )
     {
+        var entry = new FileEntry(real.Name, file);
+        var bucket = RulesOf(directory) is { } rules && KeyHistory.IsKept(entry, rules) ? rules : null;
+        var (copy, failed) =
+            bucket is null || RewriteRules.IsPlaceholder(file)
+                ? default
+                : await CopyVersionOperation.CopyAsync(directory, entry, Op, Facts, Context);
+        if (failed is not null)
+            return failed;
+
         var plan = new DirectoryProtocol.OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null)
         {
             Replaces = file.Id,
@@ -98,6 +125,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Limit = capability.Allowed,
             IsHeldOpen = Held is not null,
             IsAppend = request.IsAppend,
+            Bucket = bucket,
+            Preserves = copy,
         };
         var call = Held is null ? Call : Call with { Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules } };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(

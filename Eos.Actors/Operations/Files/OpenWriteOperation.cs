@@ -42,7 +42,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? Contradiction(options)) is { } contradiction)
             return Refuse(contradiction, path);
-        if (!request.OfNewKey.IsEmpty && !(IsSmall(options) && FitsReceipt(request.OfNewKey)))
+        if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !FitsReceipt(request.OfNewKey)))
             return Refuse(Errno.NotSupported, $"{path}: such an object is published when it is stored");
         if (request.IsTrial)
             return await TryAsync(path);
@@ -107,12 +107,15 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
         var versions = options.Versions ?? VersionRules.Wanted(directory.Record.Attributes);
-        var (exceeded, left) = await AskQuotaAsync(
+        var isStaged = request.Supersedes.Length > 0 && path.Role == EntryRole.StagedUpload;
+        var bucket = RulesOf(directory);
+        var (exceeded, left) = await Quota.AskQuotaAsync(
             directory,
             choice.Space,
             choice.Layout.PhysicalOf(booking),
-            path.Name,
-            replaces: request.Overwrite && versions <= 0
+            isStaged ? request.Supersedes : path.Name,
+            replaces: request.Overwrite && versions <= 0 && bucket is not { IsEnabled: true },
+            await MeasurePartsAsync(directory, choice.Layout)
         );
         if (exceeded is not null)
             return Refuse(exceeded, path);
@@ -121,7 +124,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var plan = await PlanAsync(choice, chosen, options, versions) with
         {
             Booking = booking,
-            InVersionedBucket = KeepsObjects(directory),
+            Bucket = bucket,
             Limit = left is { } volume ? choice.Layout.LogicalOf(volume) : null,
         };
         var ((place, reply), end) = await AskAtAsync(
@@ -141,13 +144,24 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 return RedirectTo(path, directory.Record, opened, choice, options, null, null);
             if (await AnnounceAsync(place.Path.Child(path.Name), directory.Record, opened, options) is { } failure)
                 return failure;
-            var client = await ClientOfAsync(Who, options, directory.Record, writes: true);
+            var client = await ClientOfAsync(Who, options, place.Path.Child(path.Name), directory.Record, writes: true);
             return RedirectTo(path, directory.Record, opened, choice, options, await AgreeAsync(path, options), client);
         }
         return reply is DirectoryProtocol.LinkMet met
             ? await GoOnAtAsync(place, path, met, (at, followed, isHard) => OpenAsync(at, options, followed, isHard))
             : Refuse(reply, path);
     }
+
+    /// <summary>What the caller's parts of the file use. They are removed when it is stored.</summary>
+    private async Task<Usage> MeasurePartsAsync(KnownPlace directory, LayoutId layout) =>
+        request.Parts.Length > 0
+        && await FindAsync(EosPath.OfOwn(request.Parts))
+            is (FoundDirectory { Record: var parts, Counts: var counts }, null)
+        && parts.HoldsParts()
+        && parts.Owner == OwnershipRules.OwnerOfNew(Caller, directory.Record)
+        && (await KnowAsync(EosPath.OfOwn(request.Parts))).Value?.DeepestQuotaNode == directory.DeepestQuotaNode
+            ? new(counts.Files, counts.Bytes, layout.PhysicalOf(counts.Bytes), 0, 0)
+            : default;
 
     /// <summary>The client says that few bytes come, and they go straight to their places.</summary>
     private bool IsSmall(RequestOptions options) =>
@@ -241,7 +255,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return null;
         var reply = await AskAsync(Lookup(directory.Directory, name));
         return reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } } && file.Owner.Uid != Who.Uid
-            ? await AskVolumeLeftAsync(directory, space, file.Owner) + (keepsOld ? 0 : Usage.Measure(file).Physical)
+            ? await Quota.AskVolumeLeftAsync(directory, space, file.Owner)
+                + (keepsOld ? 0 : Usage.Measure(file).Physical)
             : null;
     }
 

@@ -21,8 +21,21 @@ public sealed class PurgeVersionsOperation(
     int? keep,
     VirtualIdentity who,
     OperationFacts facts
-) : Operation(head, who, facts)
+) : Operation(head, WithoutPathLimits(who), facts)
 {
+    /// <summary>
+    /// Whoever runs this has checked the path of the file. A token for that does not cover its versions.
+    /// </summary>
+    private static VirtualIdentity WithoutPathLimits(VirtualIdentity who) =>
+        who with
+        {
+            Scopes = null,
+            Caller = who.Caller with
+            {
+                Token = who.Caller.Token is { } token ? token with { Paths = ["/"], Tree = true } : null,
+            },
+        };
+
     protected override async Task<IFinal> RunAsync()
     {
         var (home, missing) = await KnowAsync(versions.Parent);
@@ -99,7 +112,8 @@ public sealed class PurgeFileOperation(
         var ((_, found), end) = await LookAtAsync(path);
         if (end is not null)
             return end;
-        var versions = HiddenNames.IsVersions(path.Name) ? path : path.Parent.Child(HiddenNames.VersionsOf(path.Name));
+        var versions =
+            path.Role == EntryRole.VersionDirectory ? path : path.Parent.Child(HiddenNames.VersionsOf(path.Name));
         if (found.Entry is null)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (found.Entry is ChildEntry && versions != path)

@@ -56,7 +56,7 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
         answer switch
         {
             JobResult result => result,
-            Refused refused => new(answer.Op, new Refusal(refused.Why, refused.Text)),
+            Refused refused => new(answer.Op, refused.Refusal),
             Unknown => new(answer.Op, new Refusal(Errno.TimedOut, "a filesystem or directory has not answered")),
             Report { Lines: [_, var left, ..] } => new(answer.Op, new Refusal(Errno.InputOutput, left)),
             _ => new(answer.Op, null),

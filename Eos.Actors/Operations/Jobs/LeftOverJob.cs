@@ -20,8 +20,8 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
 
         var failure = await AskAsync(Lookup(item.Directory, item.Name)) switch
         {
-            DirectoryProtocol.Found { Entry: FileEntry { File: var file } } when file.Times.Changed <= oldest =>
-                await RemoveAsync(path, item.Directory, file),
+            DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: false } file } }
+                when file.Times.Changed <= oldest => await RemoveAsync(path, item.Directory, file),
             DirectoryProtocol.Found { Entry: ChildEntry } => await RemovePartsAsync(path),
             _ => null,
         };
@@ -36,7 +36,7 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
     {
         if (await FindAsync(path) is not (FoundDirectory { Record: var folder }, _) || folder.Times.Changed > oldest)
             return null;
-        if (!IsOfS3(folder) && (await KnowAsync(path.Parent)).Value?.Record.Mode != folder.Mode)
+        if (!folder.HoldsParts() && (await KnowAsync(path.Parent)).Value?.Record.Mode != folder.Mode)
             return null;
 
         var parts = new List<FileEntry>();
@@ -66,12 +66,8 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
         return await RemoveEmptyAsync(path);
     }
 
-    /// <summary>It has the key that it is for, in an attribute that users can't set.</summary>
-    private static bool IsOfS3(DirectoryRecord folder) =>
-        folder.Attributes.GetValueOrDefault(ObjectAttributes.Folder, "").Length > 0;
-
     private bool IsOldPart(DirectoryEntry entry, DirectoryRecord folder) =>
         entry is FileEntry { File: var file }
-        && (IsOfS3(folder) || (entry.Name.All(char.IsAsciiDigit) && file.Owner.Uid == folder.Owner.Uid))
+        && (folder.HoldsParts() || (entry.Name.All(char.IsAsciiDigit) && file.Owner.Uid == folder.Owner.Uid))
         && file.Times.Changed <= oldest;
 }

@@ -14,7 +14,7 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
 {
     /// <summary>Neither the instance's own directories nor versions are cleaned.</summary>
     public static bool IsSpared(EosPath path, string instance) =>
-        path.Names is ["eos", var name, "proc", ..] && name == instance || path.Names.Any(HiddenNames.IsVersions);
+        path.Names is ["eos", var name, "proc", ..] && name == instance || path.Role.IsFileHistory();
 
     /// <summary>A file stays that was changed since it was judged. EBUSY: it is being written.</summary>
     protected async Task<Refusal?> RemoveAsync(EosPath path, DirectoryId directory, FileRecord judged)
@@ -27,11 +27,22 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         var file = entry.File;
         if (file.Id != judged.Id || file.Times.Changed != judged.Times.Changed)
             return null;
-        if (file.IsHardLink || HardLinkRules.IsShared(entry))
-            return null; // a name has neither the size nor the times of its file, and the file not its names
-        if (found.IsBeingWritten)
+        if (HardLinkRules.IsShared(entry))
+            return null; // it goes with its last name
+
+        var contents =
+            !file.IsHardLink ? found
+            : await Shared.FindAsync(directory, file.Link) is { } home
+                ? await AskAsync(Lookup(home.Directory, home.File.Name)) as DirectoryProtocol.Found
+            : null;
+        if (contents is not { Entry: FileEntry stored })
+            return null;
+        if (contents.IsBeingWritten)
             return BeingWritten(path);
-        if (await AskForDraftsAsync(new FoundFile(path, directory, entry) { Writer = found.Writer }) is { } busy)
+        if (
+            await AskForDraftsAsync(new FoundFile(path, contents.Directory, stored) { Writer = contents.Writer }) is
+            { } busy
+        )
             return busy;
 
         var answer = await WithOwnIdAsync(call =>
@@ -86,6 +97,19 @@ internal sealed class ExpiryJob(SourceItem item, JobStart start) : LruJob(start)
         new JobResult(
             Op,
             await RemoveAsync(item.Walked!.Path.Child(item.Entry!.Name), item.Directory, item.Entry.File)
+        );
+}
+
+/// <summary>Removes a name of a file that has several, by the age and size of the file.</summary>
+internal sealed class HardLinkExpiryJob(SourceItem item, LruPolicy policy, JobStart start) : LruJob(start)
+{
+    protected override async Task<IFinal> RunAsync() =>
+        new JobResult(
+            Op,
+            await Shared.ShowAsync(item.Directory, item.Entry!) is FileEntry file
+            && policy.Expiries.Any(rule => rule.Fits(file, Facts.ExpiryTime))
+                ? await RemoveAsync(item.Walked!.Path.Child(file.Name), item.Directory, item.Entry!.File)
+                : null
         );
 }
 
@@ -154,10 +178,29 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     {
         foreach (var (path, directory, file) in oldest.OldestFirst.TakeWhile(_ => bytes > 0))
         {
-            var failure = await RemoveAsync(EosPath.OfOwn(path), directory, file);
+            var failure = SharedNames.AreIn(file)
+                ? await RemoveNamesAsync(EosPath.OfOwn(path).Parent, directory, file)
+                : await RemoveAsync(EosPath.OfOwn(path), directory, file);
             if (failure is null)
                 bytes -= Usage.Measure(file).Physical;
             else if (failure.Why != Errno.Busy)
+                return failure;
+        }
+
+        return null;
+    }
+
+    /// <summary>Removes all names of a file. The last one has become the file by then.</summary>
+    private async Task<Refusal?> RemoveNamesAsync(EosPath parent, DirectoryId directory, FileRecord file)
+    {
+        foreach (var name in SharedNames.Of(file).Here)
+        {
+            if (
+                await AskAsync(Lookup(directory, name))
+                    is DirectoryProtocol.Found { Entry: FileEntry { File: var named } }
+                && (named.Open == file.Open || named.Link == HiddenNames.SharedOf(file))
+                && await RemoveAsync(parent.Child(name), directory, named) is { } failure
+            )
                 return failure;
         }
 
@@ -193,7 +236,10 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
                 return;
 
             Bytes += Usage.Measure(file.File).Physical;
-            if (file.File.Content.Size == 0 || !role.IsCurrent())
+            if (
+                file.File.Content.Size == 0
+                || !(role.IsCurrent() || (HardLinkRules.IsShared(file) && !SharedNames.HasAway(file.File)))
+            )
                 return;
 
             _youngestFirst.Enqueue(

@@ -91,7 +91,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
         var answer = await WithOwnIdAsync(call => part(HeadOf(call)).RunAsync(Context));
         if (
             answer is not Refused refused
-            || (refused.Why is not (Errno.Stale or Errno.NoEntry) && !RetentionRules.IsLocked(refused.Text))
+            || refused is { Why: not (Errno.Stale or Errno.NoEntry), Reason: not ErrorReason.ObjectLock }
         )
             _failure ??= JobResult.Of(answer).Failure;
     }

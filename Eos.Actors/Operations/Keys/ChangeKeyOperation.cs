@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Workflows;
 using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -25,6 +26,12 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             Change = Change with { BypassesGovernance = KeyRules.Owns(Caller, bucket.Record.Owner) };
         }
 
+        if (
+            (Change.Expects is not null || Change.Action == KeyAction.Describe)
+            && await FollowHardLinkAsync() is { } followed
+        )
+            return followed;
+
         var answer = Change switch
         {
             { Action: KeyAction.Publish } => await PublishAsync(),
@@ -35,6 +42,32 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         if (Change.Action is KeyAction.Remove or KeyAction.Discard && request.At.Upload.Length == 0)
             await PruneAsync();
         return answer;
+    }
+
+    /// <summary>
+    /// The client knows the file of a hard link, and the directory only the link. Null: the change goes on.
+    /// </summary>
+    private async Task<IFinal?> FollowHardLinkAsync()
+    {
+        if (
+            await LookUpAsync(Change.Version) is not ({ Entry: FileEntry { File.IsHardLink: true } link } found, null)
+            || await Shared.FindAsync(found.Directory, link.File.Link) is not { } home
+        )
+            return null;
+        if (Change.Expects is { } expected && expected != home.File.File.Open)
+            return Refuse(Errno.Stale, $"'{Name}' has changed meanwhile");
+
+        Change = Change with { Expects = link.File.Open };
+        if (Change.Action != KeyAction.Describe)
+            return null;
+
+        var path = Folder.Child(link.Name);
+        if ((await LookAtAsync(path, follow: true)).End is { } closed)
+            return closed;
+        var reply = await AskAsync(
+            new KeyCommands.AlterKey(home.Directory, Call, Name, Change with { Source = home.File.Name }, default)
+        );
+        return reply is DirectoryProtocol.Done ? new KeyFound(Op, "", null) : Refuse(reply, path);
     }
 
     /// <summary>In a bucket without versions of S3, the directory may want those of EOS.</summary>
@@ -50,11 +83,90 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             displaces = new(new DirectoryProtocol.VersionPlan(versions, keep), null);
         }
 
-        return await AlterAsync(default, displaces) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
+        if (Change.Versioning == BucketVersioning.Enabled)
+            await ApplyBucketRulesAsync();
+
+        // Workflows have not seen the staged file. They get the events of an upload now, with its real name.
+        var events = request.At.Upload.Length == 0 ? WorkflowEvents.For(request.Head, Who, null, Facts, Context) : null;
+        var staged =
+            events is not null
+            && await AskAsync(Lookup(folder.Directory, Change.Source))
+                is DirectoryProtocol.Found { Entry: FileEntry upload }
+                ? upload.File.Id
+                : default(FileId?);
+        var path = Folder.Child(ObjectNames.IsPlain(Name) ? Name : ObjectNames.EscapedFile + Name);
+        if (
+            staged is { } id
+            && await events!.FireAsync(WorkflowNames.Create, path, folder.Record, id, null) is { } refused
+        )
+            return refused;
+
+        var answer = await AlterAsync(default, displaces) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
+        return
+            answer is KeyFound
+            && staged is not null
+            && await LookUpAsync("") is ({ Entry: FileEntry stored }, null)
+            && stored.File.Id == staged
+            ? await events!.FireAsync(WorkflowNames.CloseWrite, Folder.Child(stored.Name), folder.Record, stored.File)
+                ?? answer
+            : answer;
+    }
+
+    /// <summary>A version without a retention gets the bucket's, which counts from now.</summary>
+    private async Task ApplyBucketRulesAsync()
+    {
+        if (Facts.Format < Levels.OfEntryRoles)
+            Change = Change with { Attributes = Change.Attributes.Remove(ObjectAttributes.Versioned) };
+        if (
+            !Change.Attributes.ContainsKey(ObjectAttributes.Retention)
+            && await AskAsync(Lookup(request.At.BucketId, "")) is DirectoryProtocol.Found { Self: var bucket }
+            && BucketRules.Of(bucket, Facts.Now) is { Retention: { Length: > 0 } retention }
+        )
+            Change = Change with { Attributes = Change.Attributes.Add(ObjectAttributes.Retention, retention) };
+    }
+
+    /// <summary>
+    /// The null version that a marker destroys goes to the recycle bin, if that takes it. Null: go on.
+    /// </summary>
+    private async Task<IFinal?> RecycleNullVersionAsync()
+    {
+        if (
+            await LookUpAsync("") is not ({ Entry: FileEntry entry } found, null)
+            || !entry.File.IsNullVersion()
+            || entry.File.IsDeleteMarker()
+            || (Change.Expects ?? entry.File.Open) != entry.File.Open
+            || !RecycleBin
+                .Takes(
+                    RecycleBin.PolicyOf(Facts.Instance()),
+                    RecycleBin.Root(Facts.Settings.Instance),
+                    Folder.Child(entry.Name),
+                    found.Self
+                )
+                .Takes
+            || await AskAsync(Lookup(found.Directory, "", Op)) is not DirectoryProtocol.Found { Earlier: null }
+        )
+            return null;
+
+        var removed = await WithOwnIdAsync(call =>
+            new RemoveFileOperation(
+                new RemoveFile(HeadOf(call), $"{Folder.Child(entry.Name)}") { Only = entry.File.Id },
+                Who,
+                Facts
+            )
+            {
+                LeavesNoMarker = true,
+            }.RunAsync(Context)
+        );
+        if (removed is Done)
+            Change = Change with { Expects = null };
+        return removed is Refused { Why: not (Errno.NoEntry or Errno.Stale) } refused ? refused with { Op = Op } : null;
     }
 
     private async Task<IFinal> HideAsync()
     {
+        if (Change.Versioning == BucketVersioning.Suspended && await RecycleNullVersionAsync() is { } failed)
+            return failed;
+
         var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
         var answer = await AlterAsync(marker, null);
         for (var left = MaxTries; answer is null; left--)
@@ -128,15 +240,6 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
                 || await WithOwnIdAsync(call => RemoveDirectoryAsync($"{path}", parent.Self, child, call)) is not null
             )
                 return;
-            var aside = ObjectNames.EscapedFile + path.Name;
-            if (ObjectNames.IsPlain(path.Name))
-                await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Rename(
-                    parent.Directory,
-                    call,
-                    aside,
-                    path.Name,
-                    Overwrite: false
-                ));
         }
     }
 

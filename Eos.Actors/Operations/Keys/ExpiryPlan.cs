@@ -21,7 +21,7 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
             && lone.IsDeleteMarker()
             && HasExpired(_before.Key, lone)
         )
-            changes.Add((_before.Key, Removal(lone, ObjectAttributes.IdOf(lone.Id))));
+            changes.Add((_before.Key, Removal(lone, lone.ExactVersion())));
         // a listing begins a key again when the version before its page is gone
         _newer = before is null || row!.IsLatest ? 0 : _newer + (_before!.IsLatest ? 0 : 1);
         _before = row;
@@ -31,7 +31,7 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
         if (row.IsLatest && !file.IsDeleteMarker() && rules.Any(rule => rule.EndOf(row.Key, file) <= now))
             changes.Add((row.Key, Removal(file, "")));
         else if (!row.IsLatest && rules.Any(rule => IsOutdated(rule, row.Key, file, NoncurrentSince(file, before))))
-            changes.Add((row.Key, Removal(file, ObjectAttributes.IdOf(file.Id))));
+            changes.Add((row.Key, Removal(file, file.VersionId())));
         return changes;
     }
 

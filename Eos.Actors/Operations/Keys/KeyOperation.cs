@@ -48,7 +48,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         Bucket = bucket.Path;
         Folder =
             at.Upload.Length > 0
-                ? Bucket.Child(ObjectNames.Parts + at.Upload)
+                ? Bucket.Child(at.PartsName)
                 : at.Key.Split('/')[..^1].Aggregate(Bucket, (above, name) => above.Child(ObjectNames.FolderOf(name)));
         return await RunInBucketAsync();
     }
@@ -82,6 +82,19 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         ));
         return new(reply as DirectoryProtocol.Found, end);
     }
+
+    /// <summary>
+    /// The file that an entry of a key stands for. A hard link is a null version, whatever its file was.
+    /// </summary>
+    /// <returns>Null: the name has gone.</returns>
+    protected async Task<FileRecord?> FileOfAsync(DirectoryId directory, FileRecord file) =>
+        !file.IsHardLink ? file
+        : await Shared.FindAsync(directory, file.Link) is { File.File: var shared }
+            ? shared with
+            {
+                Attributes = shared.Attributes.Remove(ObjectAttributes.Versioned),
+            }
+        : null;
 
     /// <summary>Makes <see cref="Folder"/> and what is missing above it.</summary>
     /// <returns>Null: it is there.</returns>
@@ -117,7 +130,13 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
         if (found.Entry is FileEntry file && (file.File.IsLink || !ObjectNames.IsPlain(path.Name)))
             return Refuse(Errno.Exists, $"{path}: is in the way");
-        if (Limits.ChangeDirectory(path) is { } limit)
+        if (
+            (
+                Limits.ChangeDirectory(path)
+                ?? (request.At.UploadOf.Length > 0 ? ReservedNames.CheckMakeDirectory(path) : null)
+            ) is
+            { } limit
+        )
             return Refuse(limit);
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var note = request.At.Upload.Length > 0 ? Uri.EscapeDataString(request.At.Key) : "";
@@ -151,7 +170,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         var (found, end) = await LookUpAsync(request.Version);
         if (end is not null)
             return end;
-        if (found is not null && AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry) is { } denied)
+        if (found is not null && await CheckReadAsync(found) is { } denied)
             return Refuse(denied, Folder.Child(Name));
 
         var bucket = request.WantsBucket ? await ReadBucketAsync(found?.Self) : null;
@@ -159,11 +178,30 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
             return new KeyFound(Op, "", null) { Bucket = bucket };
 
         var path = $"{Folder.Child(entry.Name)}";
+        if (entry.File.IsHardLink)
+        {
+            if (
+                (await LookAtAsync(Folder.Child(entry.Name), follow: true)).End is Refused
+                {
+                    Why: not Errno.NoEntry
+                } closed
+            )
+                return closed;
+            if (await FileOfAsync(found.Directory, entry.File) is not { } file)
+                return new Unknown(Op, $"{path}: has changed meanwhile");
+            entry = entry with { File = file };
+        }
+
         var opened =
             request.Opens && entry.File.Content.Size > 0
                 ? await new OpenReadOperation(new OpenRead(request.Head, path), Who, Facts).RunAsync(Context)
                 : null;
-        return new KeyFound(Op, path, entry.File) { Bucket = bucket, Opened = opened as Redirect };
+        return new KeyFound(Op, path, entry.File)
+        {
+            Bucket = bucket,
+            Opened = opened as Redirect,
+            TakesVersionIds = Facts.Format >= Levels.OfEntryRoles,
+        };
     }
 
     /// <param name="folder">The key's directory, which may be the bucket.</param>

@@ -11,7 +11,8 @@ namespace Eos.Operations;
 
 /// <summary>
 /// One page of keys. It walks from the least key that is wanted and leaps over what a common prefix stands for, so its
-/// time grows with the page. A directory without a key, or that the caller may not read, shows nothing.
+/// time grows with the page. A directory without a key shows nothing. One that the caller may not
+/// read fails the listing, because sync tools delete what is not listed.
 /// </summary>
 internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
@@ -31,11 +32,16 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private int _weight;
     private int _questions;
     private bool _isAtEnd;
+    private bool _ownsBucket;
+    private Refusal? _denied;
 
     private string Prefix => request.At.Key;
 
     private bool IsFull =>
-        _rows.Count >= _limit || _weight > KeyOrder.MaxWeight || (_questions > MaxQueries && HasMoved);
+        _denied is not null
+        || _rows.Count >= _limit
+        || _weight > KeyOrder.MaxWeight
+        || (_questions > MaxQueries && HasMoved);
 
     /// <summary>The way down to the least key may take more questions than an answer has.</summary>
     private bool HasMoved => (_from, _afterVersion) != (request.Range.From, request.Range.AfterVersion);
@@ -49,10 +55,17 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             return end;
         if (reply is not KeyPage page)
             return new KeyListing(Op, [], null);
+        _ownsBucket =
+            $"{Bucket.Parent}" == ObjectNames.BucketsOf(Facts.Settings.Instance)
+            && await KnowAsync(Bucket) is ({ } bucket, null)
+            && KeyRules.Owns(Caller, bucket.Record.Owner);
         if (await ValidateReadingAsync(Folder, page) is { } denied)
             return Refuse(denied, Folder);
 
         await ListAsync(Folder, top, page);
+        if (_denied is not null)
+            return Refuse(_denied);
+
         var next = request.Range with { From = _from, AfterVersion = _afterVersion, Limit = _limit - _rows.Count };
         return new KeyListing(Op, _rows.ToImmutable(), IsFull && !_isAtEnd ? next : null);
     }
@@ -87,7 +100,12 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private async Task<Refusal?> ValidateReadingAsync(EosPath path, KeyPage page)
     {
         await LearnLinkAsync(page.Self);
-        return Limits.Open(path) ?? AccessRules.Check(Caller, page.Self, Intent.Read);
+        return Limits.Open(path)
+            ?? (
+                _ownsBucket && page.Directory != request.At.BucketId
+                    ? null
+                    : AccessRules.Check(Caller, page.Self, Intent.Read)
+            );
     }
 
     private async Task ListAsync(EosPath path, string folder, KeyPage page)
@@ -119,7 +137,14 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             if (!key.StartsWith(Prefix, StringComparison.Ordinal))
                 _isAtEnd = true;
             else if (row.File is not null)
-                Add(row with { Key = key });
+                Add(
+                    row with
+                    {
+                        Key = key,
+                        File = (await FileOfAsync(page.Directory, row.File))?.ForListing() ?? row.File,
+                    },
+                    row.File
+                );
             else
             {
                 if (!ahead.ContainsKey(row.Folder))
@@ -134,8 +159,16 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private async Task DescendAsync(EosPath path, string folder, DirectoryProtocol.IReply? reply)
     {
         Reach(folder);
-        if (reply is KeyPage page && await ValidateReadingAsync(path, page) is null)
-            await ListAsync(path, folder, page);
+        if (reply is KeyPage page)
+        {
+            if (await ValidateReadingAsync(path, page) is not { } denied)
+                await ListAsync(path, folder, page);
+            else if (CommonPrefix(folder) is not null)
+                Add(new KeyRow(folder, null, IsLatest: false), null);
+            else
+                _denied = denied.At(path);
+        }
+
         if (!IsFull)
             Reach(folder[..^1] + (char)('/' + 1));
     }
@@ -156,7 +189,8 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             ahead[question.Directory] = reply;
     }
 
-    private void Add(KeyRow row)
+    /// <param name="stored">The entry of the row, which may be a hard link.</param>
+    private void Add(KeyRow row, FileRecord? stored)
     {
         if (CommonPrefix(row.Key) is { } common)
         {
@@ -167,7 +201,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             row = new KeyRow(common, null, IsLatest: false);
         }
         else if (request.Range.WithVersions)
-            (_from, _afterVersion) = (row.Key, ObjectAttributes.IdOf(row.File!.Id));
+            (_from, _afterVersion) = (row.Key, stored!.ExactVersion());
         else
             Reach(KeyRange.After(row.Key));
         _rows.Add(row);

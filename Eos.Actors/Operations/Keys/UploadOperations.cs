@@ -40,7 +40,7 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
 {
     protected override async Task<IFinal> RunInBucketAsync()
     {
-        var (reply, end) = await AskFolderAsync(Bucket, at => Lookup(at, ObjectNames.Parts + request.At.Upload));
+        var (reply, end) = await AskFolderAsync(Bucket, at => Lookup(at, request.At.PartsName));
         if (reply is not DirectoryProtocol.Found { Entry: ChildEntry parts } bucket)
             return end ?? Refuse(Errno.NoEntry, "no such upload");
         if (AccessRules.Check(Caller, bucket.Self, Intent.Delete, parts) is { } denied)

@@ -72,22 +72,9 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
         if (who.Uid == VirtualIdentity.NobodyId && path.Names.Length >= publicAccessLevel)
             return No($"the public sees {publicAccessLevel - 1} levels only");
         if (who.Scopes is { } scopes)
-            return scopes.Allow($"{path}") || (FileOf(path) is { } versioned && scopes.Allow(versioned))
-                ? null
-                : No("the token does not allow that here");
-        if (_scope is null || isCovered(_scope, path.ToString()))
-            return null;
-        return FileOf(path) is { } file && _scope.HasFile(file) ? null : No("the token is for other paths");
+            return scopes.Allow($"{path}") ? null : No("the token does not allow that here");
+        return _scope is null || isCovered(_scope, path.ToString()) ? null : No("the token is for other paths");
 
         Refusal No(string why) => new(Errno.AccessDenied, $"{path}: {why}");
-    }
-
-    /// <summary>Versions belong to their file. Null: these are none.</summary>
-    private static string? FileOf(EosPath path)
-    {
-        for (var depth = 0; depth < path.Names.Length; depth++)
-            if (HiddenNames.FileOf(path.Names[depth]) is { } file)
-                return path.Above(depth).Child(file).ToString();
-        return null;
     }
 }

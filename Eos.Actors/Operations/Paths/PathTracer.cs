@@ -23,7 +23,7 @@ internal sealed class PathTracer(Head head, VirtualIdentity who, OperationFacts 
     {
         var directories = new List<DirectoryRecord>();
         var links = new List<FoundFile>();
-        while (directories.Count < path.Names.Length && links.Count <= MaxLinks)
+        while (directories.Count < path.Names.Length && links.Count <= PathWalker.MaxLinks)
         {
             var (found, _) = await FindAsync(path.Names[..(directories.Count + 1)].Aggregate(EosPath.Root, Below));
             if (found is FoundDirectory directory)

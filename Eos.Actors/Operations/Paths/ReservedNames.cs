@@ -17,6 +17,17 @@ internal static class ReservedNames
     /// <summary>The same for a file. The target of hard links may be written, but only if it exists.</summary>
     public static Refusal? CheckWrite(EosPath path) => MustExist(path) ? null : CheckCreate(path);
 
+    public static Refusal? CheckUpdate(EosPath path) =>
+        path.Role.IsFileHistory() || path.Role.IsObjectHistory()
+            ? new Refusal(Errno.NotPermitted, $"{path}: a version can't be changed")
+            : null;
+
+    /// <summary>A directory among parts could be renamed later, and would take their exemptions with it.</summary>
+    public static Refusal? CheckMakeDirectory(EosPath path) =>
+        path.Role == EntryRole.UploadPart
+            ? new Refusal(Errno.NotPermitted, $"{path}: an upload has only files")
+            : CheckCreate(path);
+
     public static bool MustExist(EosPath path) => EntryRoles.OfName(path.Name) == EntryRole.HardLinkTarget;
 
     /// <summary>For the name of a link, or the new name of an entry.</summary>
@@ -33,11 +44,15 @@ internal static class ReservedNames
                 $"{from}: an S3 version can't be renamed"
             ),
             EntryRole.StagedUpload when moved is FileEntry => CheckCreate(to),
-            _ => CheckTarget(to),
+            EntryRole.StagedUpload => new Refusal(
+                Errno.NotPermitted,
+                $"{from}: the directory of an upload can't be renamed"
+            ),
+            _ => CheckTarget(to) ?? (moved is ChildEntry ? CheckMakeDirectory(to) : null),
         };
 
     private static Refusal? CheckParents(EosPath path) =>
-        path.Names.Any(name => EntryRoles.OfName(name) == EntryRole.VersionDirectory)
+        path.Role == EntryRole.FileVersion
             ? new Refusal(Errno.NotPermitted, $"{path}: only Eos stores files in a version directory")
             : null;
 }

@@ -60,7 +60,7 @@ public static class RecycleBin
         DirectoryRecord directory
     )
     {
-        if (!policy.Enabled || IsInside(path, root) || path.Names.Any(HiddenNames.IsVersions))
+        if (!policy.Enabled || IsInside(path, root) || path.Role.IsFileHistory())
             return (false, null);
         if (policy.Enforced)
             return (true, null);
@@ -129,12 +129,23 @@ public static class RecycleBin
             ["time"] = now.Seconds,
         }.ToJsonString();
 
+    /// <summary>The attributes that an entry gets in the bin.</summary>
+    internal static ImmutableSortedDictionary<string, string> Marks(EosPath path, VirtualIdentity who, Instant now) =>
+        Gateway
+            .GatewayProtocol.NoOptions.Add(RecycleNames.PathKey, $"{path}")
+            .Add(RecycleNames.TraceKey, Trace(who.Author, now));
+
     /// <summary>The moment in a trace; null: it has none.</summary>
-    public static long? TimeOf(string trace)
+    public static long? TimeOf(string trace) => Read(trace, "time");
+
+    /// <summary>The user in a trace; null: it has none.</summary>
+    internal static long? RemoverOf(string trace) => Read(trace, "uid");
+
+    private static long? Read(string trace, string key)
     {
         try
         {
-            return (long?)JsonNode.Parse(trace)?["time"];
+            return (long?)JsonNode.Parse(trace)?[key];
         }
         catch (Exception broken)
             when (broken is System.Text.Json.JsonException or InvalidOperationException or FormatException)

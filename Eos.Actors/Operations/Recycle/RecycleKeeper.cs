@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
@@ -62,6 +63,28 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
             if (folder.Counts.Files + folder.Counts.Directories < RecycleBin.FolderSize)
                 return folder.Directory;
         }
+    }
+
+    /// <summary>
+    /// Puts an empty copy of a directory that was removed into the bin, so that a restore knows its permissions.
+    /// </summary>
+    public async Task NoteDirectoryAsync(EosPath path, DirectoryRecord removed, VirtualIdentity who)
+    {
+        var (folder, end) = await FindFolderAsync(RecycleBin.BinOf(removed, removed.Owner));
+        if (end is not null)
+            return;
+
+        var id = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
+        var name = RecycleNames.Entry(path, new RecycleKey(id.Value, IsTree: true));
+        var attributes = removed
+            .Attributes.SetItems(RecycleBin.Marks(path, who, Facts.Now))
+            .SetItem(RecycleNames.EmptiedKey, "1");
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.MakeChild(folder, call, name, id, null)
+        {
+            Template = removed with { Attributes = attributes },
+        });
+        if (reply is DirectoryProtocol.ChildMade made)
+            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(id, call, made.Seed));
     }
 
     /// <summary>

@@ -27,10 +27,16 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         Facts.OwnIds.UseAsync(Caller.Root, change);
 
     /// <summary>Why the caller could not remove the contents of a tree one by one. Null: it could.</summary>
-    private protected async Task<Refusal?> CheckContentsAsync(string path, EosPath real, DirectoryId directory)
+    /// <param name="checksRoot">Root may remove all but what is locked, which takes the walk.</param>
+    private protected async Task<Refusal?> CheckContentsAsync(
+        string path,
+        EosPath real,
+        DirectoryId directory,
+        bool checksRoot = false
+    )
     {
-        if (Caller.IsRoot)
-            return null;
+        if (Caller.IsRoot && !checksRoot)
+            return await new MovedTree(Facts, Context).CheckObjectLockAsync(real);
         var check = new RemovalCheck(() => Caller);
         var walk = new TreeWalk(Context, check, () => Caller.Root, Facts)
         {
@@ -120,11 +126,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         return folder;
     }
 
-    protected ImmutableSortedDictionary<string, string> Marks(EosPath path) =>
-        ImmutableSortedDictionary
-            .Create<string, string>(StringComparer.Ordinal)
-            .Add(RecycleNames.PathKey, path.ToString())
-            .Add(RecycleNames.TraceKey, RecycleBin.Trace(Who, Facts.Now));
+    protected ImmutableSortedDictionary<string, string> Marks(EosPath path) => RecycleBin.Marks(path, Who, Facts.Now);
 }
 
 /// <summary>How much comes into the bin.</summary>

@@ -26,7 +26,13 @@ public sealed class RecycleRestoreOperation(
     OperationFacts facts
 ) : RecycleOperation(request.Head, who, facts)
 {
+    /// <summary>So many entries of a tree that stay in the bin are named.</summary>
+    private const int MaxWarnings = 100;
+
     private readonly List<string> _lines = [];
+    private string? _restored;
+
+    internal override string? RealNameOf(string text) => text.Length > 0 ? _restored : null;
 
     /// <summary>Something in the bin.</summary>
     private sealed record Recycled(
@@ -62,10 +68,10 @@ public sealed class RecycleRestoreOperation(
         var (path, bad) = await ParseAsync(text);
         if (bad is not null)
             return bad;
-        var (home, end) = await FindHomeAsync(path);
+        var (home, end) = await FindHomeAsync(path, recycled);
         if (end is not null)
             return end;
-        if (await MakeRoomAsync(path, home) is { } taken)
+        if (await MakeRoomAsync(path, home, force && (wanted == key || path.Role.IsFileHistory())) is { } taken)
             return taken;
         var link = recycled.Attributes.GetValueOrDefault(RecycleNames.VersionKey, "");
         if (withVersions && RecycleKey.Parse(link) is { } versionsKey)
@@ -75,14 +81,18 @@ public sealed class RecycleRestoreOperation(
                 return brought;
         }
 
-        var order = new MoveOrder(path, recycled.Folder, recycled.Entry.Name, home, path.Name, Overwrite: false);
+        var bucket = await KnowAsync(path.Parent) is ({ } parent, null) ? RulesOf(parent) : null;
+        var order = new MoveOrder(path, recycled.Folder, recycled.Entry.Name, home, path.Name, Overwrite: false)
+        {
+            Displaces = bucket is null ? null : new(null, null) { Bucket = bucket },
+        };
         // the home directory remembers that the request's own operation was done
         var moved =
             wanted == key
                 ? await MoveEntryAsync(order, Call with { Caller = Caller.Root })
                 : await AsKeeperAsync(call => MoveEntryAsync(order, call));
         if (moved is Done)
-            await FinishAsync(path, home, recycled.Entry);
+            await FinishAsync(path, home, recycled, isAsked: wanted == key);
         return moved;
     }
 
@@ -123,22 +133,110 @@ public sealed class RecycleRestoreOperation(
     private async Task<bool> IsRestoredAsync(EosPath path)
     {
         var ((_, found), end) = await LookAtAsync(path, Op);
-        if (end is not null || found is not { Earlier: DirectoryProtocol.Done, Entry: { } entry })
+        if (end is not null || await FindRecycledAsync(path) is not { } restored)
             return false;
-        await FinishAsync(path, found.Directory, entry);
+
+        // The restore of a tree's contents may have been cut short.
+        var isUnfinished =
+            restored.Attributes.ContainsKey(RecycleNames.EmptiedKey)
+            && (Who.IsRoot || RecycleBin.IsOwn(Who, restored.Owner));
+        if (found.Earlier is not DirectoryProtocol.Done && !isUnfinished)
+            return false;
+
+        await FinishAsync(path, found.Directory, restored, isAsked: true);
         return true;
     }
 
     /// <summary>It is there: what the bin has written on it goes.</summary>
-    private async Task FinishAsync(EosPath path, DirectoryId home, DirectoryEntry entry)
+    /// <param name="isAsked">The request names it, and not something above or below it.</param>
+    private async Task FinishAsync(EosPath path, DirectoryId home, Recycled restored, bool isAsked)
     {
-        var none = ImmutableSortedDictionary<string, string>.Empty;
-        var (directory, name) = entry is ChildEntry tree ? (tree.Id, "") : (home, path.Name);
-        foreach (var mark in (string[])[RecycleNames.PathKey, RecycleNames.TraceKey, RecycleNames.VersionKey])
+        if (isAsked && restored.Attributes.ContainsKey(RecycleNames.EmptiedKey))
+            await RestoreContentsAsync(path, restored.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}"));
+
+        var (directory, name) = restored.Entry is ChildEntry tree ? (tree.Id, "") : (home, path.Name);
+        string[] marks =
+        [
+            RecycleNames.PathKey,
+            RecycleNames.TraceKey,
+            RecycleNames.VersionKey,
+            RecycleNames.EmptiedKey,
+        ];
+        if (marks.Where(restored.Attributes.ContainsKey).ToImmutableArray() is { IsEmpty: false } set)
             await AsKeeperAsync(call =>
-                AskAsync(new DirectoryProtocol.SetAttributes(directory, call, name, none, [mark], OnlyNew: false))
+                AskAsync(new DirectoryProtocol.SetAttributes(directory, call, name, NoOptions, set, OnlyNew: false))
             );
-        _lines.Add($"success: restored path={path}");
+        if (isAsked || path.Role.IsFileHistory())
+            _lines.Add($"success: restored path={path}");
+        _restored = isAsked ? $"{path}" : _restored;
+    }
+
+    private async Task RestoreContentsAsync(EosPath directory, string trace)
+    {
+        for (var isCut = true; isCut; )
+        {
+            var listing = await ListAsync(item => item.Path.StartsWith($"{directory}/", StringComparison.Ordinal));
+            isCut = false;
+            foreach (var item in RemovedTree.ContentsOf(trace, listing.Items))
+            {
+                if (await RestoreAsync(item.Key, withVersions: true) is not Refused refused)
+                    isCut = listing.IsCut;
+                else if (_lines.Count < MaxWarnings)
+                    _lines.Add($"warning: {item.Key} stays in the recycle bin: {refused.Text}");
+            }
+        }
+    }
+
+    private async Task<RecycleListing> ListAsync(Func<RecycleItem, bool> fits)
+    {
+        var listing = new RecycleListing(_ => true, [], fits, Facts, Context);
+        await listing.RunAsync();
+        return listing;
+    }
+
+    /// <summary>
+    /// Missing directories come back from the bin. One that is not there is made for the owner of the entry alone,
+    /// because nothing tells who was allowed in.
+    /// </summary>
+    private async Task<IFinal?> MakeParentsAsync(EosPath parent, Recycled entry)
+    {
+        var removed = RecycleBin.TimeOf(entry.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}")) ?? 0;
+        var above = await ListAsync(item =>
+            item.Key.IsTree && $"{parent}/".StartsWith($"{item.Path}/", StringComparison.Ordinal)
+        );
+        foreach (var path in Enumerable.Range(1, parent.Names.Length).Select(parent.Above))
+        {
+            if ((await ResolveAsync(path)).End is not Refused { Why: Errno.NoEntry })
+                continue;
+            if (
+                RemovedTree.DirectoryAt(path, removed, above.Items) is { } kept
+                && await RestoreAsync(kept.Key, withVersions: false) is Done
+            )
+                continue;
+
+            var made = await WithOwnIdAsync(call =>
+                new MakeDirectoryOperation(
+                    new MakeDirectory(HeadOf(call), $"{path}", Parents: true, RecycleBin.Mode),
+                    Who,
+                    Facts
+                )
+                {
+                    WaitsForChild = true,
+                }.RunAsync(Context)
+            );
+            if (made is Refused refused)
+                return refused with { Op = Op };
+            if (Who.IsRoot && await ResolveAsync(path) is ({ } place, null))
+                await ChangeWithOwnIdAsync(call => new DirectoryProtocol.ChangeOwner(
+                    place.Directory,
+                    call,
+                    "",
+                    entry.Owner.Uid,
+                    entry.Owner.Gid
+                ));
+        }
+
+        return null;
     }
 
     /// <summary>
@@ -162,18 +260,13 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>The directory that it goes back to.</summary>
-    private async Task<Result<DirectoryId>> FindHomeAsync(EosPath path)
+    private async Task<Result<DirectoryId>> FindHomeAsync(EosPath path, Recycled entry)
     {
         var (home, end) = await KnowAsync(path.Parent);
         if (end is Refused { Why: Errno.NoEntry } && parents)
         {
-            var made = await WithOwnIdAsync(call =>
-            {
-                var order = new MakeDirectory(HeadOf(call), path.Parent.ToString(), Parents: true, null);
-                return new MakeDirectoryOperation(order, Who, Facts) { WaitsForChild = true }.RunAsync(Context);
-            });
-            if (made is Refused refused)
-                return refused with { Op = Op };
+            if (await MakeParentsAsync(path.Parent, entry) is { } failed)
+                return new(failed);
             (home, end) = await KnowAsync(path.Parent);
         }
         if (end is not null)
@@ -184,12 +277,12 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>What has the name by now takes another one. Null: the name is free.</summary>
-    private async Task<Refused?> MakeRoomAsync(EosPath path, DirectoryId home)
+    private async Task<Refused?> MakeRoomAsync(EosPath path, DirectoryId home, bool renames)
     {
         var reply = await AskAsync(Lookup(home, path.Name));
         if (reply is not DirectoryProtocol.Found { Entry: { } taken })
             return null;
-        if (!force)
+        if (!renames)
             return Refuse(Errno.Exists, $"{path}: is there; -f renames it");
         var number = taken is ChildEntry child ? child.Id.Value : ((FileEntry)taken).File.Id.Value;
         var aside = $"{path.Name}.{number:x16}";

@@ -25,7 +25,10 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
 
         var report = new TreeReport(Op, Context, Facts);
         var limits = FindLimits.Find(AccessBook.Parse(Facts.Instance()), Who, Facts.Users(), Facts.Settings);
-        var visitor = new Visitor(request.Query, rules, report, Facts, limits);
+        var visitor = new Visitor(request.Query, rules, report, Facts, limits)
+        {
+            Shared = new SharedFiles(DirectorySession.OfRoot(Facts, Context)) { InSleep = true },
+        };
         if (found is FoundDirectory directory)
         {
             var way = await FindWayAsync(path, directory.Record.Id, request.After);
@@ -37,7 +40,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
             await walk.RunAsync(way);
         }
         else if (found is FoundFile file && request.After.Length == 0)
-            visitor.Add(path.ToString(), file.Parent, file.Entry);
+            await visitor.AddAsync(path.ToString(), file.Parent, file.Entry);
         await report.SendAsync();
         return visitor.HasEnough
             ? Refuse(
@@ -55,6 +58,10 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         FindLimits limits
     ) : ITreeVisitor
     {
+        private (string Path, DirectoryId Parent, FileEntry Entry)? _hardLink;
+
+        public required SharedFiles Shared { get; init; }
+
         /// <summary>More was found than may be.</summary>
         public bool HasEnough => limits.AreOver(report.Files, report.Directories);
 
@@ -89,10 +96,20 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         {
             if (query.MaxDepth is { } deepest && directory.Depth >= deepest)
                 return;
-            Add(directory.PathOf(file.Name), directory.Id, file);
+            if (file.File.IsHardLink)
+                _hardLink = (directory.PathOf(file.Name), directory.Id, file);
+            else if (!HardLinkRules.IsShared(file))
+                Add(directory.PathOf(file.Name), directory.Id, file);
         }
 
-        public void Add(string path, DirectoryId parent, FileEntry file)
+        /// <summary>A hard link is shown as its file.</summary>
+        public async Task AddAsync(string path, DirectoryId parent, FileEntry entry)
+        {
+            if (await Shared.ShowAsync(parent, entry) is FileEntry file)
+                Add(path, parent, file);
+        }
+
+        private void Add(string path, DirectoryId parent, FileEntry file)
         {
             report.At = path;
             if (HasEnough || !rules.Fits(file.Name, file.File, facts.View()))
@@ -118,6 +135,12 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         public void Fail(TreeNode directory, Refusal why) =>
             report.Fail(directory.Path, why.Why, "no permissions to read directory " + directory.Path);
 
-        public Task PauseAsync() => report.SendIfDueAsync();
+        public async Task PauseAsync()
+        {
+            if (_hardLink is var (path, parent, entry))
+                await AddAsync(path, parent, entry);
+            _hardLink = null;
+            await report.SendIfDueAsync();
+        }
     }
 }

@@ -68,7 +68,7 @@ public sealed class FindRules
     /// <summary>What the walk does with a directory at this depth.</summary>
     public TreeStep Plan(string name, uint depth)
     {
-        if (_query.SkipVersions && HiddenNames.IsVersions(name))
+        if (_query.SkipVersions && EntryRoles.OfName(name) == EntryRole.VersionDirectory)
             return TreeStep.Skip;
         if (_query.MaxDepth is not { } deepest || depth < deepest)
             return TreeStep.Descend;

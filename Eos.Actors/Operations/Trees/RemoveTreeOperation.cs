@@ -49,6 +49,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             return end;
         if (found.Earlier is DirectoryProtocol.Done)
             return _report.Done;
+        if (request.IsTrial && found.Entry is { } entry)
+            return await TryAsync(real, found.Self, entry);
         if (found.Entry is FileEntry)
             return await RemoveFileAsync(path);
         if (found.Entry is not ChildEntry child)
@@ -58,9 +60,20 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         var (above, missing) = await KnowAsync(request.KeepsHistory ? real : real.Parent);
         if (missing is not null)
             return missing;
-        _keepsHistory = above.HasVersioning && !request.IsForced;
+        _keepsHistory = above.Bucket is not null && !request.IsForced;
         return (_keepsHistory ? null : await RecycleAsync(real, found, child))
             ?? await RemoveTreeAsync(path, real, found.Self, child);
+    }
+
+    private async Task<IFinal> TryAsync(EosPath real, DirectoryRecord above, DirectoryEntry entry)
+    {
+        var denied = AccessRules.Check(Caller, above, Intent.Delete, entry)?.At(real)
+            ?? (
+                entry is ChildEntry tree
+                    ? Limits.TakeTree(real) ?? await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true)
+                    : Limits.ChangeFile(real)
+            );
+        return denied is null ? _report.Done : Refuse(denied);
     }
 
     private async Task<IFinal> RemoveFileAsync(EosPath path)
@@ -240,7 +253,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
                 _removals.Start(RemoveFileAsync(directory, file.Name));
                 continue;
             }
-            Fail(directory, new Refusal(failure.Why, failure.Text));
+            Fail(directory, failure.Refusal);
             FinishIn(directory, hasFailed: true);
         }
     }
@@ -295,7 +308,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         return end switch
         {
             null => null,
-            Refused refused => new Refusal(refused.Why, refused.Text),
+            Refused refused => refused.Refusal,
             _ => new Refusal(Errno.TryAgain, $"{directory.Path}: the recycle bin does not answer"),
         };
     }
@@ -358,6 +371,6 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private void Fail(TreeNode directory, Refusal refusal)
     {
         directory.HasFailed = true;
-        _report.Fail(directory.Path, refusal.Why, refusal.Text);
+        _report.Fail(directory.Path, refusal);
     }
 }

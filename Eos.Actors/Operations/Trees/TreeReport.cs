@@ -47,12 +47,14 @@ public sealed class TreeReport(OpId op, IOperationContext context, OperationFact
             _bytes += key.Length + value.Length;
     }
 
-    public void Fail(string path, Errno why, string text)
+    public void Fail(string path, Errno why, string text) => Fail(path, new Refusal(why, text));
+
+    internal void Fail(string path, Refusal error)
     {
         if (_failed++ == 0)
-            _first = why;
-        _faults.Add(new TreeFault(path, why, text));
-        _bytes += RowBytes + path.Length + text.Length;
+            _first = error.Why;
+        _faults.Add(new TreeFault(path, error.Why, error.Text) { Reason = error.Reason });
+        _bytes += RowBytes + path.Length + error.Text.Length;
     }
 
     /// <summary>Sends a part if there is enough for one, or the last was long ago.</summary>

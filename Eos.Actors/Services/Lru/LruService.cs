@@ -87,6 +87,10 @@ internal sealed class LruService : IService
     {
         var role = EntryRoles.OfFile(EntryRoles.OfName(item.Walked!.Path.Name), entry.Name, entry.File);
         var visible = entry with { Name = EntryRoles.VisibleName(entry.Name) };
+        if (role == EntryRole.HardLink)
+            return policy.Expiries.Any(rule => rule.Names.IsMatch(entry.Name) && now - entry.File.Times.Born > rule.Age)
+                ? new Job("remove", start => new HardLinkExpiryJob(item, policy, start))
+                : null;
         if (role.IsCurrent() && policy.Expiries.Any(rule => rule.Fits(visible, now)))
             return new Job("remove", start => new ExpiryJob(item, start));
         if (

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.IO.Pipelines;
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Client;
@@ -16,57 +17,64 @@ namespace Eos.Host.Http;
 internal static partial class ChunkedUploads
 {
     public const string Header = "OC-Chunked";
-    public const int MaxParts = 10_000;
+    public const int MaxParts = MultipartUpload.MaxParts;
 
     /// <param name="query">EOS's keys for the whole file.</param>
     public static async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
     {
         var (path, id, count, index) = Parse(call.Path);
         var sums = UploadHeaders.FileSums(call.Request);
-        var parent = NamespaceCall.ParentOf(path);
-        var folder = NamespaceCall.Join(parent, HiddenNames.PartsOf(path[(path.LastIndexOf('/') + 1)..], id));
-        var owner = await PrepareAsync(call, folder);
+        var (upload, owner) = await BeginAsync(call, path, id);
         var size = new PutOptions((ulong?)call.Request.ContentLength);
-        await call.Client.PutAsync($"{folder}/{index}", call.Request.Body, size, cancel: call.Cancel);
+        await call.Client.PutAsync($"{upload.Folder}/{index}", call.Request.Body, size, cancel: call.Cancel);
         call.Response.StatusCode = StatusCodes.Status201Created;
 
-        var there = await call
-            .Client.ListAsync(folder, detailed: true, call.Cancel)
-            .Where(part => part.Kind == EntryKind.File && part.Attributes.Owner.Uid == owner)
-            .ToDictionaryAsync(part => $"{folder}/{part.Name}", part => part.Size);
-        var parts = Enumerable.Range(0, count).Select(number => $"{folder}/{number}").ToList();
-        if (!parts.TrueForAll(there.ContainsKey))
+        var parts = (await upload.ListPartsAsync("", MaxParts, call.Cancel))
+            .Where(one => one.Number < count && one.Part.File.Owner.Uid == owner)
+            .DistinctBy(one => one.Number)
+            .OrderBy(one => one.Number)
+            .Select(one => one.Part)
+            .ToList();
+        if (parts.Count < count)
             return;
 
         try
         {
-            await JoinAsync(call with { Path = path }, parts, (ulong)parts.Sum(part => (long)there[part]), query, sums);
+            await JoinAsync(call with { Path = path }, upload, parts, query, sums);
         }
         catch (EosException wrong) when (wrong.Why == Errno.Invalid)
         {
-            await RemoveAsync(call, folder); // after any other failure, the client repeats the last part alone
+            await upload.DropAsync(); // after any other failure, the client repeats the last part alone
             throw;
         }
 
-        await RemoveAsync(call, folder);
+        await upload.DropAsync();
     }
 
     private static async Task JoinAsync(
         NamespaceCall call,
-        List<string> parts,
-        ulong total,
+        MultipartUpload upload,
+        List<FileSnapshot> parts,
         ImmutableSortedDictionary<string, string> query,
         List<Checksum> sums
     )
     {
+        var total = parts.Sum(part => part.Size);
         if (call.Request.Headers["OC-Total-Length"] is [var said] && said != $"{total}")
             throw new EosException(Errno.Invalid, $"OC-Total-Length is {said}, the parts have {total} bytes");
-        var whole = new PutOptions(total, call.Request.Headers.IfNoneMatch != "*")
+
+        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*")
         {
             Query = query,
             Replaces = await Preconditions.CheckAsync(call),
         };
-        await JoinedFiles.StoreAsync(call, parts, call.Path, whole, sums);
+        if (sums.Count > 0)
+            await BytePipe.PassAsync(
+                (to, cancel) => MultipartUpload.CopyAsync(parts, to, cancel),
+                bytes => VerifyAsync(bytes, sums, call.Cancel),
+                call.Cancel
+            );
+        await upload.JoinAsync(call.Path, parts, whole, call.Cancel);
         var file = await call.Client.StatStoredAsync(call.Path, call.Cancel);
         FileHeaders.Write(call.Response, new FileId(file.Id), file.Checksum, file.Attributes.Times.Modified);
         UploadHeaders.Acknowledge(call.Response);
@@ -86,37 +94,40 @@ internal static partial class ChunkedUploads
     }
 
     /// <summary>Makes the directory of the parts, or checks that no other user has made it.</summary>
-    /// <returns>Its owner.</returns>
-    private static async Task<uint> PrepareAsync(NamespaceCall call, string folder)
+    private static async Task<(MultipartUpload Upload, uint Owner)> BeginAsync(
+        NamespaceCall call,
+        string path,
+        string id
+    )
     {
-        try
-        {
-            await call.Client.MakeDirectoryAsync(folder, cancel: call.Cancel);
-        }
-        catch (EosException there) when (there.Why == Errno.Exists)
-        {
-            // of an earlier part, if the check below holds
-        }
-
-        var above = await call.Client.StatStoredAsync(NamespaceCall.ParentOf(folder), call.Cancel);
-        return
-            await call.Client.InfoAsync(folder, call.Cancel) is DirectoryInformation { Directory.Owner.Uid: var owner }
-            && (owner == above.Attributes.Owner.Uid || owner == await call.UidAsync())
-            ? owner
-            : throw new EosException(Errno.NotPermitted, $"{folder} belongs to another user");
+        var (parent, name) = (NamespaceCall.ParentOf(path), path[(path.LastIndexOf('/') + 1)..]);
+        var above = await call.Client.StatStoredAsync(parent, call.Cancel);
+        var at = new KeyAddress(parent, new DirectoryId(above.Id), name) { Upload = id, UploadOf = name };
+        var upload =
+            above.Kind == EntryKind.Directory
+                ? await MultipartUpload.BeginAsync(call.Client, at, call.Cancel)
+                : throw new EosException(Errno.NotADirectory, $"{parent}: is not a directory");
+        var owner = (await call.Client.StatStoredAsync(upload.Folder, call.Cancel)).Attributes.Owner.Uid;
+        return owner == above.Attributes.Owner.Uid || owner == await call.UidAsync()
+            ? (upload, owner)
+            : throw new EosException(Errno.NotPermitted, $"{upload.Folder} belongs to another user");
     }
 
-    /// <summary>Parts that stay do not change the answer, which is about the file.</summary>
-    private static async Task RemoveAsync(NamespaceCall call, string folder)
+    private static async Task<bool> VerifyAsync(PipeReader bytes, List<Checksum> expected, CancellationToken cancel)
     {
-        try
+        using var sums = new ChecksumSet(expected);
+        for (var isAtEnd = false; !isAtEnd; )
         {
-            await call.Client.RemoveTreeAsync(folder, cancel: CancellationToken.None);
+            var read = await bytes.ReadAsync(cancel);
+            foreach (var segment in read.Buffer)
+                sums.Append(segment.Span);
+            bytes.AdvanceTo(read.Buffer.End);
+            isAtEnd = read.IsCompleted;
         }
-        catch (EosException stays)
-        {
-            call.Response.Headers["X-Eos-Warning"] = $"the parts could not be removed: {stays.Why.Text()}";
-        }
+
+        return expected.Except(sums.Finish().Values).Select(sum => sum.Hex).FirstOrDefault() is { } wrong
+            ? throw new EosException(Errno.Invalid, $"the parts do not have the checksum {wrong}")
+            : true;
     }
 
     [GeneratedRegex(@"^(.*[^/])-chunking-([0-9A-Za-z]{1,64})-([0-9]{1,9})-([0-9]{1,9})\z", RegexOptions.Singleline)]

@@ -68,8 +68,7 @@ internal static class DavLocks
         var uid = await call.UidAsync();
         if (locks.Exists(held => IsSubmitted(call, held) && (uid == held.Uid || uid == 0)))
             return locks;
-        var refusal = DavRules.Locked(locks[0]);
-        throw new EosException(refusal.Why, $"{path}: {refusal.Text}");
+        throw DavRules.Locked(locks[0]).At(path).ToException();
     }
 
     public static async Task LockAsync(NamespaceCall call)
@@ -222,7 +221,7 @@ internal static class DavLocks
             await foreach (var entry in call.Client.ListAsync(directories[next], fresh is not null, call.Cancel))
             {
                 var path = NamespaceCall.Join(directories[next], entry.Name);
-                if (entry.Kind == EntryKind.Directory && !HiddenNames.IsVersions(entry.Name))
+                if (entry.Kind == EntryKind.Directory && EntryRoles.OfName(entry.Name) != EntryRole.VersionDirectory)
                     directories.Add(path);
                 else if (fresh is not null && entry is { Kind: EntryKind.File, Attributes.Extended: true })
                     await RequireNoConflictAsync(call, path, fresh);
@@ -238,6 +237,6 @@ internal static class DavLocks
     {
         var locks = In(await AttributesAsync(call, file));
         if (locks.FirstOrDefault(held => !held.IsShared || !fresh.IsShared) is { } conflict)
-            throw new EosException(Errno.Busy, $"{file}: {DavRules.Locked(conflict).Text}");
+            throw DavRules.Locked(conflict).At(file).ToException();
     }
 }

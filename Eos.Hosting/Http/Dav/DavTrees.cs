@@ -1,14 +1,21 @@
+using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>COPY, MOVE and DELETE of files and trees. The first failure ends the work.</summary>
+/// <summary>COPY, MOVE and DELETE of files and trees. What can be known to fail is refused before a target is touched.
+/// Work
+/// that fails in part is answered 207, with the members that have failed.</summary>
 internal static class DavTrees
 {
+    /// <summary>After so many failures a copy ends, and no more are reported.</summary>
+    private const int MaxFailures = 1000;
+
     public static async Task CopyAsync(NamespaceCall call)
     {
         var depth = DavHeaders.Depth(call.Request);
@@ -18,14 +25,21 @@ internal static class DavTrees
         if (target is not null && (source.Kind == EntryKind.Directory || target.Kind == EntryKind.Directory))
         {
             await RequireReadableAsync(call, source);
-            await RemoveAsync(call, to);
+            await RequireRemovableAsync(call, to);
+            await RequireQuotaAsync(
+                call,
+                to,
+                depth == 0 && source.Kind == EntryKind.Directory ? 0 : source.Size,
+                target
+            );
         }
 
-        if (source.Kind == EntryKind.Directory)
-            await CopyTreeAsync(call, to, isDeep: depth != 0);
+        var failures = new List<(string Path, EosException Error)>();
+        await CopyAsync(call, call.Name, source, to, target, isDeep: depth != 0, failures);
+        if (failures.Count > 0)
+            await ReportAsync(call, failures);
         else
-            await CopyFileAsync(call, call.Name, source, to);
-        Answer(call, target);
+            Answer(call, target);
     }
 
     public static async Task MoveAsync(NamespaceCall call)
@@ -51,21 +65,54 @@ internal static class DavTrees
         Answer(call, target);
     }
 
-    /// <param name="takesAll">Else it must be empty.</param>
-    public static async Task RemoveDirectoryAsync(NamespaceCall call, string path, bool takesAll)
+    /// <param name="takesAll">Otherwise it must be empty.</param>
+    public static async Task DeleteDirectoryAsync(NamespaceCall call, bool takesAll)
     {
-        await DavLocks.RequireAsync(call, path);
+        await DavLocks.RequireAsync(call, call.Name);
+        call.Response.StatusCode = StatusCodes.Status204NoContent;
         if (!takesAll)
-        {
-            await call.Client.RemoveDirectoryAsync(path, call.Cancel);
-            return;
-        }
-
-        TreeFault? first = null;
-        await call.Client.RemoveVisibleTreeAsync(path, part => first ??= part.Faults.FirstOrDefault(), call.Cancel);
-        if (first is not null)
-            throw new EosException(first.Why, $"{first.Path}: {first.Text}");
+            await call.Client.RemoveDirectoryAsync(call.Name, call.Cancel);
+        else if (await RemoveTreeAsync(call, call.Name) is ([var first, ..] failures, var hasRemoved))
+            await (hasRemoved ? ReportAsync(call, failures) : throw first.Error);
     }
+
+    private static async Task<(List<(string Path, EosException Error)> Failures, bool HasRemoved)> RemoveTreeAsync(
+        NamespaceCall call,
+        string path
+    )
+    {
+        var faults = new List<TreeFault>();
+        var done = await call.Client.RemoveVisibleTreeAsync(
+            path,
+            part => faults.AddRange(part.Faults.Take(MaxFailures - faults.Count)),
+            call.Cancel
+        );
+        return (
+            faults.ConvertAll(fault =>
+                (fault.Path, new EosException(fault.Why, $"{fault.Path}: {fault.Text}") { Reason = fault.Reason })
+            ),
+            done.Files + done.Directories > 0
+        );
+    }
+
+    private static Task ReportAsync(NamespaceCall call, List<(string Path, EosException Error)> failures) =>
+        DavXml.AnswerAsync(
+            call,
+            StatusCodes.Status207MultiStatus,
+            "multistatus",
+            (
+                from failure in failures
+                let status = failure.Error.Reason == ErrorReason.WebDavLock
+                    ? StatusCodes.Status423Locked
+                    : HttpFailure.StatusOf(failure.Error.Why)
+                select new XElement(
+                    DavXml.Dav + "response",
+                    DavXml.Href(failure.Path),
+                    new XElement(DavXml.Dav + "status", $"HTTP/1.1 {status} {ReasonPhrases.GetReasonPhrase(status)}"),
+                    new XElement(DavXml.Dav + "responsedescription", DavXml.Printable(failure.Error.Message))
+                )
+            ).ToAsyncEnumerable()
+        );
 
     /// <returns>What is at the source, where it goes, and what is there.</returns>
     private static async Task<(Entry Source, string To, Entry? Target)> PrepareAsync(NamespaceCall call)
@@ -103,35 +150,34 @@ internal static class DavTrees
         {
             await call.Client.RenameOverAsync(call.Name, to, call.Cancel);
         }
-        catch (EosException inTheWay) when (inTheWay.Why == Errno.NotEmpty)
+        catch (EosException inTheWay)
+            when (inTheWay.Why is Errno.NotEmpty or Errno.IsADirectory or Errno.NotADirectory or Errno.Exists)
         {
-            await MoveOverTreeAsync(call, to);
-        }
-        catch (EosException inTheWay) when (inTheWay.Why is Errno.IsADirectory or Errno.NotADirectory or Errno.Exists)
-        {
+            await call.Client.AskAsync<Done>(
+                head => new Rename(head, call.Name, to, Overwrite: true) { IsExact = true, IsTrial = true },
+                call.Cancel
+            );
+            await RequireRemovableAsync(call, to);
             await RemoveAsync(call, to);
-            await call.Client.RenameAsync(call.Name, to, overwrite: false, call.Cancel);
+            await call.Client.RenameAsync(call.Name, to, overwrite: false, CancellationToken.None);
         }
     }
 
-    /// <summary>
-    /// Only a move shows whether a directory can be moved. So it goes beside the tree before that is removed, and back
-    /// if the tree stays. Neither rename is given up for a client that has left.
-    /// </summary>
-    private static async Task MoveOverTreeAsync(NamespaceCall call, string to)
+    private static async Task RequireRemovableAsync(NamespaceCall call, string path)
     {
-        var beside = NamespaceCall.Join(NamespaceCall.ParentOf(to), $"moving-{Guid.NewGuid():n}");
-        var next = call.Name;
-        await call.Client.RenameAsync(call.Name, beside, overwrite: false, CancellationToken.None);
-        try
-        {
-            await RemoveAsync(call, to);
-            next = to;
-        }
-        finally
-        {
-            await call.Client.RenameAsync(beside, next, overwrite: false, CancellationToken.None);
-        }
+        await DavLocks.RequireAsync(call, path);
+        await call.Client.AskAsync<TreeDone>(head => new RemoveTree(head, path) { IsTrial = true }, call.Cancel);
+    }
+
+    private static async Task RequireQuotaAsync(NamespaceCall call, string to, ulong bytes, Entry target)
+    {
+        var directory = target.Kind == EntryKind.Directory ? to : NamespaceCall.ParentOf(to);
+        var quota = await call.Client.AskAsync<MountProtocol.Room>(
+            head => new MountProtocol.AskRoom(head, directory),
+            call.Cancel
+        );
+        if (bytes > quota.Bytes?.Left + target.Size)
+            throw new EosException(Errno.QuotaExceeded, $"{to}: no quota for {bytes} bytes");
     }
 
     private static async Task RemoveAsync(NamespaceCall call, string path)
@@ -142,7 +188,8 @@ internal static class DavTrees
         }
         catch (EosException refusal) when (refusal.Why == Errno.IsADirectory)
         {
-            await RemoveDirectoryAsync(call, path, takesAll: true);
+            if ((await RemoveTreeAsync(call, path)).Failures is [var first, ..])
+                throw first.Error;
         }
     }
 
@@ -155,46 +202,88 @@ internal static class DavTrees
             await call.Client.OpenReadAsync(call.Name, cancel: call.Cancel);
     }
 
-    /// <summary>Links are copied as links.</summary>
-    private static async Task CopyTreeAsync(NamespaceCall call, string top, bool isDeep)
+    /// <summary>
+    /// Copies over what is there, so that each file of the target has its old or its new contents at any time. What the
+    /// source lacks is removed last. Links are copied as links.
+    /// </summary>
+    private static async Task CopyAsync(
+        NamespaceCall call,
+        string from,
+        Entry source,
+        string to,
+        Entry? target,
+        bool isDeep,
+        List<(string Path, EosException Error)> failures
+    )
     {
-        await MakeCopyAsync(call.Name, top);
-        var pending = new Stack<(string From, string To)>(isDeep ? [(call.Name, top)] : []);
-        while (pending.TryPop(out var next))
+        var isTop = from == call.Name;
+        if (
+            target is not null
+            && (
+                target.Kind != source.Kind
+                || (
+                    isTop
+                    && source.Kind == EntryKind.Directory
+                    && await call.Client.InfoAsync(to, call.Cancel) is not DirectoryInformation
+                )
+            )
+        )
         {
-            await foreach (var entry in call.Client.ListAsync(next.From, detailed: true, call.Cancel))
-            {
-                var from = NamespaceCall.Join(next.From, entry.Name);
-                var to = NamespaceCall.Join(next.To, entry.Name);
-                if (!EntryRoles.OfName(entry.Name).IsListed())
-                    continue;
+            await RemoveAsync(call, to);
+            target = null;
+        }
 
-                await (
-                    entry.Kind switch
-                    {
-                        EntryKind.Directory => MakeCopyAsync(from, to),
-                        EntryKind.Link => call.Client.LinkAsync(to, entry.Target, cancel: call.Cancel),
-                        _ => CopyFileAsync(call, from, entry, to),
-                    }
-                );
-                if (entry.Kind == EntryKind.Directory)
-                    pending.Push((from, to));
+        if (source.Kind == EntryKind.Link)
+        {
+            await call.Client.LinkAsync(to, source.Target, target is not null, call.Cancel);
+            return;
+        }
+
+        if (source.Kind == EntryKind.File)
+            await BytePipe.StoreAsync(
+                call.Client,
+                to,
+                new PutOptions(source.Size, DavHeaders.Overwrites(call.Request)),
+                (bytes, cancel) => call.Client.GetAsync(from, bytes.AsStream(leaveOpen: true), cancel: cancel),
+                call.Cancel
+            );
+        else if (target is null)
+            await call.Client.MakeDirectoryAsync(to, cancel: call.Cancel);
+        await DeadProperties.CopyAsync(call, from, to);
+        if (source.Kind != EntryKind.Directory)
+            return;
+
+        var others = target is null ? [] : await ListAsync(call, to).ToDictionaryAsync(entry => entry.Name);
+        var before = failures.Count;
+        await foreach (var entry in isDeep ? ListAsync(call, from) : AsyncEnumerable.Empty<Entry>())
+        {
+            others.Remove(entry.Name, out var there);
+            await TryAsync(entry.Name, path =>
+                CopyAsync(call, NamespaceCall.Join(from, entry.Name), entry, path, there, isDeep, failures)
+            );
+        }
+
+        foreach (var name in failures.Count == before ? others.Keys.ToList() : [])
+            await TryAsync(name, path => RemoveAsync(call, path));
+
+        async Task TryAsync(string name, Func<string, Task> change)
+        {
+            try
+            {
+                if (failures.Count < MaxFailures)
+                    await change(NamespaceCall.Join(to, name));
+            }
+            catch (EosException error)
+            {
+                failures.Add((NamespaceCall.Join(to, name), error));
             }
         }
-
-        async Task MakeCopyAsync(string from, string to)
-        {
-            await call.Client.MakeDirectoryAsync(to, cancel: call.Cancel);
-            await DeadProperties.CopyAsync(call, from, to);
-        }
     }
 
-    private static async Task CopyFileAsync(NamespaceCall call, string from, Entry source, string to)
-    {
-        var options = new PutOptions(source.Size, DavHeaders.Overwrites(call.Request));
-        await JoinedFiles.StoreAsync(call, [from], to, options, []);
-        await DeadProperties.CopyAsync(call, from, to);
-    }
+    private static IAsyncEnumerable<Entry> ListAsync(NamespaceCall call, string path) =>
+        call
+            .Client.ListAsync(path, detailed: true, call.Cancel)
+            .Where(entry => EntryRoles.OfName(entry.Name).IsListed());
 
     private static void Answer(NamespaceCall call, Entry? replaced) =>
         call.Response.StatusCode = replaced is null ? StatusCodes.Status201Created : StatusCodes.Status204NoContent;

@@ -27,7 +27,8 @@ internal sealed record S3Parts(
     public EosClient Own => CallerResolver.OwnClient(Node(), "s3");
 
     /// <param name="user">Null: nobody.</param>
-    public EosClient ClientFor(HttpContext http, Owner? user) =>
+    /// <param name="grantee">The caller, if he has the permissions of that user by a grant.</param>
+    public EosClient ClientFor(HttpContext http, Owner? user, Owner? grantee = null) =>
         Callers.ClientFor(
             Node(),
             new CallerCredentials(
@@ -39,6 +40,7 @@ internal sealed record S3Parts(
             )
             {
                 App = "s3",
+                Grantee = grantee,
             }
         );
 }
@@ -138,8 +140,11 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
     /// <summary>Whether the caller acts as the owner, who has granted him that.</summary>
     public bool IsGranted(Bucket bucket, S3Right right) => !Owns(bucket.Owner) && bucket.Grants.Allows(Uid, right);
 
-    public EosClient ClientFor(S3Right right) =>
-        IsGranted(Bucket, right) ? Parts.ClientFor(Http, Bucket.Owner) : Client;
+    public EosClient ClientFor(S3Right right) => IsGranted(Bucket, right) ? ClientOfGrant(Bucket) : Client;
+
+    /// <summary>Has the permissions of the bucket's owner. Bans and the audit log still see the caller.</summary>
+    public EosClient ClientOfGrant(Bucket bucket) =>
+        Parts.ClientFor(Http, bucket.Owner, new Owner(UidOrNobody, Signer?.Key.User.Gid ?? VirtualIdentity.NobodyId));
 
     /// <summary>Refuses a caller who can reach no key of the bucket to change it, before his body is read.</summary>
     public async Task RequireEntryAsync()

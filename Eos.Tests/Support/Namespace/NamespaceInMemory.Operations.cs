@@ -198,6 +198,12 @@ public sealed partial class NamespaceInMemory
         )
         {
             eos.Ordered.AddRange(orders.Where(order => order.Kind > OrderKind.Verify || order.IsRepair));
+            foreach (var order in orders.Where(order => order.Kind == OrderKind.Convert))
+            {
+                if (SignedCapability.Peek(order.Target) is { IsConversion: false, Content.Size: { } size } copy)
+                    eos.Commit(new Redirect(default, "", 0, "", order.Target, copy.File, copy.Open, 0), size);
+            }
+
             return Task.FromResult<ImmutableArray<OrderResult>>([.. orders.Select(order => OrderResult.Of(order))]);
         }
 

@@ -50,9 +50,8 @@ public class DirectoryRulesTests
             stored += _dir.Tell(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id)).Events.Length;
             Assert.Equal(Errno.Busy, _dir.Ask<Refused>(new Seal(DirectoryModel.Id, _dir.Call())).Why);
         }
-        Assert.Equal(20, stored);
-
-        _dir.Now += TimeSpan.FromSeconds(89);
+        Assert.Equal(60, stored);
+        _dir.Now += TimeSpan.FromSeconds(31);
         Assert.Equal(Errno.Busy, _dir.Ask<Refused>(new Seal(DirectoryModel.Id, _dir.Call())).Why);
         _dir.Now += TimeSpan.FromSeconds(1);
         _dir.Ask<Done>(new Seal(DirectoryModel.Id, _dir.Call()));

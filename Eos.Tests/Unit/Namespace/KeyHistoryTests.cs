@@ -49,8 +49,8 @@ public sealed class KeyHistoryTests
 
         Assert.Equal((2ul, 1ul), (tree.Files, tree.Faults));
         Assert.Empty(_bucket.List());
-        Assert.Equal("0 2 1 0 3", History);
-        Assert.Single(_deleted); // the plain file, whose directory was made before the bin
+        Assert.Equal("0 2 1 0 9 0 3", History);
+        Assert.Empty(_deleted);
     }
 
     [Fact]

@@ -90,10 +90,10 @@ public sealed class KeyTests
         _bucket.Put("closed/f");
         Eos.Must(h => new ChangeMode(h, $"{B}/closed", 0x1c0), Owner);
 
-        Assert.Equal(
-            ["open/f"],
-            _bucket.Page("", "", new KeyRange("", "", 9, false), uid: 8).Rows.Select(row => row.Key)
-        );
+        var all = new KeyRange("", "", 9, false);
+        Assert.Equal(Errno.AccessDenied, Eos.Refusal(h => new ListKeys(h, _bucket.At(""), "", all), 8));
+        Assert.Equal(["closed/", "open/"], _bucket.Page("", "/", all, uid: 8).Rows.Select(row => row.Key));
+        Assert.Equal(["open/f"], _bucket.Page("open/", "", all, uid: 8).Rows.Select(row => row.Key));
         Assert.Equal(Errno.AccessDenied, Eos.Refusal(h => new FindKey(h, _bucket.At("closed/f"), ""), 8));
         Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new PrepareKey(h, _bucket.At("new/f")), 8));
         foreach (var versioning in Enum.GetValues<BucketVersioning>())

@@ -106,7 +106,7 @@ public class MoveOverTests
     }
 
     [Fact]
-    public void The_versions_of_the_file_that_comes_take_the_place_of_those_that_are_there()
+    public void The_versions_of_the_file_that_comes_join_those_that_are_there()
     {
         Make("d", "sys.versioning=9");
         Make("e", "sys.versioning=9");
@@ -116,7 +116,7 @@ public class MoveOverTests
             _eos.Put("/eos/dev/e/g", size: i);
         Move("e/g", "d/f");
         Assert.Equal(13ul, SizeOf("d/f"));
-        Assert.Equal([3ul, 11ul, 12ul], VersionsOf("d", "f"));
+        Assert.Equal([1ul, 2ul, 3ul, 11ul, 12ul], VersionsOf("d", "f"));
         Assert.Empty(_eos.Ls("/eos/dev/e"));
         _eos.Heal();
         _eos.MustBeOneTree();

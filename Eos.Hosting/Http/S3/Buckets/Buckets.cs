@@ -162,7 +162,7 @@ internal static class Buckets
         {
             if (entry.Kind == EntryKind.Directory)
                 await RemoveDirectoriesAsync(client, $"{path}/{entry.Name}", cancel);
-            else if (entry.Name.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal))
+            else if (EntryRoles.OfName(entry.Name) == EntryRole.StagedUpload)
                 await client.RemoveAsync($"{path}/{entry.Name}", cancel: cancel);
         }
 

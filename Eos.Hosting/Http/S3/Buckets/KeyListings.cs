@@ -73,7 +73,11 @@ internal static class KeyListings
             isSecond && token is { Length: > 0 }
                 ? KeyOf(token)
                 : request.Query(isSecond ? "start-after" : "marker") ?? "";
-        var (rows, next) = await ReadAsync(call, terms, new KeyRange(terms.After(marker), "", 0, WithVersions: false));
+        var (rows, next, _) = await ReadAsync(
+            call,
+            terms,
+            new KeyRange(terms.After(marker), "", 0, WithVersions: false)
+        );
         XElement?[] places = isSecond
             ?
             [
@@ -106,7 +110,7 @@ internal static class KeyListings
         if (version.Length > 0 && marker.Length == 0)
             throw S3Error.Argument("version-id-marker needs key-marker");
         var range = new KeyRange(version.Length > 0 ? marker : terms.After(marker), version, 0, WithVersions: true);
-        var (rows, next) = await ReadAsync(call, terms, range);
+        var (rows, next, unlisted) = await ReadAsync(call, terms, range);
         await call.AnswerAsync(
             "ListVersionsResult",
             new XElement("Name", call.Bucket.Name),
@@ -115,7 +119,12 @@ internal static class KeyListings
             terms.Key("KeyMarker", marker),
             new XElement("VersionIdMarker", version),
             terms.Key("NextKeyMarker", next?.Key),
-            S3Xml.Optional("NextVersionIdMarker", next?.File?.VersionId()),
+            S3Xml.Optional(
+                "NextVersionIdMarker",
+                next?.File is { } last
+                    ? KeyRange.MarkerOf(last, unlisted?.Key == next.Key ? unlisted.File : null)
+                    : null
+            ),
             from row in rows
             where row.File is not null
             select new XElement(
@@ -128,8 +137,8 @@ internal static class KeyListings
         );
     }
 
-    /// <returns>Also the last row, if others follow.</returns>
-    private static async Task<(List<KeyRow> Rows, KeyRow? Next)> ReadAsync(
+    /// <returns>Also the last row and the one after it, if there is one.</returns>
+    private static async Task<(List<KeyRow> Rows, KeyRow? Next, KeyRow? Unlisted)> ReadAsync(
         S3Call call,
         ListingTerms terms,
         KeyRange range
@@ -139,9 +148,11 @@ internal static class KeyListings
         var rows = await call.ClientFor(S3Right.READ)
             .ListKeysAsync(at, terms.Delimiter, range with { Limit = terms.Max + 1 }, call.Cancel);
         if (rows.Count <= terms.Max)
-            return (rows, null);
+            return (rows, null, null);
+
+        var unlisted = rows[terms.Max];
         rows.RemoveAt(terms.Max);
-        return (rows, rows.LastOrDefault());
+        return (rows, rows.LastOrDefault(), unlisted);
     }
 
     private static IEnumerable<XElement?> Describe(S3Call call, ListingTerms terms, KeyRow row, bool hasOwner)

@@ -8,12 +8,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>A version of a key, and the client by which the caller may use it.</summary>
-internal sealed record FoundObject(EosClient Client, string Path, FileRecord File)
+internal sealed record FoundObject(EosClient Client, string Path, FileRecord File) : FileSnapshot(Client, Path, File)
 {
-    /// <summary>How often a request begins again whose object others replace meanwhile.</summary>
-    public const int MaxTries = 16;
-
-    public long Size => (long)File.Content.Size;
+    /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
+    public bool TakesVersionIds { get; private init; }
 
     /// <summary>Where its path was opened with the search; null: it was not.</summary>
     private Redirect? Opened { get; init; }
@@ -44,29 +42,12 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         }
 
         if (!file.IsDeleteMarker())
-            return new(client, found.Path, file) { Opened = found.Opened };
+            return new(client, found.Path, file) { Opened = found.Opened, TakesVersionIds = found.TakesVersionIds };
         var (status, code) = version.Length > 0 ? (405, "MethodNotAllowed") : (404, "NoSuchKey");
         throw new S3Error(status, code, "the key was deleted")
         {
             Headers = [(ObjectHeaders.MarkerHeader, "true"), (ObjectHeaders.VersionHeader, file.VersionId())],
         };
-    }
-
-    /// <summary>ESTALE: the path has other bytes by now.</summary>
-    public async Task<Redirect> OpenAsync(ImmutableArray<FsId> excluded, CancellationToken cancel)
-    {
-        try
-        {
-            var place = await Client.OpenReadAsync(Path, excluded, cancel: cancel);
-            if (IsOfFile(place))
-                return place;
-        }
-        catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.IsADirectory or Errno.NotADirectory)
-        {
-            throw new EosException(Errno.Stale, gone.Message);
-        }
-
-        throw new EosException(Errno.Stale, $"{Path} was replaced");
     }
 
     /// <summary>Writes the bytes to the body of the answer.</summary>
@@ -94,12 +75,6 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
             );
     }
 
-    /// <param name="range">Null: all bytes.</param>
-    public Task CopyToAsync(Stream target, ByteRange? range, CancellationToken cancel) =>
-        Size == 0
-            ? Task.CompletedTask
-            : Client.DownloadBy(excluded => OpenAsync(excluded, cancel)).RunAsync(Path, target, range, null, cancel);
-
     /// <summary>The object's grants count first, then the rights that the caller has by any protocol.</summary>
     private static async Task<(EosClient, KeyProtocol.KeyFound)> LookAsync(
         S3Call call,
@@ -112,7 +87,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
     {
         if (!call.Owns(bucket.Owner))
         {
-            var owner = call.Parts.ClientFor(call.Http, bucket.Owner);
+            var owner = call.ClientOfGrant(bucket);
             try
             {
                 var found = await AskAsync(owner, opens: false);
@@ -156,6 +131,4 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
             }
         }
     }
-
-    private bool IsOfFile(Redirect place) => place.File == File.Id && place.Open == File.Open;
 }

@@ -8,14 +8,11 @@ namespace Eos.Host.Http;
 /// <summary>The words of S3 for object lock. The directories enforce it.</summary>
 internal static class ObjectLock
 {
-    /// <summary>Of a bucket: `Enabled`, or its default as `MODE,Days,N` or `MODE,Years,N`.</summary>
-    public const string Key = ObjectAttributes.User + "object-lock";
+    public const string Key = ObjectAttributes.ObjectLock;
 
     public const string Root = "ObjectLockConfiguration",
         Enabled = "Enabled",
         HeaderPrefix = "x-amz-object-lock-";
-
-    private const int MaxYears = 100;
 
     /// <summary>The attribute for a configuration.</summary>
     public static string Check(Bucket bucket, XElement body)
@@ -33,8 +30,12 @@ internal static class ObjectLock
         )
             throw S3Error.Malformed("a default has a Mode, and Days or Years");
         var text = $"{defaultRetention.Text("Mode")},{time.Name},{time.Value.Trim()}";
-        return DefaultOf(text) is null
-            ? throw new S3Error(400, "InvalidRetentionPeriod", $"a retention is 1 day to {MaxYears} years")
+        return DefaultRetention.Parse(text) is null
+            ? throw new S3Error(
+                400,
+                "InvalidRetentionPeriod",
+                $"a retention is 1 day to {DefaultRetention.MaxYears} years"
+            )
             : text;
     }
 
@@ -42,7 +43,7 @@ internal static class ObjectLock
         new[]
         {
             new XElement("ObjectLockEnabled", Enabled),
-            DefaultOf(text) is var (mode, unit, count)
+            DefaultRetention.Parse(text) is var (mode, unit, count)
                 ? new XElement(
                     "Rule",
                     new XElement("DefaultRetention", new XElement("Mode", mode), new XElement(unit, count))
@@ -75,22 +76,6 @@ internal static class ObjectLock
         string? Header(string name) => headers.GetValueOrDefault(HeaderPrefix + name);
     }
 
-    /// <summary>A version without a retention gets the bucket's, which counts from now.</summary>
-    public static ImmutableSortedDictionary<string, string> WithDefault(
-        S3Call call,
-        ImmutableSortedDictionary<string, string> attributes
-    )
-    {
-        if (
-            attributes.ContainsKey(ObjectAttributes.Retention)
-            || DefaultOf(call.Bucket[Key] ?? "") is not var (mode, unit, count)
-        )
-            return attributes;
-        var end = unit == "Days" ? call.Now.AddDays(count) : call.Now.AddYears(count);
-        var retention = new Retention(mode == Retention.Compliance, end.ToUnixTimeMilliseconds());
-        return attributes.Add(ObjectAttributes.Retention, retention.Text);
-    }
-
     public static string HoldOf(string? status) =>
         status is "ON" or "OFF" ? status : throw S3Error.Malformed("a legal hold is ON or OFF");
 
@@ -114,13 +99,4 @@ internal static class ObjectLock
     }
 
     private static bool IsMode(string? mode) => mode is Retention.Governance or Retention.Compliance;
-
-    private static (string Mode, string Unit, int Count)? DefaultOf(string text) =>
-        text.Split(',') is [var mode, ("Days" or "Years") and var unit, var number]
-        && IsMode(mode)
-        && int.TryParse(number, CultureInfo.InvariantCulture, out var count)
-        && count > 0
-        && count <= (unit == "Days" ? 365 * MaxYears : MaxYears)
-            ? (mode, unit, count)
-            : null;
 }

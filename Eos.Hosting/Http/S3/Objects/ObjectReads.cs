@@ -13,19 +13,25 @@ internal static class ObjectReads
     public static async Task GetAsync(S3Call call)
     {
         var originalHeaders = call.Response.Headers.ToList();
-        for (var left = FoundObject.MaxTries; ; left--)
-        {
-            try
+        var attempts = 0;
+
+        // The replica of an object that was just replaced may be gone. A real fault of a disk stays.
+        await Conflicts.RetryAsync(
+            async () =>
             {
+                if (attempts++ > 0)
+                {
+                    call.Response.Clear();
+                    originalHeaders.ForEach(call.Response.Headers.Add);
+                }
+
                 await AnswerAsync(call, await FoundObject.FindAsync(call, S3Right.READ, SendsBytes(call)));
-                return;
-            }
-            catch (EosException replaced) when (left > 0 && !call.Response.HasStarted && IsPassing(replaced.Why, left))
-            {
-                call.Response.Clear();
-                originalHeaders.ForEach(call.Response.Headers.Add);
-            }
-        }
+                return true;
+            },
+            error =>
+                !call.Response.HasStarted
+                && (error.Why == Errno.Stale || (error.Why == Errno.InputOutput && attempts == 1))
+        );
     }
 
     public static async Task GetAttributesAsync(S3Call call)
@@ -61,10 +67,6 @@ internal static class ObjectReads
     private static bool SendsBytes(S3Call call) =>
         HttpMethods.IsGet(call.Request.Method)
         && !call.Request.Headers.Keys.Any(name => name.StartsWith("if-", StringComparison.Ordinal));
-
-    /// <summary>The replica of an object that was just replaced may be gone. A real fault of a disk stays.</summary>
-    private static bool IsPassing(Errno why, int left) =>
-        why == Errno.Stale || (why == Errno.InputOutput && left == FoundObject.MaxTries);
 
     private static async Task AnswerAsync(S3Call call, FoundObject found)
     {

@@ -89,7 +89,7 @@ internal static class ObjectRemovals
             Version = version,
             BypassesGovernance = call.Request.IsSet("x-amz-bypass-governance-retention"),
         };
-        for (var left = FoundObject.MaxTries; ; left--)
+        return await Conflicts.RetryAsync(async () =>
         {
             var seen = conditions.IsEmpty
                 ? null
@@ -97,22 +97,15 @@ internal static class ObjectRemovals
             if (seen is null && !conditions.IsEmpty)
                 return null;
             conditions.CheckForChange(seen);
-            try
-            {
-                var isHidden = version.Length == 0 && seen?.IsDeleteMarker() == true;
-                return await client.ChangeKeyAsync(
-                    bucket.At(key),
-                    change with
-                    {
-                        Expects = isHidden ? default(OpenId) : seen?.Open,
-                    },
-                    call.Cancel
-                );
-            }
-            catch (EosException replaced) when (replaced.Why == Errno.Stale && left > 0)
-            {
-                // the conditions are judged again
-            }
-        }
+            var isHidden = version.Length == 0 && seen?.IsDeleteMarker() == true;
+            return await client.ChangeKeyAsync(
+                bucket.At(key),
+                change with
+                {
+                    Expects = isHidden ? default(OpenId) : seen?.Open,
+                },
+                call.Cancel
+            );
+        });
     }
 }

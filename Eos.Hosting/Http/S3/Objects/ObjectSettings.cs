@@ -97,7 +97,8 @@ internal static class ObjectSettings
             call.Bucket.At(call.Request.Key),
             new KeyChange(KeyAction.Describe, call.Bucket.Versioning)
             {
-                Version = ObjectAttributes.IdOf(found.File.Id),
+                Version = found.File.VersionId(),
+                Expects = found.File.IsNullVersion() ? found.File.Open : null,
                 Attributes = NoOptions.Add(key, value),
                 BypassesGovernance = call.Request.IsSet("x-amz-bypass-governance-retention"),
             },

@@ -30,6 +30,7 @@ internal static class ObjectWrites
             && request.Header("x-amz-storage-class") is null
         )
             throw S3Error.Request("a copy onto itself must replace the metadata");
+        target = source.TakesVersionIds ? target.WithVersionId($"{Guid.NewGuid()}") : target;
         var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
         var kind = request.Header("x-amz-checksum-algorithm") ?? ObjectHeaders.ChecksumOf(source.File)?.Kind;
         var file = await CopyAsync(target, source, null, kind is null ? null : ObjectChecksum.Named(kind), attributes);

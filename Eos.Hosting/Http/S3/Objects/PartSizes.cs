@@ -6,7 +6,7 @@ namespace Eos.Host.Http;
 /// <summary>The sizes of an object's parts as an attribute: `SIZE*COUNT` for each run of equal ones. Pure.</summary>
 internal static class PartSizes
 {
-    public const int MaxParts = 10_000;
+    public const int MaxParts = MultipartUpload.MaxParts;
 
     public static string Text(IEnumerable<long> sizes)
     {

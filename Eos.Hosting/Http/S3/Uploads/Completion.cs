@@ -17,8 +17,6 @@ internal static class Completion
     /// <summary>Parts whose own checksums are kept with the object.</summary>
     private const int MaxPartChecksums = 1000;
 
-    private const int OpensAtOnce = 16;
-
     public static async Task RunAsync(S3Call call)
     {
         var target = NewObject.Of(call, call.Request.Key);
@@ -29,36 +27,78 @@ internal static class Completion
         if (named.Count is 0 or > PartSizes.MaxParts)
             throw S3Error.Malformed($"an upload has 1 to {PartSizes.MaxParts} parts");
 
-        // a repeated request finds what the first has made
         var upload = await OpenUpload.FindAsync(call);
-        var file = (await target.Client.FindKeyAsync(target.At, "", call.Cancel)).File;
-        if (file?.Attributes.GetValueOrDefault(ObjectAttributes.Upload) != call.Request.Query("uploadId"))
-        {
-            var parts = await ChooseAsync(upload ?? throw S3Error.NoSuchUpload(), named, call.Cancel);
-            var attributes = Describe(call.Request, upload, parts);
-            file = await S3Xml.KeepAliveAsync(
-                call,
-                target.StoreAsync(async path => (await JoinAsync(target, path, parts), attributes))
-            );
-        }
-
+        var file = await FindCompletedAsync(target)
+            ?? await CompleteAsync(target, upload ?? throw S3Error.NoSuchUpload(), named);
         if (upload is not null)
             await upload.DropAsync();
-        target.Describe(file!);
-        var sum = ObjectHeaders.ChecksumOf(file!);
+        target.Describe(file);
+        var sum = ObjectHeaders.ChecksumOf(file);
         await call.AnswerAsync(
             "CompleteMultipartUploadResult",
             new XElement("Location", $"{call.Http.Request.Scheme}://{call.Http.Request.Host}{call.Request.RawPath}"),
             new XElement("Bucket", call.Request.Bucket),
             new XElement("Key", call.Request.Key),
-            new XElement("ETag", ObjectHeaders.QuotedTag(file!)),
+            new XElement("ETag", ObjectHeaders.QuotedTag(file)),
             sum?.Xml,
             S3Xml.Optional("ChecksumType", sum?.Type)
         );
     }
 
+    /// <summary>What another request has made of the upload. Null: none has, or the caller may not read it.</summary>
+    private static async Task<FileRecord?> FindCompletedAsync(NewObject target)
+    {
+        var (upload, id) = (target.Upload, target.Call.Request.Query("uploadId") ?? "");
+        try
+        {
+            foreach (
+                var version in upload.Versioning == BucketVersioning.Enabled
+                    ? [ObjectAttributes.DeriveVersionId(id), ""]
+                    : (string[])[""]
+            )
+            {
+                if (
+                    (await upload.Client.FindKeyAsync(upload.At, version, target.Call.Cancel)).File is { } file
+                    && file.Attributes.GetValueOrDefault(ObjectAttributes.Upload) == id
+                )
+                    return file;
+            }
+        }
+        catch (EosException closed) when (closed.Why == Errno.AccessDenied)
+        {
+            // The directory publishes one upload only once anyway.
+        }
+
+        return null;
+    }
+
+    private static async Task<FileRecord> CompleteAsync(NewObject target, OpenUpload upload, List<XElement> named)
+    {
+        var call = target.Call;
+        try
+        {
+            var parts = await ChooseAsync(upload, named, call.Cancel);
+            var attributes = Describe(call.Request, upload, parts);
+            target = upload.TakesVersionIds ? target.WithVersionId(upload.At.Upload) : target;
+            return await S3Xml.KeepAliveAsync(
+                call,
+                target.StoreAsync(new(), async (path, options) =>
+                    new(await upload.JoinAsync(path, parts, options, call.Cancel), attributes)
+                )
+            );
+        }
+        catch (Exception failure)
+            when (failure is S3Error or EosException { Why: Errno.Stale or Errno.NoEntry or Errno.InputOutput })
+        {
+            // A request that has come at the same time may have taken the parts.
+            if (await FindCompletedAsync(target) is { } file)
+                return file;
+            throw;
+        }
+    }
+
     /// <summary>Of a number that is named twice in a row, the later counts.</summary>
-    private static async Task<List<FoundObject>> ChooseAsync(
+    private static async Task<List<FileSnapshot>> ChooseAsync(
         OpenUpload upload,
         List<XElement> named,
         CancellationToken cancel
@@ -69,20 +109,20 @@ internal static class Completion
         );
         if (numbers.Zip(numbers.Skip(1)).Any(pair => pair.First > pair.Second))
             throw new S3Error(400, "InvalidPartOrder", "the parts are not in the order of their numbers");
-        var stored = (await upload.ListPartsAsync(0, PartSizes.MaxParts, cancel)).ToDictionary(
+        var stored = (await upload.ListPartsAsync(OpenUpload.NameOf(1), PartSizes.MaxParts, cancel)).ToDictionary(
             part => (long)part.Number,
-            part => part.File
+            part => part.Part
         );
-        var parts = new List<FoundObject>();
+        var parts = new List<FileSnapshot>();
         foreach (
             var (index, number) in numbers
                 .Index()
                 .Where(one => numbers.ElementAtOrDefault(one.Index + 1) != one.Item || one.Item == 0)
         )
         {
-            if (!stored.TryGetValue(number, out var file) || !IsMeant(named[index], file))
+            if (!stored.TryGetValue(number, out var part) || !IsMeant(named[index], part.File))
                 throw new S3Error(400, "InvalidPart", $"there is no part {number} with that ETag and checksum");
-            parts.Add(new(upload.Client, $"{upload.Folder}/{OpenUpload.NameOf((int)number)}", file));
+            parts.Add(part);
         }
 
         return parts.SkipLast(1).Any(part => part.Size < LeastPartBytes)
@@ -102,7 +142,7 @@ internal static class Completion
     private static ImmutableSortedDictionary<string, string> Describe(
         S3Request request,
         OpenUpload upload,
-        List<FoundObject> parts
+        List<FileSnapshot> parts
     )
     {
         if (
@@ -139,61 +179,5 @@ internal static class Completion
         return parts.Count <= MaxPartChecksums && sum.Value.Length < 50
             ? all.SetItem(ObjectAttributes.PartChecksums, string.Join(',', values))
             : all;
-    }
-
-    /// <summary>On the disks of the parts if the file can lie there, else through this node.</summary>
-    private static async Task<Stored> JoinAsync(NewObject target, string path, List<FoundObject> parts)
-    {
-        var cancel = target.Call.Cancel;
-        var size = (ulong)parts.Sum(part => part.Size);
-        var shared = parts
-            .Select(part => part.File.Content.Locations.AsEnumerable())
-            .Aggregate((all, next) => all.Intersect(next).ToList());
-        if (shared.Any() && !parts.Exists(part => part.File.Content.Layout.IsCoded))
-        {
-            try
-            {
-                var options = new PutOptions
-                {
-                    Size = size,
-                    Opening = Opening.Join,
-                    Beside = [.. shared],
-                };
-                return await target.Client.PutAsync(path, await ListAsync(parts, cancel), options, cancel: cancel) with
-                {
-                    Size = size,
-                };
-            }
-            catch (EosException elsewhere)
-                when (elsewhere.Why is not (Errno.NoEntry or Errno.NotPermitted or Errno.QuotaExceeded))
-            {
-                // a disk is full, damaged or away: other replicas and places may do
-            }
-        }
-
-        return await BytePipe.StoreAsync(
-            target.Client,
-            path,
-            new PutOptions(size) { Replay = 0 },
-            async (to, ended) =>
-            {
-                foreach (var part in parts)
-                    await part.CopyToAsync(to.AsStream(leaveOpen: true), null, ended);
-            },
-            cancel
-        );
-    }
-
-    private static async Task<Stream> ListAsync(List<FoundObject> parts, CancellationToken cancel)
-    {
-        var list = new MemoryStream();
-        foreach (var some in parts.Chunk(OpensAtOnce))
-        {
-            foreach (var place in await Task.WhenAll(some.Select(part => part.OpenAsync([], cancel))))
-                list.Write(Encoding.ASCII.GetBytes($"{place.Capability}\n"));
-        }
-
-        list.Position = 0;
-        return list;
     }
 }

@@ -29,19 +29,24 @@ internal static class Multipart
 
         // ids are in the order of time
         var id = $"{call.Now.ToUnixTimeMilliseconds():x12}{RandomNumberGenerator.GetHexString(20, lowercase: true)}";
-        var (client, at) = (call.ClientFor(S3Right.WRITE), call.Bucket.At(request.Key) with { Upload = id });
-        var folder = await client.PrepareKeyAsync(at, call.Cancel);
+        var upload = await MultipartUpload.BeginAsync(
+            call.ClientFor(S3Right.WRITE),
+            call.Bucket.At(request.Key) with
+            {
+                Upload = id,
+            },
+            call.Cancel
+        );
         try
         {
             await using var nothing = new Payload(Stream.Null, new PayloadTerms { Length = 0 });
-            await new NewObject(call, client, at with { Key = OpenUpload.PlanName })
-            {
-                PartsFolder = folder,
-            }.StoreAsync(nothing, OpenUpload.PlanOf(request.Key, attributes));
+            await OpenUpload
+                .Part(call, upload, OpenUpload.PlanName)
+                .StoreAsync(nothing, OpenUpload.PlanOf(request.Key, attributes));
         }
         catch (EosException)
         {
-            await client.DropUploadAsync(at, CancellationToken.None);
+            await upload.DropAsync();
             throw;
         }
 

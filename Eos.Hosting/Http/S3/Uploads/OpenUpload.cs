@@ -13,6 +13,7 @@ namespace Eos.Host.Http;
 /// </summary>
 /// <param name="Folder">The path of the directory.</param>
 internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder, FileRecord Plan)
+    : MultipartUpload(Client, At, Folder)
 {
     /// <summary>Before the numbers of parts, so that it is the first to go.</summary>
     public const string PlanName = "+plan";
@@ -21,6 +22,9 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
     private const string Planned = ObjectAttributes.System + "planned.";
 
     private const string KeyAttribute = Planned + "key";
+
+    /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
+    public bool TakesVersionIds { get; private init; }
 
     /// <summary>Those of the object.</summary>
     public ImmutableSortedDictionary<string, string> Attributes =>
@@ -53,6 +57,9 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
         var found = await client.FindKeyAsync(at with { Key = PlanName }, "", call.Cancel);
         return found.File?.Attributes.GetValueOrDefault(KeyAttribute) == call.Request.Key
             ? new(client, at, found.Path[..found.Path.LastIndexOf('/')], found.File!)
+            {
+                TakesVersionIds = found.TakesVersionIds,
+            }
             : null;
     }
 
@@ -65,31 +72,15 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
             }
             : null;
 
-    /// <summary>By their numbers, in order.</summary>
-    public async Task<List<(int Number, FileRecord File)>> ListPartsAsync(
-        int after,
-        int max,
-        CancellationToken cancel
-    ) =>
-        [
-            .. from row in await Client.ListKeysAsync(At, "", new KeyRange(NameOf(after + 1), "", max, false), cancel)
-            where row is { File: not null, Key.Length: 5 } && row.Key.All(char.IsAsciiDigit)
-            select (int.Parse(row.Key, CultureInfo.InvariantCulture), row.File!),
-        ];
+    public static NewObject Part(S3Call call, MultipartUpload upload, string name) =>
+        new(
+            call,
+            new KeyUpload(upload.Client, upload.At with { Key = name }, BucketVersioning.Off) { Folder = upload.Folder }
+        );
 
     public NewObject Part(S3Call call, int number) =>
-        new(call, Client, At with { Key = NameOf(number) }) { PartsFolder = Folder, Beside = Plan.Content.Locations };
-
-    /// <summary>What can't be removed now expires.</summary>
-    public async Task DropAsync()
-    {
-        try
+        Part(call, this, NameOf(number)) with
         {
-            await Client.DropUploadAsync(At, CancellationToken.None);
-        }
-        catch (EosException)
-        {
-            // the request has had its effect
-        }
-    }
+            Beside = Plan.Content.Locations,
+        };
 }

@@ -56,8 +56,8 @@ internal static class UploadListings
         var after = request.Query("part-number-marker") is null or ""
             ? 0
             : request.Limit("part-number-marker", PartSizes.MaxParts);
-        var all = await upload.ListPartsAsync(after, max + 1, call.Cancel);
-        var parts = all.Take(max).ToList();
+        var all = await upload.ListPartsAsync(OpenUpload.NameOf(after + 1), max + 1, call.Cancel);
+        var parts = all.Take(max).Select(one => (one.Number, one.Part.File)).ToList();
         await call.AnswerAsync(
             "ListPartsResult",
             new XElement("Bucket", request.Bucket),

@@ -1,88 +1,26 @@
+using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
+using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
-/// <summary>From a path to the directory that it means.</summary>
-public partial class DirectoryClient
+/// <summary>Walks from the root to a directory, with the caller's permissions and through links.</summary>
+internal sealed class PathWalker(DirectorySession session)
 {
     /// <summary>How often a walk starts again because a directory that the cache knew is gone.</summary>
     private const int MaxWalks = 4;
 
     /// <summary>How many symbolic links are followed for one path, as on Linux; with more it is a loop.</summary>
-    private protected const int MaxLinks = 40;
-
-    /// <summary>A directory that was found by its path.</summary>
-    /// <param name="Path">The way there without symbolic links.</param>
-    /// <param name="Links">Links followed so far.</param>
-    /// <param name="QuotaAbove">The deepest quota node above it, and how many names deep that lies.</param>
-    protected record Place(DirectoryId Directory, EosPath Path, int Links, (DirectoryId Node, int Depth)? QuotaAbove)
-    {
-        /// <summary>A directory above it is a bucket that keeps versions, or has kept them.</summary>
-        internal bool HasVersioningAbove { get; init; }
-    }
-
-    /// <summary>A directory that was found by its path, and what it says of itself.</summary>
-    protected sealed record KnownPlace(Place Found, DirectoryRecord Record) : Place(Found)
-    {
-        /// <summary>The quota node that accounts for what is in the directory.</summary>
-        public DirectoryId? DeepestQuotaNode => Record.IsQuotaNode ? Record.Id : QuotaAbove?.Node;
-
-        /// <summary>It is, or lies in, a bucket that may have S3 versions.</summary>
-        internal bool HasVersioning => HasVersioningAbove || Record.Attributes.ContainsKey(ObjectAttributes.Versioning);
-
-        /// <summary>Its path.</summary>
-        public EosPath DeepestQuotaPath =>
-            Record.IsQuotaNode || QuotaAbove is not { } above ? Path : Path.Above(above.Depth);
-    }
+    public const int MaxLinks = 40;
 
     /// <summary>A directory on the way, and what it has of the name that comes next.</summary>
     private readonly record struct Waypoint(DirectoryRecord Record, DirectoryEntry? Entry);
-
-    /// <summary>The path that a text means: one itself, a number like `fid:12`, or `cid:7/name`.</summary>
-    protected async Task<Result<EosPath>> ParseAsync(string text)
-    {
-        if (EntryNumber.IsOne(text))
-            return await (
-                text.Split('/', 2) is [var directory, var name] ? FindInAsync(directory, name) : FindByNumberAsync(text)
-            );
-        var (path, refusal) = EosPath.Parse(PathMap.Apply(facts.Instance(), text));
-        if (path is null)
-            return Refuse(refusal!);
-        if (Limits.Look(path) is { } limit)
-            return Refuse(limit);
-        if (PathRoute.Find(facts.Instance(), facts.Endpoints(), path.ToString()) is { } route)
-            return new(new Elsewhere(head.Op, path.ToString(), route.Host, route.Port, route.HttpPort));
-        return path;
-    }
-
-    /// <summary>The path of what can only be a file: with a slash at its end it is none.</summary>
-    /// <param name="ofDirectory">Why a directory is refused.</param>
-    protected async Task<Result<EosPath>> ParseFileAsync(string text, Errno ofDirectory = Errno.IsADirectory)
-    {
-        var (path, end) = await ParseAsync(text);
-        if (end is not null)
-            return new(end);
-        if (!path.IsRoot && !path.MustBeDirectory)
-            return path;
-        var isDirectory = ofDirectory == Errno.Exists ? "file exists" : "is a directory";
-        if (path.IsRoot)
-            return Refuse(ofDirectory, $"/: {isDirectory}");
-
-        var (there, missing) = await LookAtAsync(path, follow: true);
-        if (missing is not null)
-            return new(missing);
-        if (AccessRules.Check(Caller, there.Found.Self, Intent.Enter, there.Found.Entry) is { } denied)
-            return Refuse(denied, path);
-        return there.Found.Entry switch
-        {
-            null => Refuse(Errno.NoEntry, $"{path}/: no such directory"),
-            FileEntry { File.IsLink: false } => Refuse(Errno.NotADirectory, $"{path}: is not a directory"),
-            _ => Refuse(ofDirectory, $"{path}: {isDirectory}"),
-        };
-    }
 
     /// <summary>
     /// Walks down to a directory, with the right to enter each one on the way (EACCES) but not the last. Symbolic links
@@ -90,18 +28,18 @@ public partial class DirectoryClient
     /// directories above others that live elsewhere, and those go on.
     /// </summary>
     /// <param name="links">Links that were followed to get to this path.</param>
-    protected Task<Result<Place>> ResolveAsync(EosPath path, int links = 0) =>
+    public Task<Result<Place>> ResolveAsync(EosPath path, int links = 0) =>
         AnchorOf(path) is { } anchor ? WalkToAsync(anchor, path, links) : WalkAsync(path, links);
 
-    private Anchor? AnchorOf(EosPath path)
+    public Anchor? AnchorOf(EosPath path)
     {
-        if (head.Anchors.IsEmpty)
+        if (session.Head.Anchors.IsEmpty)
             return null;
         var text = path.ToString();
-        return head.Anchors.FirstOrDefault(anchor => anchor.Path == text);
+        return session.Head.Anchors.FirstOrDefault(anchor => anchor.Path == text);
     }
 
-    private Refused Moved(EosPath path) => Refuse(Errno.Stale, $"{path}: was renamed, removed or replaced");
+    public Refused Moved(EosPath path) => session.Refuse(Errno.Stale, $"{path}: was renamed, removed or replaced");
 
     /// <summary>The client may know better than this node remembers, so a miss is checked by a second walk.</summary>
     private async Task<Result<Place>> WalkToAsync(Anchor anchor, EosPath path, int links)
@@ -123,7 +61,7 @@ public partial class DirectoryClient
         var way = path;
         var at = DirectoryId.Root;
         var quotaAbove = default((DirectoryId, int)?);
-        var hasVersioning = false;
+        var bucket = default(DirectoryRecord);
         var walks = 1;
         for (var depth = 0; depth < way.Names.Length; depth++)
         {
@@ -135,80 +73,90 @@ public partial class DirectoryClient
                     return NotThere(path);
                 at = DirectoryId.Root;
                 quotaAbove = null;
-                hasVersioning = false;
+                bucket = null;
                 depth = -1;
                 continue;
             }
-            await LearnLinkAsync(point.Record);
-            if (AccessRules.Check(Caller, point.Record, Intent.Enter) is { } denied)
-                return Refuse(denied, path);
+            await session.LearnLinkAsync(point.Record);
+            if (AccessRules.Check(session.Caller, point.Record, Intent.Enter) is { } denied)
+                return session.Refuse(denied, path);
             switch (point.Entry)
             {
                 case ChildEntry child:
                     if (point.Record.IsQuotaNode)
                         quotaAbove = (at, depth);
-                    hasVersioning |= point.Record.Attributes.ContainsKey(ObjectAttributes.Versioning);
-                    _seeds[child.Id] = child.Seed;
+                    bucket = BucketRules.HasVersioning(point.Record) ? point.Record : bucket;
+                    if (EntryRoles.OfName(name) == EntryRole.VersionDirectory && !session.Caller.IsRoot)
+                        await LearnVersionAccessAsync(point.Record, child);
+                    session.LearnSeed(child);
                     at = child.Id;
                     break;
                 case FileEntry { File: { IsLink: true, IsHardLink: false } } link:
                     if (link.File.Owner.Uid == 0 && point.Record.Owner.Uid == 0)
-                        Limits.FollowLinkOfRoot(way.Above(depth + 1), link.File.Link);
+                        session.Limits.FollowLinkOfRoot(way.Above(depth + 1), link.File.Link);
                     (way, var end) = FollowLink(way, depth, link.File.Link, ++links);
                     if (end is not null)
                         return new(end);
                     at = DirectoryId.Root;
                     quotaAbove = null;
-                    hasVersioning = false;
+                    bucket = null;
                     depth = -1;
                     break;
                 case FileEntry:
-                    return Refuse(Errno.NotADirectory, $"{path}: '{name}' is not a directory");
+                    return session.Refuse(Errno.NotADirectory, $"{path}: '{name}' is not a directory");
                 default:
                     return NotThere(path);
             }
         }
-        return new Place(at, way, links, quotaAbove) { HasVersioningAbove = hasVersioning };
+        return new Place(at, way, links, quotaAbove) { BucketAbove = bucket };
     }
 
     /// <summary>Null: this node has not seen it lately.</summary>
     private Waypoint? Remembered(DirectoryId directory, string name) =>
-        facts.Cache.Find(directory, name, facts.Now) is var (record, child) ? new Waypoint(record, child) : null;
+        session.Facts.Cache.Find(directory, name, session.Facts.Now) is var (record, child)
+            ? new Waypoint(record, child)
+            : null;
 
     /// <summary>Null: the directory is gone.</summary>
     private async Task<Waypoint?> LookOnWayAsync(DirectoryId directory, string name)
     {
-        var last = FollowsAttributeLinks ? facts.Cache.Last(directory, name, facts.Now) : null;
-        var reply = await AskAsync(Lookup(directory, name), last is null ? null : facts.Settings.PathPatience);
+        var last = session.ReadLinked is not null ? session.Facts.Cache.Last(directory, name, session.Facts.Now) : null;
+        var reply = await session.AskAsync(
+            session.Lookup(directory, name),
+            last is null ? null : session.Facts.Settings.PathPatience
+        );
         if (reply is DirectoryProtocol.Found found)
         {
-            facts.Cache.Remember(found.Self, facts.Now);
+            session.Facts.Cache.Remember(found.Self, session.Facts.Now);
             if (found.Entry is ChildEntry child)
-                facts.Cache.Remember(directory, child, facts.Now, found.Self.Times.Changed);
+                session.Facts.Cache.Remember(directory, child, session.Facts.Now, found.Self.Times.Changed);
             return new Waypoint(found.Self, found.Entry);
         }
         if (reply is not null || last is not { } old)
             return null;
-        facts.Cache.Believe(directory, name, facts.Now);
+        session.Facts.Cache.Believe(directory, name, session.Facts.Now);
         return new Waypoint(old.Record, old.Child);
     }
 
     /// <summary>From a directory to where a link in it points.</summary>
-    protected Result<EosPath> Follow(Place place, string name, string target) =>
+    public Result<EosPath> Follow(Place place, string name, string target) =>
         FollowLink(place.Path.Child(name), place.Path.Names.Length, target, place.Links + 1);
 
     /// <summary>The same for a hard link too. That leads to itself if it has changed meanwhile.</summary>
-    private protected async Task<Result<EosPath>> FollowAsync(Place place, string name, string target, bool isHard)
+    public async Task<Result<EosPath>> FollowAsync(Place place, string name, string target, bool isHard)
     {
         if (!isHard)
             return Follow(place, name, target);
         var link = place.Path.Child(name);
         if (place.Links >= MaxLinks)
-            return Refuse(Errno.Stale, $"{link}: the file of this hard link is not found");
-        var file = await Shared.LocateAsync(place.Directory, link, target) ?? link;
+            return session.Refuse(Errno.Stale, $"{link}: the file of this hard link is not found");
+        var file = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target) ?? link;
         if (place.Links > 0)
             ForgetWay(file, file.Names.Length - 1); // this may be a second try, after an old way has misled the first
-        return file;
+        var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
+        return isElsewhere && !await MayReachAsync(file)
+            ? session.Refuse(Errno.AccessDenied, $"{link}: no permission in the directory of its file")
+            : file;
     }
 
     /// <summary>
@@ -218,37 +166,54 @@ public partial class DirectoryClient
     private Result<EosPath> FollowLink(EosPath way, int depth, string target, int links)
     {
         if (links > MaxLinks)
-            return Refuse(Errno.Loop, $"{way}: more than {MaxLinks} symbolic links");
+            return session.Refuse(Errno.Loop, $"{way}: more than {MaxLinks} symbolic links");
         var (path, refusal) = way.Above(depth).Follow(target);
         if (path is null)
-            return Refuse(refusal!);
+            return session.Refuse(refusal!);
         return way.Names[(depth + 1)..].Aggregate(path, (p, name) => p.Child(name));
     }
 
-    private Refused NotThere(EosPath path) => Refuse(Errno.NoEntry, $"{path}: no such file or directory");
+    public Refused NotThere(EosPath path) => session.Refuse(Errno.NoEntry, $"{path}: no such file or directory");
 
     /// <summary>
     /// Walks down to a directory and learns its attributes, from memory if they were seen lately. They are for
-    /// decisions: what is shown of them needs <see cref="Limits"/>.
+    /// decisions: what is shown of them needs `Limits`.
     /// </summary>
     /// <param name="links">Links that were followed to get to this path.</param>
-    protected async Task<Result<KnownPlace>> KnowAsync(EosPath path, int links = 0)
+    public async Task<Result<KnownPlace>> KnowAsync(EosPath path, int links = 0)
     {
         var (place, end) = await ResolveAsync(path, links);
         if (end is not null)
             return new(end);
-        if (facts.Cache.Record(place.Directory, facts.Now) is { } known)
+        if (session.Facts.Cache.Record(place.Directory, session.Facts.Now) is { } known)
         {
-            await LearnLinkAsync(known);
+            await session.LearnLinkAsync(known);
             return new KnownPlace(place, known);
         }
-        (var asked, end) = await AskAtAsync(path, directory => Lookup(directory, ""), links, isLimited: false);
+        (var asked, end) = await AskAtAsync(path, directory => session.Lookup(directory, ""), links, isLimited: false);
         if (end is not null)
             return new(end);
         if (asked.Reply is not DirectoryProtocol.Found found)
             return NotThere(path);
-        facts.Cache.Remember(found.Self, facts.Now);
+        session.Facts.Cache.Remember(found.Self, session.Facts.Now);
         return new KnownPlace(asked.Place, found.Self);
+    }
+
+    /// <summary>
+    /// Walks down to a directory and learns its attributes, with those that it takes from another one.
+    /// </summary>
+    public async Task<Result<KnownPlace>> KnowEffectiveAsync(EosPath path, int links = 0)
+    {
+        var (place, end) = await KnowAsync(path, links);
+        if (end is not null)
+            return new(end);
+        var attributes = await session.EffectiveAsync(place.Record);
+        return ReferenceEquals(attributes, place.Record.Attributes)
+            ? place
+            : place with
+            {
+                Record = place.Record with { Attributes = attributes },
+            };
     }
 
     /// <summary>
@@ -257,7 +222,7 @@ public partial class DirectoryClient
     /// </summary>
     /// <param name="links">Links that were followed to get to this path.</param>
     /// <param name="isLimited">False: what it answers is not for the caller.</param>
-    protected async Task<Result<(Place Place, DirectoryProtocol.IReply? Reply)>> AskAtAsync(
+    public async Task<Result<(Place Place, DirectoryProtocol.IReply? Reply)>> AskAtAsync(
         EosPath path,
         Func<DirectoryId, IForDirectory> messageTo,
         int links = 0,
@@ -271,12 +236,12 @@ public partial class DirectoryClient
             if (end is not null)
                 return new(end);
             var message = messageTo(place.Directory);
-            if (isLimited && Limits.Tell(place.Path, message) is { } limit)
-                return Refuse(limit);
-            var reply = await AskAsync(message);
+            if (isLimited && session.Limits.Tell(place.Path, message) is { } limit)
+                return session.Refuse(limit);
+            var reply = await session.AskAsync(message);
             answered = (place, reply);
             if (reply is DirectoryProtocol.LinkWanted wanted)
-                await LearnLinkAsync(wanted.Link);
+                await session.LearnLinkAsync(wanted.Link);
             else if (reply is DirectoryProtocol.Gone)
                 ForgetWay(place.Path, place.Path.Names.Length);
             else
@@ -291,7 +256,7 @@ public partial class DirectoryClient
     /// <returns>
     /// Also the path without symbolic links. It is the root if a link leads there, and the link is what was found.
     /// </returns>
-    protected async Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookAtAsync(
+    public async Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookAtAsync(
         EosPath path,
         OpId? earlier = null,
         bool follow = false
@@ -304,7 +269,7 @@ public partial class DirectoryClient
         {
             var ((place, reply), end) = await AskAtAsync(
                 target.Parent,
-                directory => Lookup(directory, target.Name, earlier),
+                directory => session.Lookup(directory, target.Name, earlier),
                 links
             );
             var isMissing =
@@ -318,11 +283,11 @@ public partial class DirectoryClient
             if (end is not null)
                 return new(end);
             if (reply is not DirectoryProtocol.Found found)
-                return Refuse(reply, path);
+                return session.Refuse(reply, path);
             if (!follow || found.Entry is not FileEntry { File.IsLink: true } link)
                 return (place.Path.Child(target.Name), found);
-            if (AccessRules.Check(Caller, found.Self, Intent.Enter) is { } denied)
-                return Refuse(denied, target);
+            if (AccessRules.Check(session.Caller, found.Self, Intent.Enter) is { } denied)
+                return session.Refuse(denied, target);
             hardLink = link.File.IsHardLink ? target : null;
             (target, end) = await FollowAsync(place, link.Name, link.File.Link, link.File.IsHardLink);
             if (end is not null)
@@ -336,16 +301,37 @@ public partial class DirectoryClient
     /// <summary>
     /// A directory that was reached by a remembered name is gone: nothing on the way there is believed any more.
     /// </summary>
-    private protected void ForgetWay(EosPath path, int depth)
+    public void ForgetWay(EosPath path, int depth)
     {
         var at = DirectoryId.Root;
         for (var i = 0; i < depth; i++)
         {
-            var child = facts.Cache.Forget(at, path.Names[i]);
-            facts.Cache.Forget(at);
+            var child = session.Facts.Cache.Forget(at, path.Names[i]);
+            session.Facts.Cache.Forget(at);
             if (child is null)
                 return;
             at = child.Id;
         }
+    }
+
+    /// <summary>Whether the caller may see the entry, so that an error may tell its path.</summary>
+    public async Task<bool> MayReachAsync(EosPath path)
+    {
+        if (session.Limits.Look(path) is not null)
+            return false;
+        if (session.Caller.IsRoot || path.IsRoot)
+            return true;
+
+        var (parent, end) = await KnowAsync(path.Parent);
+        return end is null
+            ? AccessRules.May(session.Caller, parent.Record, Intent.Enter)
+            : end is not Refused { Why: Errno.AccessDenied };
+    }
+
+    private async Task LearnVersionAccessAsync(DirectoryRecord parent, ChildEntry versions)
+    {
+        var reply = await session.AskAsync(session.Lookup(parent.Id, EntryRoles.VisibleName(versions.Name)));
+        var file = (reply as DirectoryProtocol.Found)?.Entry as FileEntry;
+        session.LearnVersionAccess(AccessRules.ForVersions(session.Caller, parent, versions, file));
     }
 }

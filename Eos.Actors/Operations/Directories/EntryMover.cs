@@ -1,41 +1,28 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
+using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
-/// <summary>Renaming, within a directory and into another.</summary>
-public partial class DirectoryClient
+/// <summary>Renames entries and removes directories, which takes steps in several directories.</summary>
+internal sealed class EntryMover(DirectorySession session)
 {
-    /// <summary>An entry and where it goes.</summary>
-    /// <param name="Path">What refusals name.</param>
-    /// <param name="Overwrite">A file that has the new name is replaced, else EEXIST.</param>
-    protected sealed record MoveOrder(
-        EosPath Path,
-        DirectoryId Source,
-        string Name,
-        DirectoryId Target,
-        string NewName,
-        bool Overwrite
-    )
-    {
-        /// <summary>What becomes of the file that is replaced; null: it is removed.</summary>
-        public DirectoryProtocol.Displacement? Displaces { get; init; }
-
-        /// <summary>What the source has just said of the name and of this call; null: it is asked.</summary>
-        public DirectoryProtocol.Found? Seen { get; init; }
-    }
-
     /// <summary>
     /// Renames one entry, whatever it is and wherever it goes: it is in one of the two directories at any time, and
     /// whoever looks where it goes waits for the outcome. Permission is decided by both directories, for the caller of
     /// <paramref name="call"/>. Repeated with the same call, it happens once. An operation that moves many entries
-    /// moves each by <see cref="WithOwnIdAsync"/>.
+    /// moves each by `WithOwnIdAsync`.
     /// </summary>
     /// <returns>Done or a refusal. EBUSY: it took too long and was given up, nothing has changed.</returns>
-    protected async Task<IFinal> MoveEntryAsync(MoveOrder order, DirectoryProtocol.Call call)
+    public async Task<IFinal> MoveEntryAsync(MoveOrder order, DirectoryProtocol.Call call)
     {
-        var reply = order.Seen ?? await AskAsync(Lookup(order.Source, order.Name, call.Op));
+        var reply = order.Seen ?? await session.AskAsync(session.Lookup(order.Source, order.Name, call.Op));
         if (reply is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done })
             reply = new DirectoryProtocol.Done(order.Source, call.Op);
         else if (reply is DirectoryProtocol.Found { Entry: FileEntry file })
@@ -43,11 +30,46 @@ public partial class DirectoryClient
         else if (reply is DirectoryProtocol.Found { Entry: ChildEntry child })
             reply = await MoveDirectoryAsync(order, child, call);
 
-        Facts.Cache.Forget(order.Source, order.Name);
-        Facts.Cache.Forget(order.Source);
-        Facts.Cache.Forget(order.Target, order.NewName);
-        Facts.Cache.Forget(order.Target);
-        return OutcomeOf(reply, order.Path);
+        session.Facts.Cache.Forget(order.Source, order.Name);
+        session.Facts.Cache.Forget(order.Source);
+        session.Facts.Cache.Forget(order.Target, order.NewName);
+        session.Facts.Cache.Forget(order.Target);
+        return session.OutcomeOf(reply, order.Path);
+    }
+
+    /// <summary>
+    /// Removes an empty directory in three steps: seals it, takes its name away, buries it. Cut short anywhere, a
+    /// repetition or the directory itself completes or undoes it.
+    /// </summary>
+    /// <returns>Null: it is removed.</returns>
+    public async Task<Refusal?> RemoveDirectoryAsync(
+        string path,
+        DirectoryRecord parent,
+        ChildEntry child,
+        DirectoryProtocol.Call call
+    )
+    {
+        if (AccessRules.Check(session.Caller, parent, Intent.Delete, child) is { } denied)
+            return denied with { Text = $"{path}: {denied.Text}" };
+        session.Learn(parent.Id, child);
+        var seal = new DirectoryProtocol.Seal(child.Id, call);
+        var isSealed = await session.AskAsync(seal);
+        if (
+            isSealed is DirectoryProtocol.Refused { Why: Errno.NotEmpty }
+            && await SharedFiles.Of(session).VacateAsync(child.Id)
+        )
+            isSealed = await session.AskAsync(seal);
+        if (isSealed is not (DirectoryProtocol.Done or DirectoryProtocol.Gone))
+            return DirectorySession.RefusalOf(isSealed, path);
+        var isUnnamed = await session.AskAsync(
+            new DirectoryProtocol.RemoveChild(parent.Id, call, child.Name, child.Id)
+        );
+        session.Facts.Cache.Forget(parent.Id, child.Name);
+        session.Facts.Cache.Forget(child.Id);
+        if (isUnnamed is not DirectoryProtocol.Done)
+            return DirectorySession.RefusalOf(isUnnamed, path);
+        await session.AskAsync(new DirectoryProtocol.Bury(child.Id, call));
+        return null;
     }
 
     private async Task<DirectoryProtocol.IReply?> MoveFileAsync(
@@ -59,10 +81,10 @@ public partial class DirectoryClient
         if (order.Source == order.Target)
             return await RenameHereAsync(order, call);
         var isOfLinks = file.File.IsHardLink || HardLinkRules.IsShared(file);
-        if (isOfLinks && await Shared.ValidateSpreadingAsync() is { } error)
+        if (isOfLinks && await SharedFiles.Of(session).ValidateSpreadingAsync() is { } error)
             return new DirectoryProtocol.Refused(order.Source, call.Op, error.Why, error.Text);
 
-        var moved = await MoveAcrossAsync(
+        var moved = await session.MoveAcrossAsync(
             new DirectoryProtocol.PrepareMove(
                 order.Target,
                 call,
@@ -77,30 +99,8 @@ public partial class DirectoryClient
             new DirectoryProtocol.CommitMove(order.Source, call, order.Name, order.Target, order.NewName, default)
         );
         if (file.File.IsHardLink)
-            await Shared.GatherAsync(order.Source, file.File.Link);
+            await SharedFiles.Of(session).GatherAsync(order.Source, file.File.Link);
         return moved;
-    }
-
-    /// <summary>
-    /// Into another directory in three steps: the target holds the name, the source gives the file away, the target
-    /// takes it or frees the name.
-    /// </summary>
-    private protected async Task<DirectoryProtocol.IReply?> MoveAcrossAsync(
-        DirectoryProtocol.PrepareMove prepare,
-        DirectoryProtocol.IMove commit
-    )
-    {
-        var prepared = await AskAsync(prepare);
-        if (prepared is not DirectoryProtocol.Done)
-            return prepared;
-        var committed = await AskAsync(commit);
-        if (committed is not (DirectoryProtocol.MoveCommitted or DirectoryProtocol.MoveRefused))
-            return committed;
-        var entry = (committed as DirectoryProtocol.MoveCommitted)?.Entry;
-        var finished = await AskAsync(
-            new DirectoryProtocol.FinishMove(prepare.Directory, prepare.Call, prepare.Name, prepare.Source, entry)
-        );
-        return committed is DirectoryProtocol.MoveCommitted ? finished : committed;
     }
 
     /// <summary>
@@ -112,8 +112,8 @@ public partial class DirectoryClient
         DirectoryProtocol.Call call
     )
     {
-        _seeds[child.Id] = child.Seed;
-        var reply = await AskAsync(Lookup(child.Id, ""));
+        session.LearnSeed(child);
+        var reply = await session.AskAsync(session.Lookup(child.Id, ""));
         if (reply is not DirectoryProtocol.Found found)
             return reply;
         if (found.Self.IsQuotaNode)
@@ -125,20 +125,20 @@ public partial class DirectoryClient
             );
         if (order.Source == order.Target)
             return await RenameHereAsync(order, call);
-        var moved = await Context.MoveDirectoryAsync(
+        var moved = await session.Context.MoveDirectoryAsync(
             new MoverProtocol.MoveDirectory(
                 call,
                 new DirectoryMove(order.Source, order.Name, child.Id, order.Target, order.NewName)
             )
         );
-        Facts.Cache.Forget(child.Id);
+        session.Facts.Cache.Forget(child.Id);
         return moved is MoverProtocol.NotMoved not
             ? new DirectoryProtocol.Refused(order.Source, call.Op, not.Why, not.Text)
             : new DirectoryProtocol.Done(order.Source, call.Op);
     }
 
     private Task<DirectoryProtocol.IReply?> RenameHereAsync(MoveOrder order, DirectoryProtocol.Call call) =>
-        AskAsync(
+        session.AskAsync(
             new DirectoryProtocol.Rename(order.Source, call, order.Name, order.NewName, order.Overwrite)
             {
                 Displaces = order.Displaces,

@@ -1,11 +1,17 @@
+using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
 /// <summary>Asks for quota before something is written.</summary>
-public partial class DirectoryClient
+internal sealed class QuotaRequests(DirectorySession session)
 {
     /// <summary>
     /// Asks the deepest quota node above a directory whether who owns new files there may have one more of so many
@@ -14,44 +20,53 @@ public partial class DirectoryClient
     /// <param name="name">Of what is written. Who is at the limit is asked what of it counts already: an earlier try,
     ///     or what it replaces.</param>
     /// <param name="replaces">What stands there under that name goes.</param>
+    /// <param name="credit">What else goes when the file is stored.</param>
     /// <returns>Why not: EDQUOT; and what the limits of volume leave, if there are any.</returns>
-    protected async Task<(Refusal? Exceeded, ulong? Left)> AskQuotaAsync(
+    public async Task<(Refusal? Exceeded, ulong? Left)> AskQuotaAsync(
         KnownPlace place,
         string space,
         ulong volume,
         string name,
-        bool replaces
+        bool replaces,
+        Usage credit = default
     )
     {
-        if (Who.Uid == 0 || place.DeepestQuotaNode is not { } node || !facts.View().Configuration.IsOn(space, "quota"))
+        if (
+            session.Who.Uid == 0
+            || place.DeepestQuotaNode is not { } node
+            || !session.Facts.View().Configuration.IsOn(space, "quota")
+        )
             return (null, null);
-        var owner = OwnershipRules.OwnerOfNew(Caller, place.Record);
-        var reply = await AskAsync(MayHave(default));
+        var owner = OwnershipRules.OwnerOfNew(session.Caller, place.Record);
+        var reply = await session.AskAsync(MayHave(default));
         if (reply is QuotaProtocol.QuotaSaid { Refusal.Length: > 0 })
         {
-            var share = await AskAsync(
-                new QuotaProtocol.AskShare(place.Directory, facts.NewOp(), name, owner, Op, replaces)
+            var share = await session.AskAsync(
+                new QuotaProtocol.AskShare(place.Directory, session.Facts.NewOp(), name, owner, session.Op, replaces)
             );
             if (share is QuotaProtocol.ShareSaid { Share: var counted } && counted != default)
-                reply = await AskAsync(MayHave(counted));
+                reply = await session.AskAsync(MayHave(counted));
         }
         if (reply is not QuotaProtocol.QuotaSaid said)
             return (null, null);
         return said.Refusal.Length > 0 ? (new Refusal(Errno.QuotaExceeded, said.Refusal), null) : (null, said.Left);
 
-        QuotaProtocol.AskQuota MayHave(Usage counted) => new(node, facts.NewOp(), owner, volume, 1, counted);
+        QuotaProtocol.AskQuota MayHave(Usage counted) =>
+            new(node, session.Facts.NewOp(), owner, volume, 1, counted + credit);
     }
 
     /// <summary>By how many bytes on disks the files of an owner may grow; null: by any number.</summary>
-    private protected async Task<ulong?> AskVolumeLeftAsync(KnownPlace place, string space, Owner owner)
+    public async Task<ulong?> AskVolumeLeftAsync(KnownPlace place, string space, Owner owner)
     {
         if (
             owner.Uid == 0
             || place.DeepestQuotaNode is not { } node
-            || !facts.View().Configuration.IsOn(space, "quota")
+            || !session.Facts.View().Configuration.IsOn(space, "quota")
         )
             return null;
-        var reply = await AskAsync(new QuotaProtocol.AskQuota(node, facts.NewOp(), owner, 0, 0, default));
+        var reply = await session.AskAsync(
+            new QuotaProtocol.AskQuota(node, session.Facts.NewOp(), owner, 0, 0, default)
+        );
         return reply is QuotaProtocol.QuotaSaid said ? (said.Refusal.Length > 0 ? 0 : said.Left) : null;
     }
 }

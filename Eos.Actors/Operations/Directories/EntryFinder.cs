@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Operations.DirectoryClient;
+
+namespace Eos.Operations;
+
+/// <summary>Finds the file or directory that a path names.</summary>
+internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
+{
+    /// <param name="follow">A symbolic link is what it points to; else it is a file.</param>
+    /// <param name="wakes">A directory that sleeps is woken, not read in its sleep.</param>
+    public Task<Result<FoundEntry>> FindAsync(EosPath path, bool follow = false, bool wakes = true) =>
+        walker.AnchorOf(path) is { } anchor
+            ? RequireAsync(anchor, path, FindAnyAsync(path, follow, wakes))
+            : FindAnyAsync(path, follow, wakes);
+
+    private async Task<Result<FoundEntry>> RequireAsync(Anchor anchor, EosPath path, Task<Result<FoundEntry>> finding)
+    {
+        var (found, end) = await finding;
+        var isOther = found switch
+        {
+            FoundFile { Record: var file } => !anchor.IsFile || (file.Inode != anchor.Number && !file.IsHardLink),
+            FoundDirectory => false, // the walk to it has compared
+            _ => end is Refused { Why: Errno.NoEntry or Errno.NotADirectory },
+        };
+        return isOther ? walker.Moved(path) : await finding;
+    }
+
+    private async Task<Result<FoundEntry>> FindAnyAsync(EosPath path, bool follow, bool wakes)
+    {
+        if (!path.IsRoot)
+        {
+            var ((real, there), missing) = await walker.LookAtAsync(path, follow: follow || path.MustBeDirectory);
+            if (missing is not null)
+                return new(missing);
+            if (AccessRules.Check(session.Caller, there.Self, Intent.Enter, there.Entry) is { } denied)
+                return session.Refuse(denied, path);
+            if (there.Entry is null)
+                return walker.NotThere(path);
+            if (there.Entry is ChildEntry child)
+                session.Learn(there.Directory, child);
+            else if (there.Entry is FileEntry file && !real.IsRoot)
+                return path.MustBeDirectory
+                    ? session.Refuse(Errno.NotADirectory, $"{path}: is not a directory")
+                    : new FoundFile(real, there.Directory, file) { Writer = there.Writer, Above = there.Self };
+        }
+
+        var ((place, reply), end) = await walker.AskAtAsync(path, AskFor);
+        if (end is not null)
+            return new(end);
+        if (reply is DirectoryProtocol.Found self)
+            return new FoundDirectory(place.Path, self.Self, self.Counts, self.Tree);
+        if (reply is DirectoryProtocol.Page page)
+            return new FoundDirectory(place.Path, page.Self, page.Counts, page.Tree);
+        return session.Refuse(reply, path);
+
+        IForDirectory AskFor(DirectoryId directory) =>
+            wakes ? session.Lookup(directory, "") : new DirectoryProtocol.Peek(directory, session.Facts.NewOp(), "", 1);
+    }
+}

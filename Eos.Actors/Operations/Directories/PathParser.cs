@@ -1,0 +1,145 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Operations.DirectoryClient;
+
+namespace Eos.Operations;
+
+/// <summary>Turns the text of a request into a path. It may be the id of a file or directory.</summary>
+internal sealed class PathParser(DirectorySession session, PathWalker walker, Func<bool> takesDetached)
+{
+    /// <summary>
+    /// What an error text says of the number of a file that is not there, and may have been: EOS's word for that.
+    /// </summary>
+    private const string Tombstone = "no such file, or only its deletion tombstone";
+
+    /// <summary>
+    /// The file that is meant, if it is in no directory any more, and which directory keeps its record. Only where
+    /// `TakesDetached`; <see cref="ParseAsync"/> finds no path for it.
+    /// </summary>
+    public (DirectoryId Keeper, FileEntry File)? Detached { get; private set; }
+
+    /// <summary>The paths that ids have led to.</summary>
+    public ImmutableDictionary<string, string> PathsOfIds { get; private set; } =
+        ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The path that a text means: one itself, a number like `fid:12`, or `cid:7/name`.</summary>
+    public async Task<Result<EosPath>> ParseAsync(string text)
+    {
+        if (EntryNumber.IsOne(text))
+        {
+            var found = await (
+                text.Split('/', 2) is [var directory, var name] ? FindInAsync(directory, name) : FindByNumberAsync(text)
+            );
+            if (found.End is null)
+                PathsOfIds = PathsOfIds.SetItem(text, $"{found.Value}");
+            return found;
+        }
+        var (path, refusal) = EosPath.Parse(PathMap.Apply(session.Facts.Instance(), text));
+        if (path is null)
+            return session.Refuse(refusal!);
+        if (session.Limits.Look(path) is { } limit)
+            return session.Refuse(limit);
+        if (PathRoute.Find(session.Facts.Instance(), session.Facts.Endpoints(), path.ToString()) is { } route)
+            return new(new Elsewhere(session.Op, path.ToString(), route.Host, route.Port, route.HttpPort));
+        return path;
+    }
+
+    /// <summary>The path of what can only be a file: with a slash at its end it is none.</summary>
+    /// <param name="ofDirectory">Why a directory is refused.</param>
+    public async Task<Result<EosPath>> ParseFileAsync(string text, Errno ofDirectory = Errno.IsADirectory)
+    {
+        var (path, end) = await ParseAsync(text);
+        if (end is not null)
+            return new(end);
+        if (!path.IsRoot && !path.MustBeDirectory)
+            return path;
+        var isDirectory = ofDirectory == Errno.Exists ? "file exists" : "is a directory";
+        if (path.IsRoot)
+            return session.Refuse(ofDirectory, $"/: {isDirectory}");
+
+        var (there, missing) = await walker.LookAtAsync(path, follow: true);
+        if (missing is not null)
+            return new(missing);
+        if (AccessRules.Check(session.Caller, there.Found.Self, Intent.Enter, there.Found.Entry) is { } denied)
+            return session.Refuse(denied, path);
+        return there.Found.Entry switch
+        {
+            null => session.Refuse(Errno.NoEntry, $"{path}/: no such directory"),
+            FileEntry { File.IsLink: false } => session.Refuse(Errno.NotADirectory, $"{path}: is not a directory"),
+            _ => session.Refuse(ofDirectory, $"{path}: {isDirectory}"),
+        };
+    }
+
+    /// <summary>A name in a directory that is given by its number, so that its path may have any length.</summary>
+    private async Task<Result<EosPath>> FindInAsync(string directory, string name)
+    {
+        if (EosPath.CheckName(name) is { } refusal)
+            return session.Refuse(refusal);
+        var (parent, end) = await FindByNumberAsync(directory);
+        if (end is not null)
+            return new(end);
+        return session.Limits.Look(parent.Child(name)) is { } limit ? session.Refuse(limit) : parent.Child(name);
+    }
+
+    private async Task<Result<EosPath>> FindByNumberAsync(string text)
+    {
+        var (number, refusal) = EntryNumber.Parse(text);
+        if (refusal is not null)
+            return session.Refuse(refusal);
+        var names = new Stack<string>();
+        var at = number.Directory;
+        if (number.File is { } file)
+        {
+            var spot = await session.ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file));
+            if (spot is { Name.Length: > 0 } named)
+            {
+                names.Push(named.Name);
+                at = named.Directory;
+            }
+            else if (takesDetached() && spot is { } keeper)
+            {
+                if (await FindDetachedAsync(text, keeper.Directory, file) is { } denied)
+                    return denied;
+            }
+        }
+        if (await session.AscendAsync(at, names) is { } path)
+            return await walker.MayReachAsync(path)
+                ? path
+                : session.Refuse(Errno.AccessDenied, $"{text}: no permission");
+        if (!session.HasIndexes)
+            return session.Refuse(
+                Errno.NotSupported,
+                $"{text}: this instance has no indexes, nothing is found by its number"
+            );
+        return session.Refuse(Errno.NoEntry, $"{text}: {(number.File is null ? "no such directory" : Tombstone)}");
+    }
+
+    private async Task<Refused?> FindDetachedAsync(string text, DirectoryId keeper, FileId file)
+    {
+        var reply = await session.AskAsync(new DirectoryProtocol.LookDetached(keeper, session.Facts.NewOp(), file));
+        if (reply is not DirectoryProtocol.DetachedFound { File: { } found })
+            return null;
+        if (!MaySee(found.File))
+            return session.Refuse(
+                Errno.AccessDenied,
+                $"{text}: a file that was removed is shown to its owner and to administrators"
+            );
+        Detached = (keeper, found);
+        return null;
+    }
+
+    /// <summary>No directory stands above it whose rules would say more.</summary>
+    private bool MaySee(FileRecord file) =>
+        session.Caller.Token is null
+        && session.Who.Scopes is null
+        && (
+            session.Caller.IsPrivileged
+            || (session.Caller.Uid == file.Owner.Uid && session.Caller.Uid != VirtualIdentity.NobodyId)
+        );
+}

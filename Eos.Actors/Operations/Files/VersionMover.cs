@@ -1,0 +1,77 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Gives the versions of one name to another. It acts as root, because its caller has checked the permissions for both
+/// files.
+/// </summary>
+internal sealed class VersionMover(OperationFacts facts, IOperationContext context)
+    : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
+{
+    /// <summary>Versions that the other name has already stay, as many as its directory keeps.</summary>
+    /// <param name="to">The new path of the file, which lies in <paramref name="target"/>.</param>
+    public async Task MoveAsync(DirectoryId source, string name, DirectoryId target, EosPath to)
+    {
+        var order = new MoveOrder(
+            to,
+            source,
+            HiddenNames.VersionsOf(name),
+            target,
+            HiddenNames.VersionsOf(to.Name),
+            Overwrite: false
+        );
+        if (
+            await AskAsync(Lookup(source, order.Name))
+            is not DirectoryProtocol.Found { Entry: ChildEntry versions } parent
+        )
+            return;
+
+        Learn(source, versions);
+        if (await AskAsync(Lookup(target, order.NewName)) is not DirectoryProtocol.Found { Entry: ChildEntry others })
+        {
+            await WithOwnIdAsync(call => MoveEntryAsync(order, call));
+            return;
+        }
+
+        if (others.Id == versions.Id)
+            return;
+
+        Learn(target, others);
+        await AskAsync(Lookup(others.Id, ""));
+        await MergeAsync(versions.Id, others.Id);
+        await WithOwnIdAsync(call => RemoveDirectoryAsync(order.Name, parent.Self, versions, call));
+        var merged = to.Parent.Child(order.NewName);
+        await WithOwnIdAsync(call =>
+            new PurgeVersionsOperation(HeadOf(call), merged, null, Who, Facts).RunAsync(Context)
+        );
+    }
+
+    private async Task MergeAsync(DirectoryId from, DirectoryId to)
+    {
+        var read = new DirectoryProtocol.ReadPage(from, Facts.NewOp(), "", EntryPages.MaxEntries);
+        while (await AskAsync(read) is DirectoryProtocol.Page { Entries.IsEmpty: false } page)
+        {
+            var versions = page
+                .Entries.OfType<FileEntry>()
+                .Where(entry =>
+                    EntryRoles.OfFile(EntryRole.VersionDirectory, entry.Name, entry.File) == EntryRole.FileVersion
+                );
+            await ChangeEachAsync(versions, (entry, call) =>
+                new DirectoryProtocol.HandOverFile(
+                    from,
+                    call,
+                    entry.Name,
+                    entry.File.Id,
+                    new(to, entry.Name, null),
+                    NoOptions
+                )
+            );
+            read = read with { Op = Facts.NewOp(), After = page.Entries[^1].Name };
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>The permissions and rules that versions, hard links and unfinished uploads have.</summary>
+public sealed class FileRoleTests
+{
+    private const string D = "/eos/dev/d",
+        E = "/eos/dev/e",
+        Versions = D + "/.sys.v#.f";
+    private const uint Ann = 1001,
+        Bob = 1002;
+
+    private readonly NamespaceInMemory _eos = new();
+
+    public FileRoleTests()
+    {
+        foreach (var (path, owner) in (ValueTuple<string, uint>[])[(D, Ann), (E, Bob)])
+        {
+            _eos.Must(h => new MakeDirectory(h, path, false, 0x1c0));
+            _eos.Must(h => new ChangeOwner(h, path, $"{owner}", $"{owner}", false));
+        }
+    }
+
+    [Fact]
+    public void Versions_have_the_permissions_that_their_file_has_now()
+    {
+        Set(D, "sys.versioning", "5");
+        _eos.Put($"{D}/f", Ann);
+        _eos.Put($"{D}/f", Ann);
+        var version = $"{Versions}/{_eos.Ls(Versions).Single()}";
+
+        Set(D, "sys.acl", $"u:{Bob}:rx");
+        Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, version), Bob));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new RemoveFile(h, version), Bob));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new OpenUpdate(h, version), Ann));
+
+        Set($"{D}/f", "sys.acl", $"u:{Bob}:!r");
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new OpenRead(h, version), Bob));
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new List(h, Versions, "", false), Bob));
+    }
+
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(3600, 0)]
+    public void Versions_return_to_a_name_when_its_backup_is_removed_soon(int seconds, int kept)
+    {
+        Set(D, "sys.versioning", "5");
+        _eos.Put($"{D}/f", Ann);
+        _eos.Put($"{D}/f", Ann);
+
+        _eos.Must(h => new Rename(h, $"{D}/f", $"{D}/f~", false), Ann);
+        _eos.Put($"{D}/f", Ann);
+        _eos.Now += TimeSpan.FromSeconds(seconds);
+        _eos.Must(h => new RemoveFile(h, $"{D}/f~"), Ann);
+
+        Assert.Equal(kept, _eos.Ls(D).Contains(".sys.v#.f") ? _eos.Ls(Versions).Count() : 0);
+        _eos.MustBeOneTree();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_hard_link_gives_its_maker_the_file_only_if_he_may_still_read_it(bool isShutOut)
+    {
+        Set(D, "sys.acl", $"u:{Bob}:rwx");
+        _eos.Put($"{D}/f", Ann);
+        _eos.Must(h => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{E}/g"), Bob);
+        if (isShutOut)
+        {
+            Set(D, "sys.acl", $"u:{Ann}:rwx");
+            Assert.DoesNotContain(D, Assert.IsType<Refused>(_eos.Do(h => new OpenRead(h, $"{E}/g"), Bob)).Text);
+        }
+
+        _eos.Must(h => new RemoveFile(h, $"{D}/f"), Ann);
+
+        Assert.Equal(isShutOut, _eos.Do(h => new OpenRead(h, $"{E}/g"), Bob) is Refused);
+        Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, $"{E}/g")));
+        _eos.Must(h => new RemoveFile(h, $"{E}/g"), Bob);
+    }
+
+    [Fact]
+    public void Find_shows_hard_links_as_files()
+    {
+        _eos.Put($"{D}/f", size: 7);
+        _eos.Must(h => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{D}/g"));
+
+        _eos.Do(h => new Find(h, D, "", new FindQuery { Directories = false, Detail = FindDetail.Records }));
+
+        Assert.Equal(
+            [($"{D}/f", EntryKind.File, 7ul), ($"{D}/g", EntryKind.File, 7ul)],
+            _eos.Parts.SelectMany(part => part.Rows).Select(row => (row.Path, row.Kind, row.File!.Content.Size))
+        );
+    }
+
+    [Fact]
+    public void A_staged_upload_passes_no_rule_by_its_name()
+    {
+        Set(D, "sys.forced.minsize", "5");
+        _eos.Must(h => new MakeDirectory(h, $"{D}/.sys.a#.f.1", false, null), Ann);
+        _eos.Put($"{D}/.sys.a#.f.1/0", Ann, size: 1);
+
+        Assert.Equal(Errno.Invalid, _eos.Refusal(h => new Rename(h, $"{D}/.sys.a#.f.1/0", $"{D}/f", false), Ann));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new Rename(h, $"{D}/.sys.a#.f.1", $"{D}/f", false), Ann));
+        Assert.Equal(
+            Errno.NotPermitted,
+            _eos.Refusal(h => new MountProtocol.MakeHardLink(h, $"{D}/.sys.a#.f.1/0", $"{D}/f"), Ann)
+        );
+    }
+
+    [Fact]
+    public void A_tree_that_leaves_an_LRU_rule_loses_its_copies_of_it()
+    {
+        Set(D, "sys.lru.expire.match", "*:1d");
+        _eos.Must(h => new MakeDirectory(h, $"{D}/t/below", true, null));
+        Set($"{D}/t", "sys.lru.expire.empty", "1d");
+
+        _eos.Must(h => new Rename(h, $"{D}/t", $"{E}/t", false));
+
+        Assert.Equal(["sys.lru.expire.empty"], Record($"{E}/t").Attributes.Keys);
+        Assert.Empty(Record($"{E}/t/below").Attributes);
+    }
+
+    [Fact]
+    public void A_silent_upload_frees_its_quota_and_may_go_on()
+    {
+        var directory = new DirectoryModel();
+        var open = directory.Open("f", 1);
+        var facts = directory.Facts with { Now = directory.Now + TimeSpan.FromSeconds(33) };
+
+        var idle = DirectoryRules
+            .Tick(directory.State, facts, default)
+            .Events.Aggregate(directory.State, (s, e) => s.Apply(e));
+
+        Assert.NotEmpty(directory.State.Totals.Own);
+        Assert.Empty(idle.Totals.Own);
+        Assert.IsType<FstProtocol.Committed>(DirectoryRules.Decide(idle, directory.CommitOf(open), facts).Reply);
+    }
+
+    private DirectoryRecord Record(string path) =>
+        Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, path))).Directory;
+
+    private void Set(string path, string key, string value) =>
+        _eos.Must(h => new ChangeAttributes(h, path, NoOptions.Add(key, value), "", false));
+}
