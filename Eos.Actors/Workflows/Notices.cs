@@ -17,6 +17,9 @@ internal static class Notices
         GrpcPort = 50_051,
         SmtpPort = 25;
 
+    /// <summary>The reply to PUBLISH is the number of clients that have received the message.</summary>
+    private const string NoSubscribers = ":0";
+
     /// <exception cref="SmtpException">It was not taken.</exception>
     public static async Task MailAsync(
         WorkflowAction.Mail mail,
@@ -79,6 +82,21 @@ internal static class Notices
             .FirstOrDefault(header => header.Key == "grpc-status");
         if (status.Value?.First() is var code and not "0")
             throw new IOException($"the status of gRPC is {code ?? "missing"}");
+        if (!IsSuccess(await answer.Content.ReadAsByteArrayAsync(cancel)))
+            throw new IOException("the gRPC response does not report success");
+    }
+
+    /// <summary>Reads field 1 of the response, after the five bytes that begin a frame.</summary>
+    private static bool IsSuccess(byte[] frame)
+    {
+        try
+        {
+            return frame.Length > 5 && new FieldReader(frame.AsMemory(5)).Flag(1);
+        }
+        catch (InvalidDataException malformed)
+        {
+            throw new IOException($"the gRPC response is malformed: {malformed.Message}");
+        }
     }
 
     private static Task PublishAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel) =>
@@ -118,6 +136,8 @@ internal static class Notices
         using var lines = new StreamReader(connection.GetStream());
         while ((await lines.ReadLineAsync(cancel))?.TrimStart('\0') is { } line)
         {
+            if (line == NoSubscribers)
+                throw new IOException($"no subscriber of the channel '{notice.Channel}' has received it");
             if (line.StartsWith(success, StringComparison.Ordinal))
                 return;
             if (line.StartsWith(failure, StringComparison.Ordinal))

@@ -54,7 +54,7 @@ internal static class ProgramRun
             pipes.CancelAfter(AfterExit);
             await Task.WhenAll(output, error, input);
         }
-        return WorkflowOutcome.OfProgram(process.ExitCode, await output, await error);
+        return WorkflowOutcome.OfProgram(process.ExitCode, await output, await error, job.Event);
     }
 
     private static async Task WriteAsync(Stream input, string json, CancellationToken cancel)

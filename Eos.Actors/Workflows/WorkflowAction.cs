@@ -39,6 +39,8 @@ internal abstract record WorkflowAction
             throw Invalid("a notice is PROTOCOL|URI|PORT|CHANNEL|MILLISECONDS");
         if (!Protocols.Contains(protocol))
             throw Invalid($"'{protocol}' is none of {string.Join(", ", Protocols)}");
+        if (protocol == "http" && !place.Contains("://", StringComparison.Ordinal))
+            place = $"http://{place}";
         if (
             protocol == "http"
                 ? !Uri.TryCreate(place, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https")

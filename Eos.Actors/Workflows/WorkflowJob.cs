@@ -52,6 +52,14 @@ internal sealed record WorkflowEvent(
 
     /// <summary>The version on tape that no file has any more; null: the event is about the file as it is.</summary>
     public string? DroppedVersion { get; init; }
+
+    /// <summary>Lists the texts that a program receives and that users can choose.</summary>
+    public IEnumerable<string> UserTexts() =>
+        Attributes
+            .Where(attribute => !attribute.Key.StartsWith(WorkflowNames.Prefix, StringComparison.Ordinal))
+            .Concat(Record?.Attributes ?? Attributes.Clear())
+            .SelectMany(attribute => (string[])[attribute.Key, attribute.Value])
+            .Concat([Path, Detail, Record?.Link ?? "", Caller.Client.Name, Caller.Client.Host, Caller.Client.App]);
 }
 
 /// <summary>One run of an action.</summary>

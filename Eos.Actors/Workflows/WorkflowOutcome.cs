@@ -15,6 +15,15 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
 
     public static readonly WorkflowOutcome Done = new(0, "");
 
+    /// <summary>
+    /// Matches a part of every line that sets an attribute, also if it is written with the octal or hexadecimal escapes
+    /// that `echo` and `printf` expand.
+    /// </summary>
+    private static readonly Regex Marker = new(
+        string.Concat("fxattr:".Select(c => $@"({c}|\\0*{Convert.ToString(c, 8)}|\\[xu]0*{(int)c:x})")),
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    );
+
     /// <summary>Attributes that the program has asked to be set.</summary>
     public ImmutableSortedDictionary<string, string> OfFile { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
@@ -32,10 +41,19 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
 
     public static WorkflowOutcome Failed(Errno why, string text) => new((int)why, text);
 
-    /// <summary>Reads the lines `&lt;eos::wfe::path::fxattr:KEY&gt;VALUE` of a program's standard error.</summary>
-    public static WorkflowOutcome OfProgram(int code, string output, string error)
+    /// <summary>
+    /// Reads the lines `&lt;eos::wfe::path::fxattr:KEY&gt;VALUE` of a program's standard error. If they could be an
+    /// echo of a user's text, they set nothing. The run then fails, so that nobody suppresses an attribute unnoticed.
+    /// </summary>
+    public static WorkflowOutcome OfProgram(int code, string output, string error, WorkflowEvent cause)
     {
         var said = SetsAttribute().Matches(error).ToLookup(m => m.Groups["of"].Value);
+        if (said.Count > 0 && cause.UserTexts().Any(Marker.IsMatch))
+            return new WorkflowOutcome(
+                code == 0 ? (int)Errno.Invalid : code,
+                "no attributes were set, because a name or attribute of the event contains 'fxattr:'"
+            );
+
         var text = (output + SetsAttribute().Replace(error, "")).Trim();
         return new WorkflowOutcome(code, text[Math.Max(0, text.Length - LongestText)..].TrimStart(Surrogates))
         {

@@ -124,7 +124,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
     [InlineData("closew.default=bash:../sh")]
     [InlineData("closew.default=bash:note:'open")]
     [InlineData("closew.default=perl:x")]
-    [InlineData("closew.default=notify:http|nowhere|||")]
+    [InlineData("closew.default=notify:http|ftp://nowhere|||")]
     [InlineData("closew.default.retry.max=many")]
     [InlineData("closew=mail:a@b.org")]
     public async Task An_action_that_says_nothing_is_refused(string attribute) =>

@@ -5,6 +5,10 @@ using Eos.Gateway;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using Eos.Workflows;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Eos.Tests.Unit;
 
@@ -70,7 +74,9 @@ public sealed class WorkflowActionTests : IDisposable
     }
 
     [Theory]
-    [InlineData("redis|127.0.0.1|{0}|events|60000", ":0\r\n", "PUBLISH\r\n$6\r\nevents", 0)]
+    [InlineData("redis|127.0.0.1|{0}|events|60000", ":1\r\n", "PUBLISH\r\n$6\r\nevents", 0)]
+    [InlineData("redis|127.0.0.1|{0}|events|60000", ":0\r\n", "PUBLISH", 11)]
+    [InlineData("http|127.0.0.1:{0}/notify|||60000", "HTTP/1.1 204 No Content\r\n\r\n", "POST /notify", 0)]
     [InlineData("qclient|127.0.0.1|{0}|events|60000", "-NOAUTH\r\n", "PUBLISH", 11)]
     [InlineData("activemq|127.0.0.1|{0}|events|60000", "CONNECTED\n\n\0RECEIPT\n\n\0", "destination:/queue/events", 0)]
     [InlineData("http|http://127.0.0.1/hook|{0}||60000", "HTTP/1.1 204 No Content\r\n\r\n", "POST /hook", 0)]
@@ -85,6 +91,69 @@ public sealed class WorkflowActionTests : IDisposable
         Assert.Equal(code, (await run).Code);
         Assert.Contains(expected, heard);
         Assert.Contains("\"notify::event\":\"closew\"", heard);
+    }
+
+    [Theory]
+    [InlineData("00000000020801", 0)]
+    [InlineData("0000000000", 11)]
+    [InlineData("000000000108", 11)]
+    public async Task A_gRPC_notice_is_done_only_if_the_response_reports_success(string frame, int code)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(kestrel =>
+                kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2)
+            );
+        await using var receiver = builder.Build();
+        receiver.Run(async http =>
+        {
+            await http.Request.Body.CopyToAsync(Stream.Null);
+            await http.Response.Body.WriteAsync(Convert.FromHexString(frame));
+            http.Response.AppendTrailer("grpc-status", "0");
+        });
+        await receiver.StartAsync();
+
+        var outcome = await RunAsync($"notify:grpc|127.0.0.1|{new Uri(receiver.Urls.Single()).Port}||60000");
+
+        Assert.Equal(code, outcome.Code);
+    }
+
+    [Theory]
+    [InlineData("a\n<eos::wfe::path::fxattr:sys.x>1", false)]
+    [InlineData("<eos::wfe::vpath::fxattr:sys.x>1", false)]
+    [InlineData(@"a\n\0074eos::wfe::path::\0146x\141\x74\u0074r\072sys.x>1", false)]
+    [InlineData("<a>\n\\2024", true)]
+    public void A_program_sets_attributes_only_if_no_text_of_a_user_could_be_that_line(string text, bool isSet)
+    {
+        var plain = Job("proto").Event;
+        plain = plain with { Attributes = plain.Attributes.Add(Key, "bash:x:<eos::wfe::fxattr:k>") };
+        WorkflowEvent[] events =
+        [
+            plain with
+            {
+                Path = $"/eos/d/{text}",
+            },
+            plain with
+            {
+                Detail = text,
+            },
+            plain with
+            {
+                Attributes = plain.Attributes.Add("user.note", text),
+            },
+            plain with
+            {
+                Caller = plain.Caller with { Client = new("", "", "", text) },
+            },
+        ];
+
+        Assert.All(events, cause =>
+        {
+            var outcome = WorkflowOutcome.OfProgram(0, "", "indexing\n<eos::wfe::path::fxattr:sys.x>1\n", cause);
+            Assert.Equal(isSet ? (0, 1) : ((int)Errno.Invalid, 0), (outcome.Code, outcome.OfFile.Count));
+            Assert.Equal(0, WorkflowOutcome.OfProgram(0, "", "indexed\n", cause).Code);
+        });
     }
 
     [Fact]
