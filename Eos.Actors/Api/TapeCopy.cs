@@ -14,6 +14,7 @@ public static class TapeCopy
         RequestsKey = "sys.retrieve.req_id",
         RequestTimeKey = "sys.retrieve.req_time",
         RetrieveErrorKey = "sys.retrieve.error",
+        ReleasedKey = "sys.retrieve.released",
         EvictCounterKey = "sys.retrieve.evict_counter";
 
     /// <summary>Names the bytes: it is another after each change of them.</summary>
@@ -46,6 +47,10 @@ public static class TapeCopy
             ? n
             : 0;
 
+    /// <summary>The last requests that have released it while others still hold it.</summary>
+    internal static string[] ReleasedRequests(this FileRecord file) =>
+        file.Attributes.GetValueOrDefault(ReleasedKey, "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
     /// <summary>The attributes when its bytes have come back: those who waited hold it.</summary>
     internal static ImmutableSortedDictionary<string, string> AfterRetrieve(FileRecord file) =>
         file
@@ -71,7 +76,7 @@ internal enum TapeStep
     /// <summary>That request does not any more.</summary>
     Abort = 2,
 
-    /// <summary>One holder releases it; after the last its bytes leave the disks.</summary>
+    /// <summary>One holder releases it; after the last its bytes leave the disks. The text may be its id.</summary>
     Evict = 3,
 
     /// <summary>Its bytes leave the disks, whoever holds it.</summary>

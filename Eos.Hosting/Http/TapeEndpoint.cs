@@ -76,7 +76,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
                 ("GET", ["stage", var id]) => call.ShowAsync(IdOf(id)),
                 ("DELETE", ["stage", var id]) => call.DeleteAsync(IdOf(id)),
                 ("POST", ["stage", var id, "cancel"]) => call.CancelAsync(IdOf(id)),
-                ("POST", ["release", _]) => call.ReleaseAsync(),
+                ("POST", ["release", var id]) => call.ReleaseAsync(id),
                 ("POST", ["archiveinfo"]) => call.LocateAsync(),
                 _ => throw new EosException(Errno.NoEntry, $"there is no {http.Request.Method} {path}"),
             }
@@ -172,8 +172,12 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             await requests.RemoveAsync(id, _cancel);
         }
 
-        public async Task ReleaseAsync() =>
-            await EndAsync(await ReadPathsAsync(body => body.Paths), TapeStep.Evict, "");
+        public async Task ReleaseAsync(string id) =>
+            await EndAsync(
+                await ReadPathsAsync(body => body.Paths),
+                TapeStep.Evict,
+                Guid.TryParse(id, out var request) ? $"{request}" : ""
+            );
 
         public async Task LocateAsync()
         {
@@ -193,7 +197,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             (file.IsOnDisk(), file.IsOnTape()) switch
             {
                 (true, true) => "DISK_AND_TAPE",
-                (true, false) => "DISK",
+                (true, false) => file.Content.Size == 0 ? "NONE" : "DISK",
                 (false, true) => "TAPE",
                 _ => "UNAVAILABLE",
             };

@@ -127,6 +127,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
         Assert.Matches("\"onDisk\":true},.*none\",\"onDisk\":false,\"error\"", await _rest.GetStringAsync(first));
 
         await PostAsync($"release/{first[^36..]}", paths);
+        await PostAsync($"release/{first[^36..]}", paths); // A repeated release ends no other request's hold.
         Assert.Equal("DISK_AND_TAPE", await LocalityAsync());
         await PostAsync($"release/{second[^36..]}", paths);
         Assert.Equal("TAPE", await LocalityAsync());
@@ -136,6 +137,9 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
             HttpStatusCode.BadRequest,
             (await PostAsync("stage", new { files = new object?[] { null } })).Status
         );
+        await one.CliAsync("touch", "/eos/dev/empty");
+        var empty = await PostAsync("archiveinfo", new { paths = (string[])["/eos/dev/empty"] });
+        Assert.Equal("NONE", $"{empty.Body[0].GetProperty("locality")}");
         await one.CliAsync("attr", "rm", "sys.acl", "/eos/dev/rest");
         Assert.Equal(HttpStatusCode.Forbidden, (await PostAsync("stage", files)).Status);
 

@@ -133,8 +133,10 @@ internal static class TapeRules
     {
         if (!file.IsOnTape())
             return c.Refuse(Errno.Invalid, "it has no copy on tape");
+        if (c.Step == TapeStep.Evict && file.ReleasedRequests().Contains(c.Text))
+            return Decision.Answer(c.Done());
         if (c.Step == TapeStep.Evict && file.Holders() > 1)
-            return Change(c, facts, [(TapeCopy.EvictCounterKey, Number(file.Holders() - 1))]);
+            return Release(c, file, facts);
         if (WriterRules.FindOpen(s, c.Name) is not null && !file.Content.Locations.IsEmpty)
             return c.Refuse(Errno.Busy, "it is being written");
         if (c.Fs is { } only && !file.Content.Locations.Contains(only))
@@ -142,7 +144,11 @@ internal static class TapeRules
         // an empty file can be read only where it has a replica
         var dropped =
             file.Content.Size == 0 ? [] : file.Content.Locations.RemoveAll(fs => c.Fs is { } one && fs != one);
-        var change = Change(c, facts, c.Fs is null ? [(TapeCopy.EvictCounterKey, null)] : []);
+        var change = Change(
+            c,
+            facts,
+            c.Fs is null ? [(TapeCopy.EvictCounterKey, null), (TapeCopy.ReleasedKey, null)] : []
+        );
         return change with
         {
             Events =
@@ -152,6 +158,17 @@ internal static class TapeRules
             ],
             Effects = [.. dropped.Select(fs => DeletionRules.Order(fs, c.Directory, file.Id))],
         };
+    }
+
+    /// <summary>Records the id of a REST request, so that a repeated release does not end another's hold.</summary>
+    private static Decision Release(ChangeTape c, FileRecord file, Facts facts)
+    {
+        var counter = (TapeCopy.EvictCounterKey, Number(file.Holders() - 1));
+        if (!Guid.TryParseExact(c.Text, "D", out _) || facts.Format < Levels.VerifiedMetadata)
+            return Change(c, facts, [counter]);
+
+        var released = file.ReleasedRequests().Append(c.Text).TakeLast(MaxRequests);
+        return Change(c, facts, [counter, (TapeCopy.ReleasedKey, string.Join(' ', released))]);
     }
 
     /// <param name="changes">Without a value, the attribute goes.</param>
