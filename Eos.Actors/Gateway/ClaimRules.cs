@@ -72,7 +72,7 @@ public static class ClaimRules
         }
         return Mapping.Map(credentials, book, users, facts.OpenToken);
 
-        Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, c.App), why);
+        Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, PlainText.OneLine(c.App)), why);
     }
 
     /// <param name="check">Null: there is no ticket.</param>
@@ -88,7 +88,7 @@ public static class ClaimRules
             c.Gid,
             c.Name,
             c.Host,
-            c.App
+            PlainText.OneLine(c.App)
         )
         {
             Door = c.Door.Length == 0 ? "none" : c.Door,

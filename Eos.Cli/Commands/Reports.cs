@@ -91,9 +91,15 @@ internal static class Reports
     public static int Complain(Session session, Report report)
     {
         var failures = report.Lines.Where(IsFailure).ToList();
-        foreach (var line in failures)
-            session.Terminal.Error.WriteLine(line);
+        WriteLines(session.Terminal.Error, failures);
         return failures.Count;
+    }
+
+    /// <summary>Writes the lines of a report, so that no user's text in them can begin another line.</summary>
+    public static void WriteLines(TextWriter output, IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+            output.WriteLine(string.Join('\t', line.Split('\t').Select(PlainText.OneLine)));
     }
 
     /// <summary>Whether a line is about something that was not done.</summary>
@@ -112,15 +118,14 @@ internal static class Reports
             Printing.Rows(session, form, rows);
             return;
         }
-        foreach (var line in report.Lines)
-            session.Out.WriteLine(line);
+        WriteLines(session.Out, report.Lines);
         if (!report.Lines.IsEmpty)
             return;
         foreach (var alike in report.Records.GroupBy(r => string.Join(' ', r.Pairs.Select(p => p.Key))))
             session.Out.Write(
                 Table.Draw(
                     [.. alike.First().Pairs.Select(p => new Column(p.Key, p.IsNumber))],
-                    [.. alike.Select(r => r.Pairs.Select(p => PlainText.OneLine(p.Value)).ToArray())]
+                    [.. alike.Select(r => r.Pairs.Select(p => p.Value).ToArray())]
                 )
             );
     }

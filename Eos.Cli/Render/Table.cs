@@ -1,4 +1,5 @@
 using System.Text;
+using Eos.Kernel;
 
 namespace Eos.Cli.Render;
 
@@ -13,6 +14,7 @@ internal static class Table
     {
         if (rows.Count == 0)
             return "";
+        rows = [.. rows.Select(row => row.Select(PlainText.OneLine).ToList())];
         var widths = columns.Select((c, i) => Math.Max(c.Header.Length, rows.Max(r => r[i].Length))).ToArray();
         var text = new StringBuilder();
         Rule(text, widths, '┌', '┬', '┐');

@@ -47,8 +47,9 @@ internal sealed class Terminal(
             throw new EosException(Errno.NotSupported, "a node uses no files of its machine for its callers");
     }
 
+    /// <summary>Writes exactly one line, whatever characters the names in the text have.</summary>
     public void WriteFailure(Errno why, string text) =>
-        error.WriteLine(IsForProgram ? $"error: {text}" : Failure.Line(why, text));
+        error.WriteLine(PlainText.OneLine(IsForProgram ? $"error: {text}" : Failure.Line(why, text)));
 
     /// <summary>The streams of this process.</summary>
     public static Terminal OfThisProcess()

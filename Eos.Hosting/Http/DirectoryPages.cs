@@ -81,7 +81,8 @@ internal static class DirectoryPages
         return accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) || isRclone ? Html : Text;
     }
 
-    private static string Line(Entry entry) => entry.Name + (entry.Kind == EntryKind.Directory ? "/\n" : "\n");
+    private static string Line(Entry entry) =>
+        PlainText.Name(entry.Name) + (entry.Kind == EntryKind.Directory ? "/\n" : "\n");
 
     private static string JsonOf(Entry entry) =>
         $"{{\"name\":\"{JsonEncodedText.Encode(entry.Name)}\",\"type\":\"{(entry.Kind == EntryKind.Directory ? "directory" : "file")}\",\"id\":{entry.Id},"

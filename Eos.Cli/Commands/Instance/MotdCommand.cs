@@ -26,7 +26,11 @@ internal static class MotdCommand
                         cancel: cancel
                     )
                     : await session.Client.AdministerAsync("motd", "", [], cancel: cancel);
-                Reports.Print(session, form, report);
+                // Only root writes the message, which may have colors.
+                if (form == Form.Human)
+                    session.Out.Write(string.Concat(report.Lines.Select(line => line + "\n")));
+                else
+                    Reports.Print(session, form, report);
                 return 0;
             }
         );

@@ -177,8 +177,7 @@ internal static class FsDeedCommands
             options.Select(o => KeyValuePair.Create(o, "")),
             cancel
         );
-        foreach (var line in report.Lines.Where(line => !Reports.IsFailure(line)))
-            session.Out.WriteLine(line);
+        Reports.WriteLines(session.Out, report.Lines.Where(line => !Reports.IsFailure(line)));
         var failures = Reports.Complain(session, report);
         return failures == 0
             ? 0

@@ -75,8 +75,7 @@ internal static class FsFilesCommands
                     options,
                     cancel
                 );
-                foreach (var line in report.Lines)
-                    session.Out.WriteLine(line);
+                Reports.WriteLines(session.Out, report.Lines);
                 var ghosts = report.Lines.Count(l => l.StartsWith("# warning: ghost", StringComparison.Ordinal));
                 return ghosts == 0
                     ? 0
@@ -116,7 +115,6 @@ internal static class FsFilesCommands
             );
         }
         output.WriteLine($"{"files pending deletion", -32} := {Sum("pending")}");
-        foreach (var line in report.Lines)
-            output.WriteLine(line);
+        Reports.WriteLines(output, report.Lines);
     }
 }

@@ -179,6 +179,14 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_name_with_a_line_break_is_quoted_in_the_plain_listing()
+    {
+        _port.Gateway.Directory("/eos/dev/d").File("/eos/dev/d/a\nb", 1);
+
+        Assert.Equal("\"a\\nb\"\n", await _port.Client.GetStringAsync("/eos/dev/d/"));
+    }
+
+    [Fact]
     public async Task Head_tells_of_a_file_what_the_namespace_knows()
     {
         _port.Gateway.File("/eos/dev/f", 5);

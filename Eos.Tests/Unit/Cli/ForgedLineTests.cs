@@ -1,0 +1,54 @@
+using Eos.Cli.Commands;
+using Eos.Cli.Render;
+using Eos.Gateway;
+using Eos.Identity;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Unit.Cli;
+
+/// <summary>A line break in a user's text does not begin a line of output.</summary>
+public sealed class ForgedLineTests
+{
+    private const string Text = "x\nFORGED";
+    private const string Escaped = @"x\nFORGED";
+
+    [Fact]
+    public void The_name_of_an_application_is_one_line_for_all_reports_and_logs()
+    {
+        var eos = new NamespaceInMemory();
+        var claim = eos.Head().Claim with { App = Text };
+        var rules = VidBook.Parse(eos.Instance.State.Section(VidBook.Section));
+
+        var mapped = ClaimRules.Identify(claim, rules, UserBook.Empty, eos.Facts.SigningKeys()!, eos.Facts);
+
+        Assert.Equal(Escaped, mapped.Who.App);
+    }
+
+    [Fact]
+    public void Lines_of_reports_and_cells_of_tables_are_escaped()
+    {
+        using var output = new StringWriter();
+        Reports.WriteLines(output, [$"client\t{Text}"]);
+
+        Assert.Equal($"client\t{Escaped}\n", output.ToString());
+        Assert.EndsWith(
+            $" {Escaped}\n",
+            Table.Draw(
+                [new Column("app")],
+                [
+                    [Text],
+                ]
+            )
+        );
+    }
+
+    [Fact]
+    public async Task An_error_is_one_line()
+    {
+        var run = new Run(new FakeGateway().Directory($"/eos/dev/{Text}"));
+
+        Assert.NotEqual(0, await run.Line("rm", $"/eos/dev/{Text}"));
+
+        Assert.Contains(Escaped, Assert.Single(run.Error.TrimEnd().Split('\n')));
+    }
+}
