@@ -65,7 +65,7 @@ internal sealed record Endorsement(string Groups)
         var names = escaped.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(HttpUrl.Unescape).ToList();
         return names.Any(one => one is null or "." or ".." || one.Contains('/'))
             ? null
-            : new Scope(activities, string.Join('/', names.Prepend(Directory)));
+            : new Scope(activities, string.Join('/', names.Prepend(Directory))) { IsDirectory = escaped.EndsWith('/') };
     }
 
     /// <summary>`/atlas/Role=production/Capability=NULL` is `/atlas:production`, else `/atlas:` or `/atlas`.</summary>

@@ -25,7 +25,11 @@ internal enum Activities
 }
 
 /// <summary>Activities at a path and below it. The path has no slash at its end.</summary>
-internal readonly record struct Scope(Activities Activities, string Path);
+internal readonly record struct Scope(Activities Activities, string Path)
+{
+    /// <summary>The issuer wrote the path with a trailing slash, so it does not cover a file of that name.</summary>
+    public bool IsDirectory { get; init; }
+}
 
 /// <summary>
 /// All that a bearer may do of what its user may. Scopes give no right: modes and rules count as for the user.
@@ -47,6 +51,13 @@ internal sealed record Scopes(ImmutableArray<Scope> All)
     public bool Allow(string path) =>
         At(path).HasFlag(Needed)
         || (OpensWay && All.Any(scope => scope.Activities.HasFlag(Needed) && IsWithin(scope.Path, path)));
+
+    /// <summary>Returns the scopes that apply if the path names a file.</summary>
+    public Scopes ForFile(string path) =>
+        this with
+        {
+            All = All.RemoveAll(scope => scope.IsDirectory && scope.Path == path),
+        };
 
     /// <summary>Whether an entry, or one below it, could be read, changed or removed only after a rename.</summary>
     public bool GainsByMove(string from, string to)

@@ -56,7 +56,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (
             (
                 LimitOf(moved, target.Path)
-                ?? Limits.Move(source, target.Path)
+                ?? Limits.Move(source, target.Path, isDirectory: moved is ChildEntry)
                 ?? ReservedNames.CheckRename(source, target.Path, moved)
             ) is
             { } limit

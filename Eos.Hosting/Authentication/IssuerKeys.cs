@@ -51,6 +51,8 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
         try
         {
             var keys = new JsonWebKeySet(await http.GetStringAsync(await DiscoverAsync())).GetSigningKeys();
+            if (keys.Count == 0)
+                throw new JsonException("its key set has no signing key");
             lock (_looking)
             {
                 _keys = keys;
@@ -64,9 +66,26 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
         }
     }
 
+    /// <summary>OpenID Connect appends the well-known path. WLCG puts it before the issuer's path.</summary>
     private async Task<Uri> DiscoverAsync()
     {
-        var text = await http.GetStringAsync($"{issuer.TrimEnd('/')}/.well-known/openid-configuration");
+        const string wellKnown = "/.well-known/openid-configuration";
+        var url = new Uri(issuer);
+        var path = url.AbsolutePath.TrimEnd('/');
+        try
+        {
+            return await ReadKeysUrlAsync(issuer.TrimEnd('/') + wellKnown);
+        }
+        catch (Exception e)
+            when (path.Length > 0 && e is HttpRequestException { StatusCode: not null } or JsonException)
+        {
+            return await ReadKeysUrlAsync(url.GetLeftPart(UriPartial.Authority) + wellKnown + path);
+        }
+    }
+
+    private async Task<Uri> ReadKeysUrlAsync(string configurationUrl)
+    {
+        var text = await http.GetStringAsync(configurationUrl);
         var page = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(text) ?? [];
         if ($"{page.GetValueOrDefault("issuer")}" != issuer)
             throw new JsonException("its configuration names another issuer");

@@ -79,7 +79,8 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
         var names = (CertificateSubject.Format(signer.SubjectName), CertificateSubject.Format(signer.IssuerName));
         return Directory
             .GetFiles(folder, "*.lsc")
-            .Select(file => File.ReadLines(file).Select(line => line.Trim()).Where(line => line.Length > 0).ToList())
+            .Select(file => File.ReadLines(file).Select(line => line.Trim()).Where(line => line.Length > 0))
+            .Select(lines => lines.Select(OpenSslSubject.Normalize).ToList())
             .Any(lines =>
                 Enumerable
                     .Range(0, Math.Max(0, lines.Count - 1))

@@ -26,7 +26,7 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
     public Refusal? Open(EosPath directory) => Check(directory, (scope, text) => scope.HasDirectory(text));
 
     /// <summary>To make, change or take away a file or link of this name.</summary>
-    public Refusal? ChangeFile(EosPath path) => Check(path, (scope, text) => scope.HasFile(text));
+    public Refusal? ChangeFile(EosPath path) => Check(path, (scope, text) => scope.HasFile(text), isFile: true);
 
     /// <summary>To make or take away a directory of this name.</summary>
     public Refusal? ChangeDirectory(EosPath path) =>
@@ -62,16 +62,22 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
     }
 
     /// <summary>To rename: the bearer must not be able to do more with an entry under its new name.</summary>
-    internal Refusal? Move(EosPath from, EosPath to) =>
-        who.Scopes?.GainsByMove($"{from}", $"{to}") == true
+    internal Refusal? Move(EosPath from, EosPath to, bool isDirectory)
+    {
+        if (who.Scopes is not { } scopes)
+            return null;
+        if (isDirectory && who.Proof == Proof.Issuer && !scopes.At($"{from}").HasFlag(Activities.Delete))
+            return new Refusal(Errno.AccessDenied, $"{from}: renaming a directory needs the scope storage.modify");
+        return scopes.GainsByMove($"{from}", $"{to}")
             ? new Refusal(Errno.AccessDenied, $"{to}: the token allows more there than at {from}")
             : null;
+    }
 
-    private Refusal? Check(EosPath path, Func<TokenScope, string, bool> isCovered)
+    private Refusal? Check(EosPath path, Func<TokenScope, string, bool> isCovered, bool isFile = false)
     {
         if (who.Uid == VirtualIdentity.NobodyId && path.Names.Length >= publicAccessLevel)
             return No($"the public sees {publicAccessLevel - 1} levels only");
-        if (who.Scopes is { } scopes)
+        if ((isFile ? who.Scopes?.ForFile($"{path}") : who.Scopes) is { } scopes)
             return scopes.Allow($"{path}") || (FileOf(path) is { } versioned && scopes.Allow(versioned))
                 ? null
                 : No("the token does not allow that here");

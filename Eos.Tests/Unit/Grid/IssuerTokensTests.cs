@@ -87,6 +87,30 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
     }
 
     [Fact]
+    public async Task The_well_known_path_may_precede_the_path_of_the_issuer()
+    {
+        Assert.True(_server.Files.TryRemove("/known/.well-known/openid-configuration", out var page));
+        _server.Files["/.well-known/openid-configuration/known"] = page;
+
+        Assert.Equal("ann", (await _tokens.VerifyAsync(_issuer.Sign(""), default)).Name);
+    }
+
+    [Fact]
+    public async Task An_empty_key_set_does_not_replace_the_known_keys()
+    {
+        var token = _issuer.Sign("");
+        await _tokens.VerifyAsync(token, default);
+        _issuer.ChangeKey();
+        _server.Files["/known/keys"] = """{"keys":[]}"""u8.ToArray();
+        Now += TimeSpan.FromSeconds(10);
+
+        await RefusedAsync(Errno.AccessDenied, _issuer.Sign(""));
+
+        Assert.Equal(2, _server.Requests.Count(request => request.Path == "/known/keys"));
+        Assert.Equal("ann", (await _tokens.VerifyAsync(token, default)).Name);
+    }
+
+    [Fact]
     public async Task No_keys_are_taken_from_a_server_that_no_authority_knows()
     {
         _tokens.Dispose();

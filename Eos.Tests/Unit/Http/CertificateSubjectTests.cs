@@ -21,6 +21,16 @@ public sealed class CertificateSubjectTests
         Assert.Equal("/DC=org/DC=example/OU=Users/CN=Ann Lee", CertificateSubject.Format(builder.Build()));
     }
 
+    [Theory]
+    [InlineData("/CN=host/voms.example.org", "CN=host/voms.example.org", true)]
+    [InlineData(@"/CN=host\/voms.example.org", "CN=host/voms.example.org", true)]
+    [InlineData("/postalCode=123/street=Main Street/CN=voms", "CN=voms, STREET=Main Street, OID.2.5.4.17=123", true)]
+    [InlineData("/2.5.4.9=Main Street/CN=voms", "CN=voms, STREET=Main Street", true)]
+    [InlineData(@"/O=Universit\xC3\xA4t", "O=Universität", true)]
+    [InlineData("/O=Test/CN=voms", "O=\"Test/CN=voms\"", false)]
+    public void A_subject_that_OpenSSL_printed_matches_only_its_certificate(string line, string name, bool matches) =>
+        Assert.Equal(matches, OpenSslSubject.Normalize(line) == CertificateSubject.Format(new(name)));
+
     [Fact]
     public void No_value_looks_like_a_further_part()
     {

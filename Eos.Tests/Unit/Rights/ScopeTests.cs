@@ -72,6 +72,32 @@ public sealed class ScopeTests
     }
 
     [Fact]
+    public void A_scope_with_a_trailing_slash_covers_a_directory_but_not_a_file_of_that_name()
+    {
+        Head Next() => Logins.WithScopes(_world, Owner, "storage.modify:/dev/d/x/");
+
+        Assert.Equal(Errno.AccessDenied, Why(new OpenWrite(Next(), $"{D}/x", 1, true, null)));
+        Assert.Equal(Errno.AccessDenied, Why(new TouchFile(Next(), $"{D}/x", true, false)));
+        Assert.IsType<Done>(_world.Eos.Do(new MakeDirectory(Next(), $"{D}/x", false, null)));
+        Assert.IsType<Done>(_world.Eos.Do(new RemoveDirectory(Next(), $"{D}/x")));
+        Assert.IsType<Done>(_world.Eos.Do(new MakeDirectory(Next(), $"{D}/x", false, null)));
+        Assert.IsType<Redirect>(_world.Eos.Do(new OpenWrite(Next(), $"{D}/x/f", 1, true, null)));
+    }
+
+    [Fact]
+    public void A_directory_is_renamed_with_storage_modify_or_MANAGE_but_not_with_storage_create()
+    {
+        var creates = Logins.WithScopes(_world, Owner, "storage.create:/dev/d");
+        Assert.Equal(Errno.AccessDenied, Why(new Rename(creates, $"{D}/sub", $"{D}/a", false)));
+
+        var modifies = Logins.WithScopes(_world, Owner, "storage.modify:/dev/d");
+        Assert.IsType<Done>(_world.Eos.Do(new Rename(modifies, $"{D}/sub", $"{D}/a", false)));
+
+        var manages = Bearer(_world, Logins.Macaroon(_world, Owner, D, "activity:MANAGE"));
+        Assert.IsType<Done>(_world.Eos.Do(new Rename(manages, $"{D}/a", $"{D}/b", false)));
+    }
+
+    [Fact]
     public void The_directories_above_a_scope_can_be_seen_and_made_but_not_listed_or_removed()
     {
         Head Next() => Logins.WithScopes(_world, Owner, "storage.read:/dev/d/a/b/f storage.modify:/dev/d/a/b/f");
