@@ -71,8 +71,6 @@ internal sealed record CopyRequest(
         );
     }
 
-    public static bool IsHttp(Uri url) => url is { Scheme: "http" or "https", UserInfo: "" };
-
     private static Uri? ReadUrl(string text)
     {
         if (text.Split("://", 2) is not [var scheme, var rest])
@@ -83,7 +81,7 @@ internal sealed record CopyRequest(
             "davs" or "s3s" => "https",
             var other => other,
         };
-        return Uri.TryCreate($"{meant}://{rest}", UriKind.Absolute, out var url) && IsHttp(url) ? url : null;
+        return RemoteUrl.Parse($"{meant}://{rest}");
     }
 
     private static List<(string Name, string Value)> ReadDelegated(IHeaderDictionary headers)

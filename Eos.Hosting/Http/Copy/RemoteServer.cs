@@ -11,24 +11,34 @@ internal sealed class RemoteServer : IDisposable
 {
     private const int MaxRedirects = 16;
 
-    /// <summary>Some servers never answer `Expect: 100-continue`. Others need time to say where the bytes go.</summary>
-    private static readonly TimeSpan ContinueTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>Some servers never answer `Expect: 100-continue`.</summary>
+    private static readonly TimeSpan ShortContinueTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Other servers need time to redirect, and close the connection if the body has begun by then.</summary>
+    private static readonly TimeSpan LongContinueTimeout = TimeSpan.FromSeconds(10);
 
     private readonly CopyRequest _order;
     private readonly CopySources _addresses;
     private readonly HttpClient _http;
+    private readonly HttpClient _httpForRetry;
 
     public RemoteServer(CopyRequest order, CopySources addresses, SourceAuthorities authorities, TimeSpan timeout)
     {
         _order = order;
         _addresses = addresses;
-        var handler = DirectHttp.Handler(timeout);
-        handler.UseCookies = false;
-        handler.Expect100ContinueTimeout = timeout / 2 < ContinueTimeout ? timeout / 2 : ContinueTimeout;
-        handler.ConnectCallback = (to, cancel) => ConnectAsync(to.DnsEndPoint, cancel);
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-            authorities.Trust(certificate, chain, errors);
-        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _http = CreateClient(ShortContinueTimeout);
+        _httpForRetry = CreateClient(LongContinueTimeout);
+
+        HttpClient CreateClient(TimeSpan continueTimeout)
+        {
+            var handler = DirectHttp.Handler(timeout);
+            handler.UseCookies = false;
+            handler.Expect100ContinueTimeout = timeout / 2 < continueTimeout ? timeout / 2 : continueTimeout;
+            handler.ConnectCallback = (to, cancel) => ConnectAsync(to.DnsEndPoint, cancel);
+            handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                authorities.Trust(certificate, chain, errors);
+            return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        }
     }
 
     /// <summary>No request goes out in the clear.</summary>
@@ -39,7 +49,11 @@ internal sealed class RemoteServer : IDisposable
 
     public string Name => $"the {(_order.IsPull ? "source" : "destination")} {_order.Remote.Authority}";
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _httpForRetry.Dispose();
+    }
 
     /// <summary>The answer that is no redirection, whatever its status.</summary>
     /// <param name="prepare">Gives each request its own headers and body.</param>
@@ -53,14 +67,14 @@ internal sealed class RemoteServer : IDisposable
         var url = _order.Remote;
         for (var redirects = 0; redirects <= MaxRedirects; redirects++)
         {
-            var answer = await SendOnceAsync(new HttpRequestMessage(method, url), prepare, cancel);
+            var answer = await SendOnceAsync(_http, new HttpRequestMessage(method, url), prepare, cancel);
             if ((int)answer.StatusCode is not (301 or 302 or 303 or 307 or 308))
                 return answer;
             using (answer)
-                url =
-                    Uri.TryCreate(url, answer.Headers.Location, out var next) && CopyRequest.IsHttp(next)
-                        ? next
-                        : throw Fails("it redirects to no URL of HTTP");
+            {
+                answer.Headers.NonValidated.TryGetValues("Location", out var location);
+                url = RemoteUrl.Resolve(url, location.ToString()) ?? throw Fails("it redirects to no URL of HTTP");
+            }
         }
         throw Fails("it redirects without end");
     }
@@ -81,6 +95,7 @@ internal sealed class RemoteServer : IDisposable
     public HttpRefusal Fails(string why) => new(StatusCodes.Status502BadGateway, Errno.Communication, $"{Name}: {why}");
 
     private async Task<HttpResponseMessage> SendOnceAsync(
+        HttpClient http,
         HttpRequestMessage request,
         Action<HttpRequestMessage> prepare,
         CancellationToken cancel
@@ -92,9 +107,14 @@ internal sealed class RemoteServer : IDisposable
         prepare(request);
         if ((url.Scheme, url.IdnHost, url.Port) == (_order.Remote.Scheme, _order.Remote.IdnHost, _order.Remote.Port))
             Delegate(request);
+        var start = SystemClock.Instance.Now;
         try
         {
-            return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+            return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+        }
+        catch (HttpRequestException failure) when (MayBeLateRedirect(failure))
+        {
+            return await SendOnceAsync(_httpForRetry, new HttpRequestMessage(request.Method, url), prepare, cancel);
         }
         catch (HttpRequestException failure)
         {
@@ -110,6 +130,12 @@ internal sealed class RemoteServer : IDisposable
         {
             throw Fails("it accepts no connection");
         }
+
+        bool MayBeLateRedirect(HttpRequestException failure) =>
+            http == _http
+            && request.Content is not null
+            && failure.InnerException is IOException
+            && SystemClock.Instance.Now - start < LongContinueTimeout;
     }
 
     private void Delegate(HttpRequestMessage request)

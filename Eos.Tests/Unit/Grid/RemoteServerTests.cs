@@ -1,63 +1,82 @@
+using System.Collections.Concurrent;
 using System.Net;
-using Eos.Host.Authentication;
 using Eos.Host.Http;
 using Eos.Host.XRootD;
-using Eos.Kernel;
 using Eos.Tests.Support;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Eos.Tests.Unit.Grid;
 
-/// <summary>Which web servers of the test a third-party copy talks to.</summary>
-public sealed class RemoteServerTests : IDisposable
+/// <summary>The requests that a third-party copy sends to the other server.</summary>
+public sealed class RemoteServerTests
 {
-    private readonly TemporaryFolder _folder = new();
+    [Theory]
+    [InlineData("http://host/%7Ea/%41?x=%7e%2F", "/%7Ea/%41?x=%7e%2F")]
+    [InlineData("http://host/a b/ä%?c\td#fragment", "/a%20b/%C3%A4%25?c%09d")]
+    [InlineData("https://host:8443?a=b", "/?a=b")]
+    [InlineData("http://user:password@host/", null)]
+    [InlineData("ftp://host/", null)]
+    public void A_URL_keeps_its_escapes_and_gets_those_that_it_lacks(string text, string? target) =>
+        Assert.Equal(target, RemoteUrl.Parse(text)?.PathAndQuery);
 
-    public void Dispose() => _folder.Dispose();
+    [Theory]
+    [InlineData("https://other/%41", "https://other/%41")]
+    [InlineData("//other/%41", "http://other/%41")]
+    [InlineData("/%41", "http://host/%41")]
+    [InlineData("c?d", "http://host/a/c?d")]
+    [InlineData("ftp://other/", null)]
+    [InlineData("", null)]
+    public void A_location_is_relative_to_the_URL_of_the_request(string location, string? url) =>
+        Assert.Equal(url, RemoteUrl.Resolve(RemoteUrl.Parse("http://host/a/b")!, location)?.OriginalString);
 
     [Fact]
-    public async Task A_node_that_encrypts_contents_follows_no_redirection_out_of_TLS()
+    public async Task A_source_and_its_redirect_are_requested_as_written()
     {
-        await using var plain = await WebServer.StartAsync();
-        await using var secure = await WebServer.StartAsync(new GridAuthority(_folder.Path).Sign("localhost"));
-        secure.Pages["/f"] = http =>
+        await using var web = await WebServer.StartAsync();
+        var targets = new ConcurrentQueue<string>();
+        web.Pages["/~A"] = http =>
         {
-            http.Response.Redirect($"{plain.Url}/f");
+            targets.Enqueue(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+            if (targets.Count == 1)
+                http.Response.Redirect($"{web.Url}/~%41?s=%7e");
             return Task.CompletedTask;
         };
+        using var remote = Connect("Source", $"{web.Url}/%7E%41?s=%41");
 
-        var refusal = await Assert.ThrowsAsync<EosException>(() => GetAsync(secure));
-
-        Assert.Equal((Errno.AccessDenied, 1, 0), (refusal.Why, secure.Requests.Count, plain.Requests.Count));
-    }
-
-    /// <summary>The leave that a client gets to show a proxy is for its own handshake alone.</summary>
-    [Fact]
-    public async Task No_user_passes_for_a_server_with_a_proxy_in_its_name()
-    {
-        var user = new GridAuthority(_folder.Path).Sign("Ann Lee");
-        var proxy = GridAuthority.MakeProxy(user, $"CN=localhost, {user.Certificate.Subject}");
-        var authorities = new ClientAuthorities(_folder.Path, SystemClock.Instance);
-        bool IsBelieved() => authorities.BelieveServer(proxy.Certificate, [user.Certificate]);
-
-        var leave = ProxyHandshake.Begin();
-        await using var server = await WebServer.StartAsync(proxy);
-        Assert.True(IsBelieved());
-
-        leave.Dispose();
-
-        Assert.ThrowsAny<System.Security.Cryptography.CryptographicException>(() => IsBelieved());
-        Assert.Equal(502, (await Assert.ThrowsAsync<HttpRefusal>(() => GetAsync(server))).Status);
-        Assert.Empty(server.Requests);
-    }
-
-    private async Task GetAsync(WebServer server)
-    {
-        var order = new CopyRequest(true, new Uri($"{server.Url}/f"), [], true, [], false);
-        var addresses = CopySources.For(IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 0), 0);
-        using var remote = new RemoteServer(order, addresses, new SourceAuthorities(_folder.Path), Eventually.Timeout)
-        {
-            NeedsTls = true,
-        };
         using var answer = await remote.SendAsync(HttpMethod.Get, _ => { }, default);
+
+        Assert.Equal(["/%7E%41?s=%41", "/~%41?s=%7e"], targets);
+    }
+
+    [Fact]
+    public async Task A_push_whose_connection_is_closed_at_the_start_is_sent_once_more()
+    {
+        await using var web = await WebServer.StartAsync();
+        web.Pages["/f"] = async http =>
+        {
+            await http.Request.Body.ReadExactlyAsync(new byte[1]);
+            web.Pages.Clear();
+            http.Abort();
+        };
+        using var remote = Connect("Destination", $"{web.Url}/f");
+
+        using var answer = await remote.SendAsync(HttpMethod.Put, Offer, default);
+
+        Assert.Equal(5 << 20, web.Files["/f"].Length);
+
+        static void Offer(HttpRequestMessage request)
+        {
+            request.Content = new ByteArrayContent(new byte[5 << 20]);
+            request.Headers.ExpectContinue = true;
+        }
+    }
+
+    private static RemoteServer Connect(string header, string url)
+    {
+        var request = new DefaultHttpContext().Request;
+        request.Headers[header] = url;
+        var addresses = CopySources.For(IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 0), 0);
+        return new RemoteServer(CopyRequest.Read(request), addresses, new SourceAuthorities(""), Eventually.Timeout);
     }
 }

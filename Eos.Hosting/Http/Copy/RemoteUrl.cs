@@ -1,0 +1,47 @@
+using System.Text.RegularExpressions;
+
+namespace Eos.Host.Http;
+
+/// <summary>Parses the URLs of other servers. Escapes stay as written, because they may be signed.</summary>
+internal static partial class RemoteUrl
+{
+    private static readonly UriCreationOptions AsWritten = new()
+    {
+        DangerousDisablePathAndQueryCanonicalization = true,
+    };
+
+    /// <summary>Null: it is not an absolute HTTP or HTTPS URL, or it has a password.</summary>
+    public static Uri? Parse(string text)
+    {
+        if (
+            !Uri.TryCreate(text, UriKind.Absolute, out var url)
+            || url is not { Scheme: "http" or "https", UserInfo: "" }
+        )
+            return null;
+
+        var written = PathAndQuery().Match(text).Groups["target"].Value;
+        var target = Unsafe().Replace(written, found => Uri.EscapeDataString(found.Value));
+        var slash = target.StartsWith('/') ? "" : "/";
+        return new Uri(url.GetLeftPart(UriPartial.Authority) + slash + target, AsWritten);
+    }
+
+    /// <summary>Resolves the Location header of a redirect. Null: as for <see cref="Parse"/>.</summary>
+    public static Uri? Resolve(Uri from, string location)
+    {
+        var origin = new Uri(from.OriginalString);
+        return location switch
+        {
+            "" => null,
+            ['/', '/', ..] => Parse($"{origin.Scheme}:{location}"),
+            ['/', ..] => Parse(origin.GetLeftPart(UriPartial.Authority) + location),
+            _ => Parse(location) ?? (Uri.TryCreate(origin, location, out var next) ? Parse(next.AbsoluteUri) : null),
+        };
+    }
+
+    [GeneratedRegex("^[^/]*//[^/?#]*(?<target>[^#]*)")]
+    private static partial Regex PathAndQuery();
+
+    /// <summary>Matches what RFC 3986 does not allow in a path or query.</summary>
+    [GeneratedRegex(@"[^-A-Za-z0-9._~:/?@!$&'()*+,;=\[\]%]+|%(?![0-9A-Fa-f]{2})")]
+    private static partial Regex Unsafe();
+}
