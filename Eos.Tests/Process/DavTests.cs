@@ -308,6 +308,23 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("D:lastmodified", "1000000000", "200")]
+    [InlineData("Z:Win32LastModifiedTime", "Sun, 09 Sep 2001 01:46:40 GMT", "200")]
+    [InlineData("D:lastmodified", "99999999999", "409")]
+    public async Task PROPPATCH_sets_the_modification_time(string name, string value, string status)
+    {
+        var file = $"time-{Guid.NewGuid():n}";
+        await _dav.MustAsync(201, "PUT", file, "bytes");
+        var property = $"<{name} xmlns:Z='urn:schemas-microsoft-com:'>{value}</{name}>";
+
+        var answer = await _dav.MustAsync(207, "PROPPATCH", file, Patch(property));
+
+        Assert.Contains(status, answer.Values("status").Single());
+        var time = (await _dav.MustAsync(207, "PROPFIND", file, null, "Depth: 0")).Values("getlastmodified").Single();
+        Assert.Equal(status == "200", time == "Sun, 09 Sep 2001 01:46:40 GMT");
+    }
+
     [Fact]
     public async Task Parts_of_ownCloud_become_one_file_with_its_time_if_the_checksum_is_right()
     {

@@ -1,7 +1,11 @@
+using System.Globalization;
 using System.Xml.Linq;
+using Eos.Api;
+using Eos.Gateway;
 using Eos.Kernel;
 using Eos.Namespace;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 using static Eos.Host.Http.DavXml;
 
 namespace Eos.Host.Http;
@@ -11,6 +15,12 @@ internal static class DeadProperties
 {
     /// <summary>Of those in `DAV:`, the only ones that are the client's.</summary>
     private static readonly string[] Writable = ["displayname", "getcontentlanguage"];
+
+    /// <summary>Sets the modification time for ownCloud's clients, and is not stored.</summary>
+    private static XName LastModified => Dav + "lastmodified";
+
+    /// <summary>Sets the modification time for Windows, and is also stored.</summary>
+    private static XName Win32LastModified => "{urn:schemas-microsoft-com:}Win32LastModifiedTime";
 
     public static IEnumerable<XElement> In(IReadOnlyDictionary<string, string> attributes) =>
         from attribute in attributes
@@ -24,27 +34,21 @@ internal static class DeadProperties
     {
         await call.Client.StatStoredAsync(call.Name, call.Cancel);
         var update = await ReadAsync(call, "propertyupdate");
-        var changes = new Dictionary<XName, string>();
+        var changes = new Dictionary<XName, XElement?>();
         foreach (
             var step in update?.Elements().Where(step => step.Name == Dav + "set" || step.Name == Dav + "remove") ?? []
         )
         {
             foreach (var property in step.Elements(Dav + "prop").Elements())
-                changes[property.Name] = step.Name == Dav + "set" ? TextOf(WithLanguage(property)) : "";
+                changes[property.Name] = step.Name == Dav + "set" ? WithLanguage(property) : null;
         }
 
         if (changes.Count == 0)
             throw new EosException(Errno.Invalid, "the request changes no property");
         await Preconditions.CheckAsync(call);
-        var isRefused = changes.Keys.Any(IsProtected);
-        if (isRefused)
-            await call.Client.StatStoredAsync(call.Name, call.Cancel);
-        else
-            await call.Client.SetAttributesAsync(
-                call.Name,
-                changes.Select(change => KeyValuePair.Create(KeyOf(change.Key), change.Value)),
-                cancel: call.Cancel
-            );
+        var isRefused = changes.Any(change => Validate(change.Key, change.Value) is not null);
+        if (!isRefused)
+            await ApplyAsync(call, changes);
 
         var response = Response(call.Path, changes.Keys.Select(name => (StatusOf(name), new XElement(name))));
         await AnswerAsync(
@@ -55,12 +59,8 @@ internal static class DeadProperties
         );
 
         int StatusOf(XName name) =>
-            (IsProtected(name), isRefused) switch
-            {
-                (true, _) => StatusCodes.Status403Forbidden,
-                (_, true) => StatusCodes.Status424FailedDependency,
-                _ => StatusCodes.Status200OK,
-            };
+            Validate(name, changes[name])
+            ?? (isRefused ? StatusCodes.Status424FailedDependency : StatusCodes.Status200OK);
     }
 
     /// <summary>Gives a copy the properties of its source, in place of those that it has.</summary>
@@ -73,6 +73,43 @@ internal static class DeadProperties
             changes[KeyOf(property.Name)] = TextOf(property);
         if (changes.Count > 0)
             await call.Client.SetAttributesAsync(to, changes, cancel: call.Cancel);
+    }
+
+    /// <summary>Returns the status of a change that is refused, or null. A change without a value removes.</summary>
+    private static int? Validate(XName name, XElement? value)
+    {
+        if (name == LastModified && value is not null)
+            return ParseTime(value) is null ? StatusCodes.Status409Conflict : null;
+        return IsProtected(name) ? StatusCodes.Status403Forbidden : null;
+    }
+
+    private static async Task ApplyAsync(NamespaceCall call, Dictionary<XName, XElement?> changes)
+    {
+        var attributes = changes
+            .Where(change => change.Key != LastModified)
+            .ToDictionary(change => KeyOf(change.Key), change => change.Value is { } value ? TextOf(value) : "");
+        if (attributes.Count > 0)
+            await call.Client.SetAttributesAsync(call.Name, attributes, cancel: call.Cancel);
+
+        var time = changes.GetValueOrDefault(LastModified) ?? changes.GetValueOrDefault(Win32LastModified);
+        if (time is not null && ParseTime(time) is { } modified)
+            await call.Client.AskAsync<GatewayProtocol.Done>(
+                head => new MountProtocol.ChangeTimes(head, call.Name, Accessed: null, modified),
+                call.Cancel
+            );
+    }
+
+    /// <summary>Reads seconds since 1970 or an HTTP date. Null: it is neither, or is out of range.</summary>
+    private static Instant? ParseTime(XElement property)
+    {
+        const long nanosecondsPerSecond = 1_000_000_000;
+        const long maxSeconds = long.MaxValue / nanosecondsPerSecond;
+        if (HeaderUtilities.TryParseDate(property.Value.Trim(), out var date))
+            return FromSeconds(date.ToUnixTimeSeconds());
+        return long.TryParse(property.Value, CultureInfo.InvariantCulture, out var number) ? FromSeconds(number) : null;
+
+        static Instant? FromSeconds(long seconds) =>
+            seconds is >= -maxSeconds and <= maxSeconds ? new Instant(seconds * nanosecondsPerSecond) : null;
     }
 
     private static bool IsProtected(XName name) => name.Namespace == Dav && !Writable.Contains(name.LocalName);
