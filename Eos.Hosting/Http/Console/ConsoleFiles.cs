@@ -1,4 +1,7 @@
+using System.Text.Json.Nodes;
+using Eos.Kernel;
 using Microsoft.Net.Http.Headers;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
@@ -17,7 +20,7 @@ internal static class ConsoleFiles
             response.Headers.ContentSecurityPolicy = "default-src 'none'; sandbox";
             return Task.CompletedTask;
         });
-        return call.Parts.Contents.GetAsync(TransferOf(call));
+        return call.Parts.Contents.GetAsync(TransferOf(call), sendsType: false);
     }
 
     public static Task UploadAsync(ConsoleCall call) => call.Parts.Contents.PutAsync(TransferOf(call));
@@ -31,6 +34,37 @@ internal static class ConsoleFiles
         var request = call.Http.Request;
         var origin = request.Headers.Origin.FirstOrDefault($"{request.Scheme}://{request.Host}");
         await call.TellAsync(origin + printed.Split($"http://{host}", 2)[^1]);
+    }
+
+    /// <summary>The command describes a hard link itself. The console shows its file, under the link's name.</summary>
+    public static async Task DescribeAsync(ConsoleCall call)
+    {
+        if (await DescribeLinkedFileAsync(call) is not { } info)
+        {
+            await call.RunAsync();
+            return;
+        }
+
+        info["path"] = call["path"];
+        info["name"] = call["path"].Split('/')[^1];
+        await call.ListAsync([info]);
+    }
+
+    /// <summary>Null: the path is not a hard link, or the caller may not enter the directory of its file.</summary>
+    private static async Task<JsonNode?> DescribeLinkedFileAsync(ConsoleCall call)
+    {
+        try
+        {
+            if (await call.Client.InfoAsync(call["path"], call.Cancel) is not FileInformation { File.IsHardLink: true })
+                return null;
+
+            var file = await call.Client.StatAsync(call["path"], call.Cancel);
+            return JsonNode.Parse(await call.RunAsync(["--json", "fileinfo", $"fid:{file.Id}"], call.Cancel));
+        }
+        catch (EosException denied) when (denied.Why is Errno.AccessDenied or Errno.NotPermitted)
+        {
+            return null;
+        }
     }
 
     private static NamespaceCall TransferOf(ConsoleCall call) => new(call.Http, call.Client, call["path"], IsDav: true);

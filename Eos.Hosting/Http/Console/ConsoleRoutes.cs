@@ -119,7 +119,10 @@ internal static class ConsoleRoutes
                 More = "{after?}",
                 Answer = ConsoleLists.DirectoryAsync,
             },
-            new(Get, "files/info", "Get an entry's metadata, attributes and replicas", "fileinfo", "{path}"),
+            new(Get, "files/info", "Get an entry's metadata, attributes and replicas", "fileinfo", "{path}")
+            {
+                Answer = ConsoleFiles.DescribeAsync,
+            },
             new(Get, Contents, "Download a file", "cp", "{path} .") { Answer = ConsoleFiles.DownloadAsync },
             new(Put, Contents, "Upload a file", "cp", "FILE {path}") { Answer = ConsoleFiles.UploadAsync },
             new(Post, "files/mkdir", "Create a directory", "mkdir", "{path}"),

@@ -1,4 +1,8 @@
 using System.Security.Cryptography;
+using Eos.Api;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -57,6 +61,38 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
         await _tools.CopyAsync("-r", _tools.Url("/eos/dev/links"), _folder.Path);
         Assert.Equal("eleven char", await File.ReadAllTextAsync(_folder.Of("links/to-d/f")));
         Assert.Equal("eleven char", await File.ReadAllTextAsync(_folder.Of("links/to-f")));
+    }
+
+    [XRootDFact]
+    public async Task Hard_links_are_regular_files_for_recursive_copies_and_the_console()
+    {
+        await StoreAsync("/eos/dev/hard/f", "eleven char");
+        await using var root = new EosClient(
+            ClusterLink.To([one.Node.Status.Remoting], one.Node.Keytab),
+            new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
+            TimeSpan.FromMinutes(2)
+        );
+        await root.AskAsync<GatewayProtocol.Done>(
+            head => new MountProtocol.MakeHardLink(head, "/eos/dev/hard/f", "/eos/dev/hard/g"),
+            default
+        );
+
+        await _tools.CopyAsync("-r", _tools.Url("/eos/dev/hard"), _folder.Path);
+        Assert.Equal(["f", "g"], Directory.GetFileSystemEntries(_folder.Of("hard")).Select(Path.GetFileName).Order());
+        Assert.Equal("eleven char", await File.ReadAllTextAsync(_folder.Of("hard/g")));
+
+        (await one.Node.CliAsync("cp", "-r", "/eos/dev/hard/", "/eos/dev/hard-copy/")).MustBe(Errno.None, "");
+        using var console = new ConsoleClient($"http://{one.Node.Status.Http}");
+        foreach (var directory in (string[])["hard", "hard-copy"])
+        {
+            var listed = (await console.GetAsync($"files?path=/eos/dev/{directory}")).Records;
+            Assert.Equal(
+                ["f file 11", "g file 11"],
+                listed.Select(row => $"{row!["name"]} {row["type"]} {row["size"]}")
+            );
+            var info = (await console.GetAsync($"files/info?path=/eos/dev/{directory}/g")).Records[0]!;
+            Assert.Equal("g 11 ", $"{info["name"]} {info["size"]} {info["target"]}");
+        }
     }
 
     [XRootDFact]
