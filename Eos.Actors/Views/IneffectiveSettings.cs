@@ -99,6 +99,7 @@ internal static class IneffectiveSettings
         "policy.layout",
         "policy.nstripes",
         "policy.space",
+        "srr.status",
         "status*",
         "taperestapi.status",
         "token.generation",

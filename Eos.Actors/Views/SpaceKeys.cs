@@ -115,6 +115,7 @@ public static class SpaceKeys
         "stall",
         "fuse",
         "taperestapi.",
+        "srr.",
         "scitoken",
     ];
 

@@ -191,6 +191,7 @@ public sealed class HttpDoors : IAsyncDisposable
         var console = commands is null
             ? null
             : new ConsoleEndpoint(new(settings, client, callers, logins.OfHttp, contents, commands), _meter);
+        var report = commands is null ? null : new ResourceReportEndpoint(client, commands, SystemClock.Instance);
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -207,6 +208,7 @@ public sealed class HttpDoors : IAsyncDisposable
                     "a page of another site needs a token to change something here"
                 ),
                 SocketFrames.HttpPath => users.RunAsync(http),
+                ResourceReportEndpoint.Path when report is not null => report.RunAsync(http),
                 var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
                 var path when NamespaceCall.IsWithin(path, "/eos") => endpoint.RunAsync(http, path, ports.IsDav(http)),
                 "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => endpoint.RunAsync(
