@@ -164,7 +164,10 @@ internal sealed class NamespaceEndpoint(
             FileHeaders.Write(response, new FileId(entry.Id), entry.Checksum, modified);
             FileHeaders.WriteContentDigest(response, [entry.Checksum]);
             response.Headers.AcceptRanges = "bytes";
-            response.ContentType = "application/octet-stream";
+            var attributes = entry.Attributes.Extended
+                ? await DavLocks.AttributesAsync(call, call.Path)
+                : GatewayProtocol.NoOptions;
+            ContentTypes.Write(response, call.Path, attributes);
         }
 
         if (call.IsDav)

@@ -243,6 +243,12 @@ public static partial class GatewayProtocol
         /// <summary>All of a small file that lies on the gateway's node, if that was asked for; else empty.</summary>
         internal ReadOnlyMemory<byte> Bytes { get; init; }
 
+        /// <summary>The stored content type of the file to read; empty: it has none.</summary>
+        internal string ContentType { get; init; } = "";
+
+        /// <summary>The stored content encoding of the file to read; empty: it has none.</summary>
+        internal string ContentEncoding { get; init; } = "";
+
         /// <summary>The URL to PUT to or GET from.</summary>
         public Uri Url
         {

@@ -177,6 +177,8 @@ public static partial class GatewayWire
         w.Part(41, EntryCodec, m.Entry);
         w.Bytes(42, m.Bytes.Span);
         w.Flag(43, m.IsOutdated);
+        w.Text(60, m.ContentType);
+        w.Text(61, m.ContentEncoding);
     }
 
     private static Redirect ReadRedirect(FieldReader r) =>
@@ -198,5 +200,7 @@ public static partial class GatewayWire
             Entry = r.OptionalPart(41, EntryCodec),
             Bytes = r.Bytes(42),
             IsOutdated = r.Flag(43),
+            ContentType = r.Text(60),
+            ContentEncoding = r.Text(61),
         };
 }

@@ -31,6 +31,10 @@ internal static class ObjectAttributes
     /// <summary>Before the name of a header that is sent with the object.</summary>
     public const string Header = User + "header.";
 
+    /// <summary>The headers that HTTP and WebDAV share with S3.</summary>
+    public const string ContentType = Header + "content-type",
+        ContentEncoding = Header + "content-encoding";
+
     /// <summary>Of a directory that S3 has made. It has the key of an upload, or nothing.</summary>
     public const string Folder = System + "folder";
 
@@ -100,6 +104,19 @@ internal static class ObjectAttributes
         attributes.IsEmpty
             ? attributes
             : attributes.RemoveRange(attributes.Keys.Where(k => IsKey(k) && k != Versioned));
+
+    /// <summary>Selects the valid shared headers from the options of an upload. Null: there are none.</summary>
+    public static ImmutableSortedDictionary<string, string>? SharedHeadersIn(
+        ImmutableSortedDictionary<string, string> options
+    )
+    {
+        var others = options.Where(one => one.Key is not (ContentType or ContentEncoding) || !IsHeaderValue(one.Value));
+        return options.RemoveRange(others.Select(one => one.Key)) is { IsEmpty: false } headers ? headers : null;
+    }
+
+    /// <summary>Whether a header can have the text, and it is short enough for a capability or a URL.</summary>
+    public static bool IsHeaderValue(string text) =>
+        text.Length is > 0 and <= 200 && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     /// <summary>Tags are kept as the query of a URL.</summary>
     public static IEnumerable<(string Key, string Value)> ParseTags(string text) =>

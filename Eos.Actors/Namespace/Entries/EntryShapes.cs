@@ -68,6 +68,8 @@ public static class EntryShapes
             w.Flag(46, v.InVersionedBucket);
             if (v.OfNewKey is { } attributes)
                 w.Map(21, attributes);
+            if (v.Headers is { } headers)
+                w.Map(60, headers);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
         {
@@ -83,6 +85,7 @@ public static class EntryShapes
             IsAppend = r.Flag(45),
             InVersionedBucket = r.Flag(46),
             OfNewKey = r.Map(21) is { IsEmpty: false } attributes ? attributes : null,
+            Headers = r.Map(60) is { IsEmpty: false } headers ? headers : null,
         }
     );
 

@@ -74,6 +74,9 @@ public static partial class DirectoryProtocol
         /// <summary>An S3 object that is replaced stays as a version, even if it has no version id.</summary>
         internal bool InVersionedBucket { get; init; }
 
+        /// <summary>The attributes for the content type and encoding of an HTTP upload; null: it has none.</summary>
+        internal ImmutableSortedDictionary<string, string>? Headers { get; init; }
+
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];

@@ -100,6 +100,8 @@ public sealed partial record DirectoryState
                     ObjectAttributes.AfterOverwrite(TapeCopy.AfterOverwrite(old.Attributes))
                 )
         );
+        if (open.Plan.Headers is { } headers)
+            file = file with { Attributes = file.Attributes.SetItems(headers) };
         if (open.Plan.Continues && old is not null)
             file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is not null);
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);

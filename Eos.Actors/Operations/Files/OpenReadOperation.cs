@@ -75,6 +75,11 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             if (await events.FireAsync(WorkflowNames.Open, real, found.Self, file.File) is { } failure)
                 return failure;
         NoteAccess(found, file);
+        redirect = redirect with
+        {
+            ContentType = file.File.Attributes.GetValueOrDefault(ObjectAttributes.ContentType, ""),
+            ContentEncoding = file.File.Attributes.GetValueOrDefault(ObjectAttributes.ContentEncoding, ""),
+        };
         return request.TakesBytes ? await WithBytesAsync(redirect, path.Name, file.File) : redirect;
     }
 

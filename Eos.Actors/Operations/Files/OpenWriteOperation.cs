@@ -227,6 +227,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Mode = request.Mode,
             Continues = request is { Continues: true, Replaces: not null },
             OfNewKey = request.OfNewKey.IsEmpty ? null : request.OfNewKey,
+            Headers =
+                Facts.Format >= Levels.VerifiedMetadata ? ObjectAttributes.SharedHeadersIn(request.Options) : null,
         };
     }
 

@@ -28,7 +28,10 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
 
     /// <summary>Attributes cost a request for each entry that has any.</summary>
     private bool NeedsAttributes =>
-        named is null || named.Any(name => name == Locks || name == Dav + "displayname" || name.Namespace != Dav);
+        named is null
+        || named.Any(name =>
+            name == Locks || name.Namespace != Dav || name.LocalName is "displayname" or "getcontenttype"
+        );
 
     public static async Task FindAsync(NamespaceCall call)
     {
@@ -86,7 +89,8 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         var attributes =
             NeedsAttributes && entry.Attributes.Extended ? await DavLocks.AttributesAsync(call, path) : NoOptions;
         var locks = DavLocks.In(attributes).UnionBy(_deepLocks, held => held.Id);
-        var all = DeadProperties.In(attributes).UnionBy(LiveOf(path, entry, locks), property => property.Name);
+        var live = LiveOf(path, entry, ContentTypes.Find(path, attributes), locks);
+        var all = DeadProperties.In(attributes).UnionBy(live, property => property.Name);
         var href = entry.Kind == EntryKind.Directory ? NamespaceCall.Join(path, "") : path;
         if (named is null)
             return Response(
@@ -105,7 +109,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         );
     }
 
-    private static IEnumerable<XElement> LiveOf(string path, Entry entry, IEnumerable<WriteLock> locks)
+    private static IEnumerable<XElement> LiveOf(string path, Entry entry, string type, IEnumerable<WriteLock> locks)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
         var times = entry.Attributes.Times;
@@ -116,7 +120,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
             times.Born.ToDateTimeOffset().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
         );
         yield return new(Dav + "getlastmodified", FileHeaders.Date(times.Modified));
-        yield return new(Dav + "getcontenttype", isDirectory ? "httpd/unix-directory" : "application/octet-stream");
+        yield return new(Dav + "getcontenttype", isDirectory ? "httpd/unix-directory" : type);
         yield return new(Dav + "supportedlock", Supported("exclusive"), Supported("shared"));
         yield return DavLocks.Discovery(locks);
         if (isDirectory)

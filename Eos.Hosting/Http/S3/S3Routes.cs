@@ -5,6 +5,8 @@ namespace Eos.Host.Http;
 /// <summary>Who answers which method for which part of a bucket or object.</summary>
 internal static class S3Routes
 {
+    private const string SessionToken = "x-amz-security-token";
+
     /// <summary>Words of a query that name a part. Signatures of version 2 cover them.</summary>
     public static readonly FrozenSet<string> Subresources = (
         "abac accelerate acl analytics annotation attributes cors delete encryption intelligent-tiering inventory "
@@ -23,7 +25,7 @@ internal static class S3Routes
         "x-amz-write-offset-bytes",
         "x-amz-website-redirect-location",
         "x-amz-object-ownership",
-        "x-amz-security-token",
+        SessionToken,
         "x-amz-mfa",
     ];
 
@@ -49,8 +51,10 @@ internal static class S3Routes
 
     public static void CheckHeaders(IReadOnlyDictionary<string, string> headers)
     {
-        foreach (var name in headers.Keys)
+        foreach (var (name, value) in headers)
         {
+            if (name == SessionToken && value.Length == 0)
+                continue; // Clients send this when AWS_SESSION_TOKEN is set but empty.
             if (Array.Exists(Unserved, start => name.StartsWith(start, StringComparison.Ordinal)))
                 throw S3Error.NotImplemented($"the header {name}");
         }

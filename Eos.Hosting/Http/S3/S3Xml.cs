@@ -55,7 +55,9 @@ internal static class S3Xml
     public static string Date(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    public static XElement Date(string name, Instant time) => new(name, Date(time.ToDateTimeOffset()));
+    /// <summary>Has whole seconds, because sync tools compare it with the header Last-Modified.</summary>
+    public static XElement Date(string name, Instant time) =>
+        new(name, Date(DateTimeOffset.FromUnixTimeSeconds(time.Seconds)));
 
     /// <summary>Where blanks have been sent before, only the document follows.</summary>
     public static async Task AnswerAsync(HttpResponse response, XElement root)

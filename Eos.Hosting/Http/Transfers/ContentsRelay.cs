@@ -39,13 +39,18 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
     private readonly HttpClient _http = DirectHttp.Client(timeout);
 
     /// <param name="open">Asks the gateway for a place, but for these filesystems.</param>
-    /// <param name="query">Further keys for the data port, each with its `&amp;`.</param>
-    public async Task RunAsync(HttpContext http, Func<ImmutableArray<FsId>, Task<Redirect>> open, string query)
+    /// <param name="queryFor">Gives further keys for the data port, each with its `&amp;`.</param>
+    public async Task RunAsync(
+        HttpContext http,
+        Func<ImmutableArray<FsId>, Task<Redirect>> open,
+        Func<Redirect, string> queryFor
+    )
     {
         var body = HttpMethods.IsGet(http.Request.Method) ? null : new Body(http);
         for (ImmutableArray<FsId> failed = []; ; )
         {
             var to = await open(failed);
+            var query = queryFor(to);
             if (local() is { } here && here.Serves(to, isRead: body is null))
             {
                 http.Response.OnStarting(() =>

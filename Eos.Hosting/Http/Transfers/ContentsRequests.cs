@@ -18,12 +18,17 @@ namespace Eos.Host.Http;
 /// <param name="needsTls">This node moves contents by TLS only.</param>
 internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
 {
-    public Task GetAsync(NamespaceCall call)
+    /// <param name="sendsType">Whether the response has the file's content type and encoding.</param>
+    public Task GetAsync(NamespaceCall call, bool sendsType = true)
     {
         var query = QueryOf(call.Request);
         if (RequestOptions.ParseToRead(query).Refusal is { } bad)
             throw new EosException(bad.Why, bad.Text);
-        return TransferAsync(call, excluded => call.Client.OpenReadAsync(call.Path, excluded, query, call.Cancel));
+        return TransferAsync(
+            call,
+            excluded => call.Client.OpenReadAsync(call.Path, excluded, query, call.Cancel),
+            sendsType
+        );
     }
 
     public async Task PutAsync(NamespaceCall call)
@@ -58,7 +63,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         var isAllSaid = isForNew && request.Headers.IfMatch.Count == 0;
         var options = new PutOptions(AnnouncedSize(request), !isForNew)
         {
-            Query = query,
+            Query = ContentTypes.AddToOptions(query, call),
             Replaces = isAllSaid ? null : await Preconditions.CheckAsync(call),
         };
         await TransferAsync(call, excluded => call.Client.OpenWriteAsync(call.Path, options, excluded, call.Cancel));
@@ -83,7 +88,8 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
     /// <summary>307 keeps method and body; what the client said of the bytes travels along in the query.</summary>
     private async Task TransferAsync(
         NamespaceCall call,
-        Func<ImmutableArray<FsId>, Task<GatewayProtocol.Redirect>> open
+        Func<ImmutableArray<FsId>, Task<GatewayProtocol.Redirect>> open,
+        bool sendsType = false
     )
     {
         var query = string.Concat(
@@ -95,16 +101,18 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         if (call.IsDav)
         {
             RequireTls(call.Request);
-            await relay.RunAsync(call.Http, open, query);
+            await relay.RunAsync(call.Http, open, QueryFor);
             return;
         }
 
         if (Traces.AreCollected && Activity.Current is { } span)
             query += $"&{Traces.ParentKey}={span.Id}";
         var redirect = await open([]);
-        Redirects.Answer(call.Http, UrlFor(call.Request, redirect).AbsoluteUri + query);
+        Redirects.Answer(call.Http, UrlFor(call.Request, redirect).AbsoluteUri + QueryFor(redirect));
         if (redirect.Warning.Length > 0)
             call.Response.Headers["X-Eos-Warning"] = redirect.Warning;
+
+        string QueryFor(GatewayProtocol.Redirect to) => sendsType ? query + ContentTypes.ToQuery(call.Path, to) : query;
     }
 
     private void RequireTls(HttpRequest request)

@@ -6,6 +6,7 @@ using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 
 namespace Eos.Host.Http;
 
@@ -43,7 +44,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         if (record.Stripe is { } stripe)
             response.Headers[FstProtocol.StripeHeader] = stripe.Index.ToString(CultureInfo.InvariantCulture);
         response.Headers.AcceptRanges = "bytes";
-        response.ContentType = "application/octet-stream";
+        ContentTypes.WriteFromQuery(http);
         if (Preconditions.IsNotModified(http, new Representation(tag, record.Modified)))
             return null;
         if (HttpMethods.IsHead(request.Method)) // ranges are defined for GET only (RFC 9110, 14.2)
@@ -69,6 +70,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
     {
         response.StatusCode = StatusCodes.Status416RangeNotSatisfiable;
         response.Headers.ContentRange = $"bytes */{file.Length}";
+        response.Headers.Remove(HeaderNames.ContentEncoding);
         if (text.Length == 0)
         {
             response.ContentLength = 0;
@@ -133,7 +135,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         var openings = parts
             .Select(part =>
                 Encoding.ASCII.GetBytes(
-                    $"\r\n--{boundary}\r\nContent-Type: application/octet-stream\r\nContent-Range: "
+                    $"\r\n--{boundary}\r\nContent-Type: {response.ContentType}\r\nContent-Range: "
                         + $"{ContentRange(part, file.Length)}\r\n\r\n"
                 )
             )
@@ -141,6 +143,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         var closing = Encoding.ASCII.GetBytes($"\r\n--{boundary}--\r\n");
         response.StatusCode = StatusCodes.Status206PartialContent;
         response.ContentType = $"multipart/byteranges; boundary={boundary}";
+        response.Headers.Remove(HeaderNames.ContentEncoding); // The multipart body itself is not encoded.
         response.ContentLength =
             parts.Sum(part => part.Length) + openings.Sum(opening => opening.Length) + closing.Length;
         for (var i = 0; i < parts.Count; i++)

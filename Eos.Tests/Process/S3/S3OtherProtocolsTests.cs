@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Amazon.S3;
 using Eos.Tests.Support;
 
@@ -37,6 +38,69 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
         await MustAsync("space", "config", "default", "space.lru=off");
         Assert.Equal("first", await Ann.ReadAsync(B, "doc", first.VersionId));
         Assert.Equal("second", await Ann.ReadAsync(B, "doc", second.VersionId));
+    }
+
+    [Theory]
+    [InlineData("dav")]
+    [InlineData("http")]
+    public async Task HTTP_and_S3_share_the_content_type_and_encoding_and_pages_are_sandboxed(string port)
+    {
+        await MustAsync("attr", "set", "sys.acl=u:99:rwx", Folder);
+        using var http = OwnHttp.Client();
+        var url = $"http://{Node.Status.Values[port]}{Folder}";
+        await Ann.PutAsync(B, "by-s3", "bytes", request =>
+        {
+            request.ContentType = "text/html";
+            request.Headers.ContentEncoding = "br";
+        });
+        await PutAsync("by-http", new() { ["Content-Type"] = "text/html", ["Content-Encoding"] = "br" });
+        await PutAsync("page.html", new() { ["Content-Type"] = "image/png" });
+        await PutAsync("page.html", []);
+
+        foreach (var (name, encoding) in new[] { ("by-s3", "br"), ("by-http", "br"), ("page.html", null) })
+        {
+            var stored = (await Ann.GetObjectMetadataAsync(B, name)).Headers;
+            Assert.Equal(("text/html", encoding), (stored.ContentType, stored.ContentEncoding));
+            foreach (var method in new[] { HttpMethod.Get, HttpMethod.Head })
+            {
+                using var answer = await http.SendAsync(new(method, $"{url}/{name}"));
+                var sent = answer.Content.Headers;
+                Assert.Equal(("text/html", encoding), ($"{sent.ContentType}", sent.ContentEncoding.SingleOrDefault()));
+                Assert.StartsWith("sandbox;", answer.Headers.GetValues("Content-Security-Policy").Single());
+            }
+        }
+
+        using var dav = new DavClient(Node.Status.Dav);
+        var listing = await dav.MustAsync(207, "PROPFIND", $"s3/{B}", null, "Depth: 1");
+        Assert.Equal(3, listing.Values("getcontenttype").Count(type => type == "text/html"));
+        await PutAsync("code.js", []);
+        using var script = await http.GetAsync($"{url}/code.js");
+        Assert.Equal("application/octet-stream", $"{script.Content.Headers.ContentType}");
+
+        async Task PutAsync(string name, Dictionary<string, string> headers)
+        {
+            using var body = new ByteArrayContent("bytes"u8.ToArray());
+            foreach (var (key, value) in headers)
+                body.Headers.Add(key, value);
+            using var answer = await http.PutAsync($"{url}/{name}", body);
+            answer.EnsureSuccessStatusCode();
+        }
+    }
+
+    [Fact]
+    public async Task The_storage_resource_report_is_public_once_it_is_enabled()
+    {
+        var url = $"http://{Node.Status.Http}/api/v1/srr";
+        await MustAsync("quota", "set", "-u", "2001", "-v", "5M", "-p", Folder);
+        using var refused = await Http.GetAsync(url);
+        Assert.Equal(HttpStatusCode.NotFound, refused.StatusCode);
+
+        await MustAsync("space", "config", "default", "space.srr.status=on");
+
+        var report = JsonNode.Parse(await Http.GetStringAsync(url))!["storageservice"]!;
+        var share = report["storageshares"]!.AsArray().Single(one => $"{one!["path"]![0]}" == $"{Folder}/");
+        Assert.Equal(5_000_000, (long)share!["totalsize"]!);
+        await MustAsync("quota", "rmnode", "--really-want", "-p", Folder);
     }
 
     [CurlTheory]

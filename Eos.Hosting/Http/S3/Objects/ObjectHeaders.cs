@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -8,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>From the headers of a write to the attributes of a file, and back to those of a read.</summary>
-internal static class ObjectHeaders
+internal static partial class ObjectHeaders
 {
     public const string StorageClass = "STANDARD",
         VersionHeader = "x-amz-version-id",
@@ -94,10 +95,27 @@ internal static class ObjectHeaders
             ? value
             : $"=?UTF-8?B?{Convert.ToBase64String(Encoding.UTF8.GetBytes(value))}?=";
 
+    /// <summary>Browsers do not decode RFC 2047 in Content-Disposition, so it gets a file name by RFC 8187.</summary>
+    public static string Encode(string header, string value)
+    {
+        if (header != "content-disposition" || !NotPrintable().IsMatch(value))
+            return Encode(value);
+
+        var escaped = NotPrintable().Replace(value, found => Uri.EscapeDataString(found.Value));
+        var name = FileName().Match(value);
+        if (!name.Success || value.Contains("filename*", StringComparison.OrdinalIgnoreCase))
+            return escaped;
+
+        var unquoted = string.Concat(name.Groups["text"].Captures.Select(part => part.Value)).Trim();
+        return $"{escaped.TrimEnd(';', ' ')}; filename*=UTF-8''{Uri.EscapeDataString(unquoted)}";
+    }
+
     /// <summary>The headers of a GET or HEAD that do not depend on its range.</summary>
     public static void Write(S3Call call, FileRecord file)
     {
-        call.SetHeader("Content-Type", "binary/octet-stream");
+        var isS3Upload = file.Attributes.ContainsKey(ObjectAttributes.ETag);
+        var guessedType = isS3Upload ? null : ContentTypes.Guess(call.Request.Key);
+        call.SetHeader("Content-Type", guessedType ?? "binary/octet-stream");
         call.SetHeader("X-Content-Type-Options", "nosniff");
         call.SetHeader("Accept-Ranges", "bytes");
         call.SetHeader("ETag", QuotedTag(file));
@@ -110,7 +128,7 @@ internal static class ObjectHeaders
         )
         {
             if (key[ObjectAttributes.Header.Length..] is var name && IsKept(name) && IsName(name))
-                call.SetHeader(name, Encode(value));
+                call.SetHeader(name, Encode(name, value));
         }
 
         if (file.Attributes.TryGetValue(ObjectAttributes.Tags, out var tags))
@@ -173,4 +191,13 @@ internal static class ObjectHeaders
         var owner = call.IsGranted(call.Bucket, S3Right.WRITE) ? bucketOwner : writer;
         return (GrantList.In(headers, writer, bucketOwner) ?? GrantList.Private(writer)).TextFor(owner);
     }
+
+    [GeneratedRegex("[^ -~]+")]
+    private static partial Regex NotPrintable();
+
+    [GeneratedRegex(
+        """;\s*filename\s*=\s*(?:"(?:\\(?<text>.)|(?<text>[^"\\]))*"|(?<text>[^;]*))""",
+        RegexOptions.IgnoreCase
+    )]
+    private static partial Regex FileName();
 }

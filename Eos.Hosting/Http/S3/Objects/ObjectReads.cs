@@ -84,7 +84,7 @@ internal static class ObjectReads
                 name,
                 call.Uid is null
                     ? throw S3Error.Request("only a signed request chooses headers")
-                    : ObjectHeaders.Encode(request.Query($"response-{name}")!)
+                    : ObjectHeaders.Encode(name, request.Query($"response-{name}")!)
             );
         // a page must not reach the console's cookie, which all ports of a host share; viewers of PDF need no sandbox
         if (response.ContentType != "application/pdf")
