@@ -78,7 +78,7 @@ public static class ClaimRules
             }
             : mapped;
 
-        Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, c.App), why);
+        Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, PlainText.OneLine(c.App)), why);
     }
 
     /// <param name="check">Null: there is no ticket.</param>
@@ -94,7 +94,7 @@ public static class ClaimRules
             c.Gid,
             c.Name,
             c.Host,
-            c.App
+            PlainText.OneLine(c.App)
         )
         {
             Door = c.Door.Length == 0 ? "none" : c.Door,

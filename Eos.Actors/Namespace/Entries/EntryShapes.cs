@@ -69,6 +69,8 @@ public static class EntryShapes
             w.Optional(48, v.Preserves?.Value);
             if (v.OfNewKey is { } attributes)
                 w.Map(21, attributes);
+            if (v.Headers is { } headers)
+                w.Map(60, headers);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
         {
@@ -85,6 +87,7 @@ public static class EntryShapes
             Bucket = r.OptionalPart(47, BucketRules.Codec),
             Preserves = r.Optional(48) is { } copy ? new FileId(copy) : null,
             OfNewKey = r.Map(21) is { IsEmpty: false } attributes ? attributes : null,
+            Headers = r.Map(60) is { IsEmpty: false } headers ? headers : null,
         }
     );
 
