@@ -90,7 +90,7 @@ internal sealed class AuditTrail(IActorRef? log)
         var path = request is KeyProtocol.IKeyRequest { At: var at }
             ? $"{at.Bucket}/{at.Key}"
             : (request as IPathRequest)?.Path ?? "";
-        var (author, account) = (who.Author, (who.IsRoleOfUser ? who.Principal ?? who : who.Author).Name);
+        var account = (who.IsRoleOfUser ? who.Principal ?? who : who).Name;
         var isTree = request is RemoveTree or IOwnershipRequest { Recursive: true };
         return request switch
         {
@@ -143,7 +143,7 @@ internal sealed class AuditTrail(IActorRef? log)
             };
 
         AuditRecord Of(string operation, params (string Key, string Value)[] after) =>
-            new(operation, path, author.Uid, author.Gid, account, who.Host, author.Protocol, who.App)
+            new(operation, path, who.Uid, who.Gid, account, who.Host, who.Protocol, who.App)
             {
                 After =
                 [

@@ -70,13 +70,7 @@ public static class ClaimRules
                 Endorsement = null,
             };
         }
-        var mapped = Mapping.Map(credentials, book, users, facts.OpenToken);
-        return c.Grantee is { } grantee && credentials.Proof == Proof.AccessKey
-            ? mapped with
-            {
-                Who = Mapping.ByGrant(mapped.Who, (grantee.Uid, grantee.Gid), book, users),
-            }
-            : mapped;
+        return Mapping.Map(credentials, book, users, facts.OpenToken);
 
         Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, PlainText.OneLine(c.App)), why);
     }

@@ -229,6 +229,8 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             IsLearning = begun - _begun < _parts.Settings.Learning,
             Sessions = () => _sessions.Read(begun),
             PublicAccessLevel = _vid.PublicAccessLevel,
+            Vid = _vid,
+            Access = access,
             Elsewhere = request is ILook ? why => AccessJudge.After(access, who, why) : _ => null,
         };
         var operation =
@@ -305,7 +307,9 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private Mapped Identify(Claim c)
     {
         var users = _users ?? UserBook.Empty;
-        return _claims.Map(c, _vid, users, () => ClaimRules.Identify(c, _vid, users, _parts.AllKeys, _facts));
+        return _claims.Map(c.Grant is null ? c : c with { Grant = null }, _vid, users, () =>
+            ClaimRules.Identify(c, _vid, users, _parts.AllKeys, _facts)
+        );
     }
 
     private void Finished(GatewaySignals.Finished done)

@@ -30,9 +30,15 @@ public static class Routes
         }
         if (request is Administer command)
             return AdminOperation.Create(command, who, facts);
-        return Operations.TryGetValue(request.GetType(), out var constructor)
-            ? (Operation)constructor.Invoke(request, who, facts)
-            : null;
+        if (!Operations.TryGetValue(request.GetType(), out var constructor))
+            return null;
+
+        // Only the S3 endpoint has tickets for access keys, so only it says which grant a request needs.
+        return request.Head.Claim.Grant is { } grant && who.Proof == Proof.AccessKey
+            ? new GrantOperation(request.Head, grant, Create, who, facts)
+            : Create(who);
+
+        Operation Create(VirtualIdentity identity) => (Operation)constructor.Invoke(request, identity, facts);
     }
 
     /// <summary>

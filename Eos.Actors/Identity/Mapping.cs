@@ -54,22 +54,6 @@ public static class Mapping
         return Named(InRole(c, Allowed(who, book), IsSudoer(who, book), book, users));
     }
 
-    /// <summary>The owner of a bucket, whose permissions a grant lends to that user.</summary>
-    internal static VirtualIdentity ByGrant(
-        VirtualIdentity owner,
-        (uint Uid, uint Gid) grantee,
-        VidBook book,
-        UserBook users
-    )
-    {
-        var caller = ToIdentity(
-            grantee,
-            grantee.Uid == VirtualIdentity.NobodyId ? VirtualIdentity.Nobody(owner.Host, owner.App) : owner,
-            users
-        );
-        return owner with { Principal = Allowed(caller, book), IsByGrant = true };
-    }
-
     /// <summary>A bearer with scopes takes no role, and is never root, whose rights reach beyond paths.</summary>
     private static Mapped Scoped(Credentials c, VirtualIdentity who, Scopes scopes, VidBook book)
     {

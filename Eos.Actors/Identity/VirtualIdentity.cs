@@ -79,7 +79,7 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     /// <summary>The <see cref="Principal"/> has the permissions of a bucket's owner by a grant of S3.</summary>
     internal bool IsByGrant { get; init; }
 
-    /// <summary>Whom audit records and workflow events name.</summary>
+    /// <summary>Whom workflow events and the recycle bin name.</summary>
     internal VirtualIdentity Author => IsByGrant ? Principal! : this;
 
     public uint Uid => Caller.Uid;

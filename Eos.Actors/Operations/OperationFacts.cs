@@ -77,6 +77,10 @@ public sealed record OperationFacts(
     /// <summary>How the endpoints of routes are.</summary>
     public Func<EndpointStandings> Endpoints { get; init; } = () => EndpointStandings.None;
 
+    internal VidBook Vid { get; init; } = VidBook.Usual;
+
+    internal AccessBook Access { get; init; } = AccessBook.Empty;
+
     /// <summary>The audit log wants to hear of files that were written.</summary>
     internal bool IsAudited { get; init; }
 

@@ -30,8 +30,8 @@ internal sealed record CallerCredentials(string Protocol, string Host, ClientIde
     /// <inheritdoc cref="RoleUid"/>
     public uint? RoleGid { get; init; }
 
-    /// <inheritdoc cref="Gateway.GatewayProtocol.Claim.Grantee"/>
-    public Api.Owner? Grantee { get; init; }
+    /// <inheritdoc cref="Gateway.GatewayProtocol.Claim.Grant"/>
+    public Api.GrantQuery? Grant { get; init; }
 
     /// <summary>An address as rules write it: one of IPv4 is the same at a port that listens for IPv6 too.</summary>
     public static string HostOf(IPAddress address) =>

@@ -72,9 +72,9 @@ public static partial class GatewayProtocol
         internal string Login { get; init; } = "";
 
         /// <summary>
-        /// The caller of S3 who has the permissions of a bucket's owner by a grant. Null: there is none.
+        /// The grant of S3 that would allow the request. Null: only the caller's own permissions count.
         /// </summary>
-        internal Api.Owner? Grantee { get; init; }
+        internal Api.GrantQuery? Grant { get; init; }
     }
 
     /// <summary>

@@ -25,8 +25,7 @@ public static partial class GatewayWire
             w.Text(20, v.Comment);
             w.Text(21, v.LockIds);
             w.Text(30, v.Login);
-            if (v.Grantee is { } grantee)
-                w.Value(31, RecordShapes.Owner, grantee);
+            w.Part(31, KeyWire.Grant, v.Grant);
         },
         r => new Claim(r.UInt32(1), r.UInt32(2), r.Text(3), r.Text(4), r.Text(5))
         {
@@ -39,7 +38,7 @@ public static partial class GatewayWire
             Comment = r.Text(20),
             LockIds = r.Text(21),
             Login = r.Text(30),
-            Grantee = r.OptionalValue(31, RecordShapes.Owner),
+            Grant = r.OptionalPart(31, KeyWire.Grant),
         }
     );
 

@@ -72,6 +72,22 @@ internal static class KeyWire
         }
     );
 
+    public static readonly Shape<GrantQuery> Grant = new(
+        "grant-query",
+        (v, w) =>
+        {
+            w.Part(1, Address, v.At);
+            w.UInt(2, (ulong)v.Right);
+            w.Flag(3, v.Version is not null);
+            w.Text(4, v.Version ?? "");
+        },
+        r => new GrantQuery(
+            r.Part(1, Address),
+            (S3Right)r.UInt(2),
+            (r.Flag(3), r.Text(4)) is (true, var version) ? version : null
+        )
+    );
+
     private static readonly Shape<UploadRow> Upload = new(
         "upload-row",
         (v, w) =>

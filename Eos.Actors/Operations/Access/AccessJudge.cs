@@ -68,10 +68,7 @@ public static class AccessJudge
             return null;
 
         var ofPrincipal =
-            q.Who.Principal is { } principal && !IsExempt(principal)
-                ? (q.Who.IsByGrant ? Unlisted(book, q with { Who = principal }) : null)
-                    ?? Banned(book, q with { Who = principal })
-                : null;
+            q.Who.Principal is { } principal && !IsExempt(principal) ? Banned(book, q with { Who = principal }) : null;
         return ofPrincipal ?? (IsExempt(q.Who) ? null : Unlisted(book, q) ?? Held(book, q) ?? Sent(book, q));
     }
 

@@ -27,20 +27,20 @@ internal sealed record S3Parts(
     public EosClient Own => CallerResolver.OwnClient(Node(), "s3");
 
     /// <param name="user">Null: nobody.</param>
-    /// <param name="grantee">The caller, if he has the permissions of that user by a grant.</param>
-    public EosClient ClientFor(HttpContext http, Owner? user, Owner? grantee = null) =>
+    /// <param name="grant">It takes a ticket, which an anonymous caller then gets as nobody.</param>
+    public EosClient ClientFor(HttpContext http, Owner? user, GrantQuery? grant = null) =>
         Callers.ClientFor(
             Node(),
             new CallerCredentials(
                 http.Request.Scheme,
                 CallerCredentials.HostOf(http.Connection.RemoteIpAddress!),
-                user is { } ids
+                (user ?? (grant is null ? null : new(VirtualIdentity.NobodyId, VirtualIdentity.NobodyId))) is { } ids
                     ? new ClientIdentity(Proof.AccessKey, "") { User = (ids.Uid, ids.Gid) }
                     : ClientIdentity.Nobody
             )
             {
                 App = "s3",
-                Grantee = grantee,
+                Grant = grant,
             }
         );
 }
@@ -93,7 +93,8 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     public static S3Error Missing() => new(404, "NoSuchBucket", "there is no such bucket");
 
     /// <summary>
-    /// Grants act as the directory's owner, so only he makes a bucket of it, or root, by a path without further links.
+    /// Grants lend the permissions of the directory's owner, so only he makes a bucket of it, or root, by a path
+    /// without further links.
     /// </summary>
     private static async Task<DirectoryRecord?> FollowAsync(
         EosClient root,
@@ -137,14 +138,15 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
 
     public bool Owns(Owner owner) => Uid == 0 || Uid == owner.Uid;
 
-    /// <summary>Whether the caller acts as the owner, who has granted him that.</summary>
-    public bool IsGranted(Bucket bucket, S3Right right) => !Owns(bucket.Owner) && bucket.Grants.Allows(Uid, right);
+    /// <summary>Whether the owner has granted that to the caller.</summary>
+    public bool IsGranted(Bucket bucket, S3Right right) =>
+        !Owns(bucket.Owner) && GrantRules.Allow(Uid, right, bucket.Record);
 
-    public EosClient ClientFor(S3Right right) => IsGranted(Bucket, right) ? ClientOfGrant(Bucket) : Client;
+    /// <summary>For requests that this grant of the bucket allows.</summary>
+    public EosClient ClientFor(S3Right right) => ClientFor(Bucket, new GrantQuery(Bucket.At(""), right, null));
 
-    /// <summary>Has the permissions of the bucket's owner. Bans and the audit log still see the caller.</summary>
-    public EosClient ClientOfGrant(Bucket bucket) =>
-        Parts.ClientFor(Http, bucket.Owner, new Owner(UidOrNobody, Signer?.Key.User.Gid ?? VirtualIdentity.NobodyId));
+    public EosClient ClientFor(Bucket bucket, GrantQuery grant) =>
+        Parts.ClientFor(Http, Signer?.Key.User, Owns(bucket.Owner) ? null : grant);
 
     /// <summary>Refuses a caller who can reach no key of the bucket to change it, before his body is read.</summary>
     public async Task RequireEntryAsync()

@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Tests.Support;
@@ -130,7 +131,7 @@ public sealed class FileRoleTests
     {
         var directory = new DirectoryModel();
         var open = directory.Open("f", 1);
-        var facts = directory.Facts with { Now = directory.Now + TimeSpan.FromSeconds(33) };
+        var facts = new Facts(directory.Now + TimeSpan.FromSeconds(33), DirectoryModel.Settings);
 
         var idle = DirectoryRules
             .Tick(directory.State, facts, default)

@@ -8,7 +8,7 @@ namespace Eos.Host.Http;
 /// <summary>The settings of a bucket. Each is an attribute of its directory, which its owner alone changes.</summary>
 internal static class BucketSettings
 {
-    public const string GrantsKey = ObjectAttributes.User + "grants",
+    public const string GrantsKey = GrantRules.BucketKey,
         RegionKey = ObjectAttributes.User + "region";
 
     /// <param name="Missing">The code of the error where the bucket has none; null: it is then empty.</param>

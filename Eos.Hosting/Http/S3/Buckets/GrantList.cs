@@ -1,47 +1,26 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Xml.Linq;
+using Eos.Api;
+using static Eos.Api.GrantRules;
 
 namespace Eos.Host.Http;
 
-/// <summary>What a grant allows, by the names of S3.</summary>
-internal enum S3Right
-{
-    READ,
-    WRITE,
-    READ_ACP,
-    WRITE_ACP,
-    FULL_CONTROL,
-}
-
-/// <summary>
-/// The access control list of a bucket or an object. A grantee acts as the bucket's owner, by S3 alone, and for what is
-/// granted alone. So a grant never gives more than the owner has. Pure.
-/// </summary>
+/// <summary>The access control list of a bucket or an object, as requests and answers have it.</summary>
 /// <param name="Grants">A grantee is a uid, or a group of AWS.</param>
 internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)> Grants)
 {
     private const int MaxGrants = 100;
 
-    private const string Groups = "http://acs.amazonaws.com/groups/global/",
-        Everybody = "AllUsers",
-        Users = "AuthenticatedUsers";
+    private const string Groups = "http://acs.amazonaws.com/groups/global/";
 
     /// <summary>The value of its attribute.</summary>
     public string Text =>
         Grants.IsEmpty ? "none" : string.Join(',', Grants.Select(one => $"{one.Grantee}:{one.Right}"));
 
     /// <param name="text">Null: the owner alone has all rights.</param>
-    public static GrantList Parse(string? text, uint owner)
-    {
-        if (text is null)
-            return Private(owner);
-        return new([
-            .. from pair in text.Split(',').Select(grant => grant.Split(':'))
-            where pair.Length == 2 && (pair[0] is Everybody or Users || IsUid(pair[0])) && RightOf(pair[1]) is not null
-            select (pair[0], RightOf(pair[1])!.Value),
-        ]);
-    }
+    public static GrantList Parse(string? text, uint owner) =>
+        text is null ? Private(owner) : new(GrantRules.Parse(text));
 
     /// <summary>Null: the headers say nothing of it.</summary>
     public static GrantList? In(IReadOnlyDictionary<string, string> headers, uint owner, uint bucketOwner)
@@ -97,13 +76,6 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
     /// <summary>The attribute that an owner's entry needs for it; empty: none.</summary>
     public string TextFor(uint owner) => Text == Private(owner).Text ? "" : Text;
 
-    /// <param name="uid">Null: nobody.</param>
-    public bool Allows(uint? uid, S3Right right) =>
-        Grants.Any(one =>
-            (one.Right == right || one.Right == S3Right.FULL_CONTROL)
-            && (one.Grantee == Everybody || (uid is not null && (one.Grantee == Users || one.Grantee == $"{uid}")))
-        );
-
     public Task AnswerAsync(S3Call call, uint owner) =>
         call.AnswerAsync(
             "AccessControlPolicy",
@@ -131,12 +103,6 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
         grants.Distinct().ToImmutableArray() is { Length: <= MaxGrants } all
             ? new(all)
             : throw new S3Error(400, "MalformedACLError", $"a list has at most {MaxGrants} grants");
-
-    private static bool IsUid(string text) =>
-        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var uid) && text == $"{uid}";
-
-    private static S3Right? RightOf(string? name) =>
-        Enum.GetNames<S3Right>().Contains(name) ? Enum.Parse<S3Right>(name!) : null;
 
     private static string GranteeOf(string kind, string value) =>
         kind.ToLowerInvariant() switch

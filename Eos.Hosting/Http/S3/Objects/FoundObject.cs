@@ -30,7 +30,8 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         bool opens = false
     )
     {
-        var (client, found) = await LookAsync(call, bucket, key, version, right, opens);
+        var grant = new GrantQuery(bucket.At(key), right, version);
+        var found = await Conflicts.RetryAsync(() => LookAsync(call, bucket, grant, opens));
         if (found.File is not { } file)
         {
             throw version.Length > 0
@@ -42,7 +43,11 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         }
 
         if (!file.IsDeleteMarker())
-            return new(client, found.Path, file) { Opened = found.Opened, TakesVersionIds = found.TakesVersionIds };
+            return new(call.ClientFor(bucket, grant with { Version = file.VersionId() }), found.Path, file)
+            {
+                Opened = found.Opened,
+                TakesVersionIds = found.TakesVersionIds,
+            };
         var (status, code) = version.Length > 0 ? (405, "MethodNotAllowed") : (404, "NoSuchKey");
         throw new S3Error(status, code, "the key was deleted")
         {
@@ -75,60 +80,26 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
             );
     }
 
-    /// <summary>The object's grants count first, then the rights that the caller has by any protocol.</summary>
-    private static async Task<(EosClient, KeyProtocol.KeyFound)> LookAsync(
-        S3Call call,
-        Bucket bucket,
-        string key,
-        string version,
-        S3Right right,
-        bool opens
-    )
+    private static async Task<KeyProtocol.KeyFound> LookAsync(S3Call call, Bucket bucket, GrantQuery grant, bool opens)
     {
-        if (!call.Owns(bucket.Owner))
+        try
         {
-            var owner = call.ClientOfGrant(bucket);
-            try
-            {
-                var found = await AskAsync(owner, opens: false);
-                var isShared =
-                    found.File is { } file && !file.IsDeleteMarker()
-                        ? GrantList
-                            .Parse(file.Attributes.GetValueOrDefault(ObjectAttributes.Grants, ""), file.Owner.Uid)
-                            .Allows(call.Uid, right)
-                        : call.IsGranted(bucket, S3Right.READ);
-                if (isShared)
-                    return (owner, found);
-            }
-            catch (EosException closed) when (closed.Why is Errno.AccessDenied or Errno.NotPermitted)
-            {
-                // the owner has nothing to share here
-            }
-        }
-
-        var client = call.Client;
-        return (client, await AskAsync(client, opens));
-
-        async Task<KeyProtocol.KeyFound> AskAsync(EosClient asker, bool opens)
-        {
-            try
-            {
-                var found = await asker.AskAsync<KeyProtocol.KeyFound>(
-                    head => new KeyProtocol.FindKey(head, bucket.At(key), version)
+            var found = await call.ClientFor(bucket, grant)
+                .AskAsync<KeyProtocol.KeyFound>(
+                    head => new KeyProtocol.FindKey(head, grant.At, grant.Version!)
                     {
                         WantsBucket = bucket.IsGuess,
                         Opens = opens,
                     },
                     call.Cancel
                 );
-                return !bucket.IsGuess || KnownBuckets.Holds(bucket, found.Bucket)
-                    ? found
-                    : throw new StaleBucketException();
-            }
-            catch (EosException refused) when (bucket.IsGuess && refused.Why is not (Errno.NoNetwork or Errno.TimedOut))
-            {
-                throw new StaleBucketException();
-            }
+            return !bucket.IsGuess || KnownBuckets.Holds(bucket, found.Bucket)
+                ? found
+                : throw new StaleBucketException();
+        }
+        catch (EosException refused) when (bucket.IsGuess && refused.Why is not (Errno.NoNetwork or Errno.TimedOut))
+        {
+            throw new StaleBucketException();
         }
     }
 }

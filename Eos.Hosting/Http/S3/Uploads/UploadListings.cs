@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using Eos.Api;
 using Eos.Client;
 using Eos.Namespace;
 
