@@ -103,7 +103,7 @@ internal sealed class EmbeddedFilesystems(
         var path = Path.Combine(parent, "new");
         StableStorage.CreateFolder(path);
         var uuid = new FolderDisk(path).ReadLabel().Uuid ?? Guid.NewGuid().ToString("d");
-        StableStorage.WriteFile(Path.Combine(path, FolderDisk.UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
+        StableStorage.WriteFile(Path.Combine(path, FolderLabel.UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
 
         var id = await NumberAsync(uuid, parent, [], cancel);
         Directory.Move(path, folder.Filesystem(id.Value));

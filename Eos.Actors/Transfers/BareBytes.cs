@@ -14,7 +14,7 @@ internal sealed class BareBytes(IBareBytes file, Instant modified) : IPeerBytes
 
     public ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
     {
-        var read = FolderDisk.Guarded(() => file.Read(into.Span, _at));
+        var read = DiskFault.Guard(() => file.Read(into.Span, _at));
         _at += read;
         return new(read);
     }

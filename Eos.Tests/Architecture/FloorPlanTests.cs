@@ -94,7 +94,6 @@ public class FloorPlanTests
     {
         ["Eos.Api.GatewayWire"] = 850,
         ["Eos.Client.EosClient"] = 900,
-        ["Eos.Fst.FolderDisk"] = 900,
         ["Eos.Gateway.GatewayActor"] = 600,
         ["Eos.Gateway.RequestWorker"] = 600,
         ["Eos.Host.XRootD.DataRequests"] = 650,

@@ -51,7 +51,9 @@ internal sealed class CleanStop(FolderDisk disk)
     /// <summary>What earlier runs have left of these files. Until a survey has ended, folders are listed.</summary>
     public IEnumerable<(FileId File, OpenId Open)> LeftoversOf(IReadOnlyCollection<FileId> files) =>
         (
-            _knowsAll ? _unsettled.Keys : files.DistinctBy(FolderDisk.FolderNumberOf).SelectMany(disk.ListPartsBeside)
+            _knowsAll
+                ? _unsettled.Keys
+                : files.DistinctBy(FolderPaths.FolderNumberOf).SelectMany(disk.Listing.ListPartsBeside)
         ).Where(left => files.Contains(left.File) && !_unsettled.GetValueOrDefault(left));
 
     /// <summary>The disk may be another one, or an older state of itself.</summary>
@@ -78,7 +80,7 @@ internal sealed class CleanStop(FolderDisk disk)
     {
         _isOver = true;
         Interlocked.MemoryBarrier();
-        if (!_knowsAll || _unsettled.Keys.Any(left => disk.HasFilesOf(left.File, left.Open)))
+        if (!_knowsAll || _unsettled.Keys.Any(left => disk.Paths.FilesOf(left.File, left.Open).Any(disk.Volume.Exists)))
             return;
         disk.CheckLabel();
         disk.Volume.WriteFile(MarkPath, Encoding.ASCII.GetBytes($"{Prefix}{replicas}\n"));

@@ -44,4 +44,24 @@ public sealed class DiskFault(Errno why, string text, Exception? inner = null) :
 
     /// <summary>Whether the exception is about input or output at all.</summary>
     public static bool Covers(Exception failure) => failure is IOException or UnauthorizedAccessException;
+
+    /// <summary>Runs disk work, and throws its failures as disk faults.</summary>
+    internal static T Guard<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (Exception failure) when (Covers(failure))
+        {
+            throw From(failure);
+        }
+    }
+
+    internal static void Guard(Action work) =>
+        Guard(() =>
+        {
+            work();
+            return 0;
+        });
 }

@@ -59,7 +59,9 @@ internal sealed class FolderUpdate : IUpdate
         var max = (int)Math.Min(into.Length, Math.Min((block + 1) * BlockSize, Length) - offset);
         if (!IsChanged(block))
             return ReadBasis(into[..max], offset);
-        var read = Guarded(() => _handle.Length) > offset ? ReadOwn(into[..max], offset) : 0;
+        var stored = 0L;
+        Guarded(() => stored = _handle.Length);
+        var read = stored > offset ? ReadOwn(into[..max], offset) : 0;
         into[read..max].Clear(); // what nobody has written
         return max;
     }
@@ -117,7 +119,6 @@ internal sealed class FolderUpdate : IUpdate
             {
                 if (_handle.Length > length)
                     _handle.SetLength(length);
-                return 0;
             });
         }
         Length = length;
@@ -139,7 +140,7 @@ internal sealed class FolderUpdate : IUpdate
         {
             _handle.SetLength(Length);
             _handle.Sync();
-            _disk.WriteRecord(
+            _disk.Writer.WriteRecord(
                 record with
                 {
                     Blocks = _sums.Value.Blocks,
@@ -147,23 +148,17 @@ internal sealed class FolderUpdate : IUpdate
                 }
             );
             _isComplete = true;
-            return 0;
         });
     }
 
-    public void Sync() =>
-        Guarded(() =>
-        {
-            _handle.Sync();
-            return 0;
-        });
+    public void Sync() => Guarded(_handle.Sync);
 
     public void Dispose()
     {
         _handle.Dispose();
         _basis.Dispose();
         if (!_isComplete)
-            _disk.GiveUp(_record.File, _record.Open);
+            _disk.Writer.GiveUp(_record.File, _record.Open);
     }
 
     private bool IsChanged(long block) => block * BlockSize >= _basisEnd || _changed.Contains(block);
@@ -174,11 +169,7 @@ internal sealed class FolderUpdate : IUpdate
     {
         if (_changed.Contains(block))
             return;
-        Guarded(() =>
-        {
-            _disk.Free.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { });
-            return 0;
-        });
+        Guarded(() => _disk.Free.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { }));
         if (copies && !IsChanged(block))
             CopyFromBasis(block);
         _changed.Add(block); // not before: a block that is taken counts with whatever it has
@@ -196,7 +187,7 @@ internal sealed class FolderUpdate : IUpdate
             && _blocks.Crcs[(int)_blocks.IndexOf(block)] != CrcOfHole; // earlier releases list their holes
         if (IsScratch || isStored)
             return 0;
-        var missing = _disk.HoldRoom(_record, _room, BlockSize);
+        var missing = _disk.Updates.HoldRoom(_record, _room, BlockSize);
         _room += BlockSize;
         return missing;
     }
@@ -333,13 +324,13 @@ internal sealed class FolderUpdate : IUpdate
     /// A second fsync would succeed although the bytes are lost: so after one failure nothing of this update succeeds
     /// any more.
     /// </summary>
-    private T Guarded<T>(Func<T> work)
+    private void Guarded(Action work)
     {
         if (_failure is not null)
             throw Again();
         try
         {
-            return work();
+            work();
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {

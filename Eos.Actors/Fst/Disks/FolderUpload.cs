@@ -31,7 +31,7 @@ internal sealed class FolderUpload : IResumableUpload
 
     public FolderUpload(FolderDisk disk, FileId file, OpenId open, string path, ulong reserve, ChecksumType sum)
     {
-        _pages = new PageSums(disk.Volume, disk.PagesPath(file));
+        _pages = new PageSums(disk.Volume, disk.Paths.PagesPath(file));
         _summer = new BlockSummer(sum, _pages);
         _disk = disk;
         _file = file;
@@ -94,7 +94,9 @@ internal sealed class FolderUpload : IResumableUpload
     public UploadProgress Progress => new(_written, _summer.SoFar);
 
     public void NoteProgress() =>
-        Attempt(() => (_note ??= ProgressNote.Create(_disk.Volume, _disk.NotePath(_file, _open))).Write(Progress));
+        Attempt(() =>
+            (_note ??= ProgressNote.Create(_disk.Volume, _disk.Paths.NotePath(_file, _open))).Write(Progress)
+        );
 
     public void ForgetProgress() =>
         Attempt(() =>
@@ -118,7 +120,7 @@ internal sealed class FolderUpload : IResumableUpload
             if (_reserved > _written)
                 _handle.SetLength(_written);
             _handle.Sync();
-            _disk.WriteRecord(record);
+            _disk.Writer.WriteRecord(record);
             ForgetProgress();
             _stays = true;
         });
@@ -180,6 +182,6 @@ internal sealed class FolderUpload : IResumableUpload
         _pages.Dispose();
         _note?.Dispose();
         if (!_stays)
-            _disk.GiveUp(_file, _open, _note);
+            _disk.Writer.GiveUp(_file, _open, _note);
     }
 }

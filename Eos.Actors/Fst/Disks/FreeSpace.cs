@@ -18,7 +18,7 @@ internal sealed class FreeSpace(FolderDisk disk)
     /// </summary>
     /// <param name="take">Gives the bytes that it could not take.</param>
     public void Reserve(Func<ulong> take, Action giveBack) =>
-        FolderDisk.Guarded(() =>
+        DiskFault.Guard(() =>
         {
             lock (Lock)
             {
@@ -38,7 +38,5 @@ internal sealed class FreeSpace(FolderDisk disk)
                     throw;
                 }
             }
-
-            return 0;
         });
 }

@@ -93,15 +93,8 @@ internal sealed class RecordFile : IDisposable
     private static byte[] Read(IVolumeFile file, long at, long length)
     {
         var bytes = new byte[length];
-        try
-        {
-            for (int done = 0, read = 1; done < bytes.Length && read > 0; done += read)
-                read = file.Read(bytes.AsSpan(done), at + done);
-            return bytes;
-        }
-        catch (Exception failure) when (DiskFault.Covers(failure))
-        {
-            throw DiskFault.From(failure);
-        }
+        for (int done = 0, read = 1; done < bytes.Length && read > 0; done += read)
+            read = DiskFault.Guard(() => file.Read(bytes.AsSpan(done), at + done));
+        return bytes;
     }
 }

@@ -58,7 +58,7 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
     /// <summary>A node that has just started does not know yet whether its disk is mounted.</summary>
     private void CreateFolder()
     {
-        if (!IsAttached && !_volume.Exists(Path.Combine(disk.Root, FolderDisk.UuidLabel)))
+        if (!IsAttached && !_volume.Exists(Path.Combine(disk.Root, FolderLabel.UuidLabel)))
             throw new DiskFault(Errno.NoDevice, $"{disk.Root} has no label: its disk is not mounted");
 
         _volume.CreateFolder(_folder);

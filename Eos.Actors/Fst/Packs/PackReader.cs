@@ -44,10 +44,10 @@ internal sealed class PackReader(PackLog log)
     /// <summary>The records of all kept items of files with higher numbers, in order. Lazy.</summary>
     public IEnumerable<ReplicaRecord> ListKept(FileId after)
     {
-        while (FolderDisk.Guarded(() => log.Use(index => index.List(after))) is [.., var last] page)
+        while (DiskFault.Guard(() => log.Use(index => index.List(after))) is [.., var last] page)
         {
             foreach (var (file, place) in page)
-                if (FolderDisk.Guarded(() => ReadRecord(file, place) ?? FindRecord(file)) is { } record)
+                if (DiskFault.Guard(() => ReadRecord(file, place) ?? FindRecord(file)) is { } record)
                     yield return record;
             after = last.File;
         }

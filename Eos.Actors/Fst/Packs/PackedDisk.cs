@@ -64,7 +64,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         if (!_isAttached || !labelled)
             _log.Reset(isForGood: false);
         _isAttached = true;
-        Guarded(_log.Open);
+        DiskFault.Guard(_log.Open);
     }
 
     /// <remarks>A damaged index is a failure too, so that the filesystem boots again.</remarks>
@@ -76,7 +76,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     void IDisk.Tend()
     {
-        Guarded(_upkeep.Run);
+        DiskFault.Guard(_upkeep.Run);
         _folder.Census.Step();
     }
 
@@ -84,14 +84,14 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     /// <remarks>An index that was made again may show items whose marks are damaged.</remarks>
     ulong? IDisk.TakeCleanStop() =>
-        FolderDisk.Guarded(() => _folder.Stop.Take() is { } replicas && !HasUnsettledItems ? replicas : (ulong?)null);
+        DiskFault.Guard(() => _folder.Stop.Take() is { } replicas && !HasUnsettledItems ? replicas : (ulong?)null);
 
     void IDisk.NoteCleanStop(ulong replicas) => _replicasAtStop = replicas;
 
     public DiskSpace Space() => _folder.Space() with { Dead = (ulong)Math.Max(0, _log.DeadBytes) };
 
     public IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
-        FolderDisk.Guarded(() => _items.FindRecord(file))?.Open == open
+        DiskFault.Guard(() => _items.FindRecord(file))?.Open == open
             ? throw new DiskFault(Errno.Stale, $"file {file} is stored already")
             : Begin(file, open, reserve, sum, () => _folder.Begin(file, open, reserve, sum));
 
@@ -107,23 +107,23 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     public IUpdate BeginUpdate(ReplicaRecord next, OpenId basis)
     {
-        Guarded(() => Unpack(next.File, basis));
+        DiskFault.Guard(() => Unpack(next.File, basis));
         return _folder.BeginUpdate(next, basis);
     }
 
     public IUpdate BeginScratch(FileId file, OpenId open) => _folder.BeginScratch(file, open);
 
     public bool IsUnsettled(FileId file, OpenId open) =>
-        FolderDisk.Guarded(() => _items.FindUnsettled(file, open)) is not null || _folder.IsUnsettled(file, open);
+        DiskFault.Guard(() => _items.FindUnsettled(file, open)) is not null || _folder.IsUnsettled(file, open);
 
     public void Keep(FileId file, OpenId open)
     {
-        if (!FolderDisk.Guarded(() => TryKeepItem(file, open)))
+        if (!DiskFault.Guard(() => TryKeepItem(file, open)))
             _folder.Keep(file, open);
     }
 
     public void Discard(FileId file, OpenId open) =>
-        Guarded(() =>
+        DiskFault.Guard(() =>
         {
             lock (LockOf(file))
             {
@@ -135,22 +135,22 @@ internal sealed class PackedDisk : IDisk, IDisposable
         });
 
     public int Delete(IReadOnlyCollection<FileId> files) =>
-        FolderDisk.Guarded(() =>
+        DiskFault.Guard(() =>
         {
             _folder.CheckLabel();
             var items = files.Where(DropItems).ToHashSet();
             // a folder is listed for files that it has not kept, and synced
-            var kept = _folder.Delete(files, file => !items.Contains(file) || _folder.Knows(file));
+            var kept = _folder.Writer.Delete(files, file => !items.Contains(file) || _folder.Writer.Knows(file));
             SyncDrops(files);
             return Math.Min(files.Count, kept + items.Count);
         });
 
     public IStoredBytes Open(FileId file, OpenId open) =>
-        FolderDisk.Guarded(() => _items.Open(file, open)) ?? _folder.Open(file, open);
+        DiskFault.Guard(() => _items.Open(file, open)) ?? _folder.Open(file, open);
 
     public IStoredBytes? OpenNewer(FileId file, uint generation)
     {
-        var item = FolderDisk.Guarded(() => _items.Open(file));
+        var item = DiskFault.Guard(() => _items.Open(file));
         if (item?.Record.Generation > generation)
             return item;
         item?.Dispose();
@@ -158,14 +158,14 @@ internal sealed class PackedDisk : IDisk, IDisposable
     }
 
     (IBareBytes Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
-        FolderDisk.Guarded(() =>
+        DiskFault.Guard(() =>
             _items.FindBare(file) is { } bytes && Locate(file) is var (pack, _)
                 ? (new BareItem(bytes), _folder.Volume.ChangedAt(pack))
                 : ((IDisk)_folder).OpenBare(file)
         );
 
     ReplicaRecord? IDisk.FindRecord(FileId file) =>
-        FolderDisk.Guarded(() => _items.FindRecord(file)) ?? ((IDisk)_folder).FindRecord(file);
+        DiskFault.Guard(() => _items.FindRecord(file)) ?? ((IDisk)_folder).FindRecord(file);
 
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after) =>
         PackedSurvey.Merge(
@@ -174,17 +174,17 @@ internal sealed class PackedDisk : IDisk, IDisposable
         );
 
     string? IDisk.DescribeItem(FileId file) =>
-        FolderDisk.Guarded(() =>
+        DiskFault.Guard(() =>
             Locate(file) is var (pack, place)
                 ? $"{Path.GetRelativePath(Root, pack)}@{place.Offset + place.Length - place.Size}"
                 : null
         );
 
-    List<ItemRun> IDisk.FindItems(IEnumerable<FileId> files) => FolderDisk.Guarded(() => ItemRun.Find(_log, files));
+    List<ItemRun> IDisk.FindItems(IEnumerable<FileId> files) => DiskFault.Guard(() => ItemRun.Find(_log, files));
 
     public void Rewrite(ReplicaRecord record)
     {
-        Guarded(() => Unpack(record.File, record.Open));
+        DiskFault.Guard(() => Unpack(record.File, record.Open));
         _folder.Rewrite(record);
     }
 
@@ -218,13 +218,6 @@ internal sealed class PackedDisk : IDisk, IDisposable
         _log.Reset(isForGood: true);
     }
 
-    private static void Guarded(Action work) =>
-        FolderDisk.Guarded(() =>
-        {
-            work();
-            return 0;
-        });
-
     /// <summary>A disk without its label may come back as another one.</summary>
     private void Watched(Action look)
     {
@@ -248,14 +241,14 @@ internal sealed class PackedDisk : IDisk, IDisposable
         ChecksumType sum,
         Func<IResumableUpload> beginFile
     ) =>
-        FolderDisk.Guarded(() =>
+        DiskFault.Guard(() =>
         {
             if (_items.FindUnsettled(file, open) is not null)
                 throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
             if (_uploading.ContainsKey((file, open)))
                 throw IsBeingWritten(open);
             var max = _itemBytes();
-            if (max == 0 || reserve > (ulong)max || _folder.Knows(file, open))
+            if (max == 0 || reserve > (ulong)max || _folder.Writer.Knows(file, open))
                 return beginFile();
             if (!_log.HasRoom)
                 _folder.Free.Reserve(() => reserve, () => { });
@@ -272,7 +265,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         lock (LockOf(file))
         {
             var unsettled = _items.FindUnsettled(file, open);
-            if (unsettled is not null && !_folder.Knows(file, open))
+            if (unsettled is not null && !_folder.Writer.Knows(file, open))
             {
                 // A power cut may bring the earlier item back. Readers and the sweep tell versions apart, but of two
                 // items of one open they would take the broken one.
@@ -283,7 +276,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
             }
             if (unsettled is not null && !_folder.IsUnsettled(file, open))
                 using (var item = _items.Open(unsettled))
-                    _folder.Complete(item?.Record ?? throw Damaged(file), item.Bytes);
+                    _folder.Writer.Complete(item?.Record ?? throw Damaged(file), item.Bytes);
             if (!_folder.IsUnsettled(file, open))
             {
                 SyncDrops([file]);
@@ -309,8 +302,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
             using var item = _items.Open(file);
             if (item is not null && (item.Record.Open == open || ((IDisk)_folder).FindRecord(file) is null))
             {
-                _folder.Complete(item.Record, item.Bytes);
-                _folder.KeepForGood(file, item.Record.Open);
+                _folder.Writer.Complete(item.Record, item.Bytes);
+                _folder.Writer.KeepForGood(file, item.Record.Open);
                 _log.Use(index => _log.Drop(index, file, index.Find(file) ?? default));
             }
             SyncDrops([file]);

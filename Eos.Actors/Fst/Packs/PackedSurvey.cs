@@ -8,8 +8,8 @@ internal static class PackedSurvey
     /// <summary>All bytes of one file come in the same folder, so that rivals are seen. Lazy.</summary>
     public static IEnumerable<FoundFolder> Of(FolderDisk folders, PackReader packs)
     {
-        var unsettled = FolderDisk.Guarded(packs.ListUnsettled).ToLookup(NumberOf);
-        var numbers = new SortedSet<ulong>([.. folders.ListFolders(), .. unsettled.Select(group => group.Key)]);
+        var unsettled = DiskFault.Guard(packs.ListUnsettled).ToLookup(NumberOf);
+        var numbers = new SortedSet<ulong>([.. folders.Listing.ListFolders(), .. unsettled.Select(group => group.Key)]);
         using var items = packs.ListKept(default).GetEnumerator();
         for (var hasItem = items.MoveNext(); hasItem || numbers.Count > 0; )
         {
@@ -21,7 +21,7 @@ internal static class PackedSurvey
             for (; hasItem && NumberOf(items.Current) == number; hasItem = items.MoveNext())
                 kept.Add(items.Current);
 
-            var found = folders.Survey(number);
+            var found = folders.Listing.Survey(number);
             var waiting = unsettled[number].Where(record => IsUnsettled(packs, record.File, record.Open));
             yield return found with
             {
@@ -49,8 +49,8 @@ internal static class PackedSurvey
             yield return other.Current;
     }
 
-    private static ulong NumberOf(ReplicaRecord record) => FolderDisk.FolderNumberOf(record.File);
+    private static ulong NumberOf(ReplicaRecord record) => FolderPaths.FolderNumberOf(record.File);
 
     private static bool IsUnsettled(PackReader packs, FileId file, OpenId open) =>
-        FolderDisk.Guarded(() => packs.FindUnsettled(file, open)) is not null;
+        DiskFault.Guard(() => packs.FindUnsettled(file, open)) is not null;
 }

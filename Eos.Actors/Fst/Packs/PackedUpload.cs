@@ -64,13 +64,13 @@ internal sealed class PackedUpload(
         if (_file is not null || _failure is not null)
             AsFile().Complete(record);
         else
-            FolderDisk.Guarded(() => log.Append([ItemOf(record)], record.Open));
+            DiskFault.Guard(() => log.Append([ItemOf(record)], record.Open));
     }
 
     Task IUpload.CompleteAsync(ReplicaRecord record) =>
         _file is not null || _failure is not null
             ? AsFile().CompleteAsync(record)
-            : FolderDisk.Guarded(() => log.AppendAsync(ItemOf(record), record.Open));
+            : DiskFault.Guard(() => log.AppendAsync(ItemOf(record), record.Open));
 
     public void Dispose()
     {

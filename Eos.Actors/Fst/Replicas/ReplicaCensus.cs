@@ -36,7 +36,7 @@ internal sealed class ReplicaCensus(FolderDisk disk)
             try
             {
                 change(path);
-                if (disk.Volume.Exists(path) != before && !_waiting.Contains(FolderDisk.FolderNumberOf(file)))
+                if (disk.Volume.Exists(path) != before && !_waiting.Contains(FolderPaths.FolderNumberOf(file)))
                     _files += before ? -1 : 1;
             }
             catch
@@ -68,7 +68,7 @@ internal sealed class ReplicaCensus(FolderDisk disk)
             {
                 if (_waiting.Count == 0)
                     return;
-                var files = disk.ListFiles(_waiting.Min).Count;
+                var files = disk.Listing.ListFiles(_waiting.Min).Count;
                 disk.CheckLabel();
                 _waiting.Remove(_waiting.Min);
                 _files += files;
@@ -83,7 +83,7 @@ internal sealed class ReplicaCensus(FolderDisk disk)
         {
             if (!_isDoubted || _isNews)
                 return;
-            var folders = disk.ListFolders();
+            var folders = disk.Listing.ListFolders();
             disk.CheckLabel();
             (_waiting, _files, _isDoubted, _isNews) = ([.. folders], 0, false, true);
         }

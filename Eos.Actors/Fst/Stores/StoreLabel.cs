@@ -18,7 +18,7 @@ internal sealed record StoreLabel(string Store, FsId Id, string Uuid)
     /// <summary>Null: the file is missing or damaged.</summary>
     public static StoreLabel? Read(FolderDisk disk)
     {
-        var bytes = FolderDisk.Guarded(() => disk.Volume.ReadFile(Path.Combine(disk.Root, FileName)));
+        var bytes = DiskFault.Guard(() => disk.Volume.ReadFile(Path.Combine(disk.Root, FileName)));
         var text = Encoding.UTF8.GetString(bytes ?? []);
         if (
             text.Split(' ').Select(field => field.Split('=')[^1]).ToList()
@@ -34,11 +34,10 @@ internal sealed record StoreLabel(string Store, FsId Id, string Uuid)
     }
 
     public void Write(FolderDisk disk) =>
-        FolderDisk.Guarded(() =>
+        DiskFault.Guard(() =>
         {
             disk.CheckLabel();
             disk.Volume.WriteFile(Path.Combine(disk.Root, FileName), Encoding.UTF8.GetBytes(ToText()));
-            return 0;
         });
 
     private string ToText()

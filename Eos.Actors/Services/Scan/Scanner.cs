@@ -96,7 +96,7 @@ internal sealed class Scanner(
     /// <summary>Whatever happened while the node was down, its names are compared after each start.</summary>
     private ScanPlan Load()
     {
-        var bytes = FolderDisk.Guarded(() => gate.Disk.Volume.ReadFile(PositionFile));
+        var bytes = DiskFault.Guard(() => gate.Disk.Volume.ReadFile(PositionFile));
         var plan = ScanPlan.Parse(Encoding.ASCII.GetString(bytes ?? []));
         return plan.IsRunning(ScanKind.Names) ? plan : plan.Begin(ScanKind.Names, clock.Now);
     }

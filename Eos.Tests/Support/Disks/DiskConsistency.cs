@@ -37,7 +37,7 @@ internal static class DiskConsistency
         var strangers = folders.SelectMany(some => some.Kept).ExceptBy(listed.Select(f => f.Id), record => record.File);
         return found
             .Except(wanted)
-            .Except(listed.Select(f => folder.PagesPath(f.Id)))
+            .Except(listed.Select(f => folder.Paths.PagesPath(f.Id)))
             .Concat(strangers.Concat(folders.SelectMany(some => some.Complete)).Select(record => $"{record.File}"))
             .Select(f => $"too much: {f}")
             .Concat(wanted.Except(found).Select(f => $"missing: {f}"));

@@ -47,7 +47,7 @@ public sealed class FolderUpdateTests : IDisposable
             _disk.Keep(File, OpenOf(_generation));
             Assert.Equal(updated, Stored(_generation));
             Assert.Equal(updated, System.IO.File.ReadAllBytes(_disk.PathOf(File)));
-            Assert.Equal(2, _folder.Files().Count(name => _folder.Of(name) != _disk.PagesPath(File)));
+            Assert.Equal(2, _folder.Files().Count(name => _folder.Of(name) != _disk.Paths.PagesPath(File)));
             _bytes = updated;
         }
     }

@@ -45,7 +45,7 @@ public sealed class PageSumsTests : IDisposable
     [Fact]
     public void Any_range_is_read_whatever_has_become_of_the_sums()
     {
-        var path = _disk.PagesPath(Id);
+        var path = _disk.Paths.PagesPath(Id);
         var random = new Random(2);
         Action[] mishaps =
         [
@@ -65,7 +65,10 @@ public sealed class PageSumsTests : IDisposable
     [Fact]
     public void Old_sums_do_not_vouch_for_old_bytes()
     {
-        var before = new[] { _disk.PathOf(Id), _disk.PagesPath(Id) }.ToDictionary(path => path, File.ReadAllBytes);
+        var before = new[] { _disk.PathOf(Id), _disk.Paths.PagesPath(Id) }.ToDictionary(
+            path => path,
+            File.ReadAllBytes
+        );
         Update();
         foreach (var (path, bytes) in before)
             File.WriteAllBytes(path, bytes);

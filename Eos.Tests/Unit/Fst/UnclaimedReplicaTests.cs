@@ -19,7 +19,7 @@ public sealed class UnclaimedReplicaTests
         var disk = new FolderDisk(folder.Path);
         var (fs, settings) = (new FsId(1), FilesystemCase.Settings.Sweep);
         var record = FilesystemCase.Record(FilesystemCase.Capability(5));
-        disk.Complete(record, new byte[record.Size]);
+        disk.Writer.Complete(record, new byte[record.Size]);
         disk.Keep(record.File, record.Open);
 
         var (state, _) = SweepRules.OnFolder(SweepState.Empty, disk.Survey().Single(), new HashSet<FileId>(), settings);

@@ -1,0 +1,106 @@
+using System.Globalization;
+using System.Text;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>The label of a mount: which filesystem it is.</summary>
+internal sealed class FolderLabel(FolderDisk disk, string root)
+{
+    public const string UuidLabel = ".eosfsuuid";
+    private const string IdLabel = ".eosfsid";
+    private const string NewSuffix = StableStorage.NewSuffix;
+
+    /// <summary>Null: it was not attached yet.</summary>
+    private volatile string? _uuid;
+
+    public void Attach(FsId id, string uuid, bool labelled)
+    {
+        disk.Census.Doubt();
+        if (!disk.Volume.Exists(root))
+            throw new DiskFault(Errno.NoEntry, $"{root}: no such directory; the filesystem seems to be not mounted");
+        var foundId = ReadLabel(IdLabel);
+        var foundUuid = ReadLabel(UuidLabel);
+        var wantedId = id.ToString();
+        if ((foundId, foundUuid) == (wantedId, uuid) || RepairLabel(id, uuid))
+        {
+            if (!labelled)
+                disk.Volume.SyncFolder(root); // an earlier life may have ended before it did so
+            disk.Volume.CloseToOthers(root);
+            _uuid = uuid;
+            return;
+        }
+
+        if (foundId is not null && foundId != wantedId)
+            throw Foreign($"filesystem id {foundId}", $"id {wantedId}");
+        if (foundUuid is not null && foundUuid != uuid)
+            throw Foreign($"filesystem uuid {foundUuid}", $"uuid {uuid}");
+        if (labelled && foundId is null && foundUuid is null)
+            throw new DiskFault(
+                Errno.NoDevice,
+                $"{root} has no label, but filesystem {id} was labelled before; "
+                    + "it seems to be not mounted any more. "
+                    + $"If the disk was replaced by an empty one: 'eos fs replace {id}'"
+            );
+        if (disk.Volume.List(root).Any(entry => IsContent(entry.Name)))
+            throw new DiskFault(
+                Errno.NotEmpty,
+                $"{root} is not empty and has no complete label ({IdLabel}, {UuidLabel}); an empty folder is "
+                    + "needed"
+            );
+        WriteLabel(uuid, wantedId);
+        disk.Volume.CloseToOthers(root);
+        disk.Writer.ForgetFolders();
+        _uuid = uuid;
+    }
+
+    public void Check(Errno why)
+    {
+        if (_uuid is { } uuid && ReadLabel(UuidLabel) != uuid)
+            throw new DiskFault(why, $"{root} has lost its label: its disk is not mounted, or another one is");
+    }
+
+    /// <summary>
+    /// Both files or none: a label that may be lost is written again when the mount is attached again.
+    /// </summary>
+    private void WriteLabel(string uuid, string id)
+    {
+        try
+        {
+            disk.Volume.WriteFile(Path.Combine(root, UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
+            disk.Volume.WriteFile(Path.Combine(root, IdLabel), Encoding.UTF8.GetBytes(id + "\n"));
+        }
+        catch
+        {
+            disk.Volume.Remove(Path.Combine(root, UuidLabel));
+            disk.Volume.Remove(Path.Combine(root, IdLabel));
+            throw;
+        }
+    }
+
+    /// <summary>False: the copy that has a checksum is missing too, or is that of another filesystem.</summary>
+    private bool RepairLabel(FsId id, string uuid)
+    {
+        if (StoreLabel.Read(disk) is not { } copy || (copy.Id, copy.Uuid) != (id, uuid))
+            return false;
+        WriteLabel(uuid, id.ToString());
+        return true;
+    }
+
+    public (FsId? Id, string? Uuid) Read()
+    {
+        if (StoreLabel.Read(disk) is { } verified)
+            return (verified.Id, verified.Uuid);
+        var hasId = uint.TryParse(ReadLabel(IdLabel), NumberStyles.None, CultureInfo.InvariantCulture, out var id);
+        return (hasId ? new FsId(id) : null, ReadLabel(UuidLabel));
+    }
+
+    private static bool IsContent(string name) =>
+        name is not (IdLabel or UuidLabel or IdLabel + NewSuffix or UuidLabel + NewSuffix or "lost+found");
+
+    private string? ReadLabel(string name) =>
+        disk.Volume.ReadFile(Path.Combine(root, name)) is { } bytes ? Encoding.UTF8.GetString(bytes).Trim() : null;
+
+    private DiskFault Foreign(string found, string wanted) =>
+        new(Errno.NoDevice, $"{root} is labelled as {found}, but {wanted} is expected: this is another filesystem");
+}

@@ -1,0 +1,117 @@
+using System.Globalization;
+using Eos.Kernel;
+using static Eos.Fst.FolderPaths;
+
+namespace Eos.Fst;
+
+/// <summary>Lists what lies on a mount.</summary>
+internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
+{
+    /// <summary>The numbers of the folders, in order.</summary>
+    public List<ulong> ListFolders() => Numbers(disk.Root, areFolders: true);
+
+    /// <summary>The numbers of the files that have bytes in the folder of that number, in order.</summary>
+    public List<ulong> ListFiles(ulong number) =>
+        DiskFault.Guard(() =>
+            disk.Volume.Exists(paths.Folder(number)) ? Numbers(paths.Folder(number), areFolders: false) : []
+        );
+
+    /// <summary>The opens that have bytes under their own names in the folder of that file.</summary>
+    public IEnumerable<(FileId File, OpenId Open)> ListPartsBeside(FileId file)
+    {
+        foreach (var name in disk.Volume.Exists(paths.FolderOf(file)) ? FilesIn(paths.FolderOf(file)) : [])
+            if (TryParsePart(name, out var part))
+                yield return (part.File, part.Open);
+    }
+
+    public IEnumerable<ReplicaRecord> ListRecords(FileId after)
+    {
+        disk.CheckLabel();
+        return from number in ListFolders()
+            where number >= FolderNumberOf(after)
+            from file in ListFiles(number)
+            where file > after.Value
+            let record = disk.Reader.FindRecord(new FileId(file))
+            where record is not null
+            select record with
+            {
+                Blocks = null,
+            };
+    }
+
+    /// <summary>What lies in the folder of that number; nothing if there is none.</summary>
+    public FoundFolder Survey(ulong number) => DiskFault.Guard(() => Survey(paths.Folder(number)));
+
+    public IEnumerable<string> FilesIn(string folder) =>
+        disk.Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
+
+    /// <summary>The names in a folder that are numbers, in order.</summary>
+    private List<ulong> Numbers(string folder, bool areFolders) =>
+        DiskFault.Guard(() =>
+            disk
+                .Volume.List(folder)
+                .Where(entry => entry.IsFolder == areFolders && IsHex(entry.Name) && entry.Name.Length <= 16)
+                .Select(entry => ulong.Parse(entry.Name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))
+                .Order()
+                .ToList()
+        );
+
+    private FoundFolder Survey(string folder)
+    {
+        disk.CheckLabel();
+        var kept = new List<ReplicaRecord>();
+        var complete = new List<ReplicaRecord>();
+        var partial = new List<FstProtocol.Held>();
+        var strange = new List<string>();
+        var names = (disk.Volume.Exists(folder) ? FilesIn(folder) : [])
+            .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // they go with their bytes
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var name in names)
+        {
+            var path = Path.Combine(folder, name);
+            if (name.EndsWith(RecordSuffix, StringComparison.Ordinal))
+            {
+                var ofOpen = !IsHex(name[..^RecordSuffix.Length]);
+                if (disk.Reader.ReadRecord(path) is { } record)
+                    (ofOpen ? complete : kept).Add(record);
+                else if (disk.Volume.Exists(path))
+                    strange.Add(path);
+            }
+            else if (TryParseAsPart(name, RoomSuffix, out var held))
+            {
+                if (!names.Contains(Path.ChangeExtension(name, RecordSuffix)))
+                    partial.Add(held);
+            }
+            else if (name.EndsWith(NewSuffix, StringComparison.Ordinal))
+            {
+                if (TryParseAsPart(name, RecordSuffix + NewSuffix, out var begun))
+                    partial.Add(begun);
+            }
+            else if (!IsHex(name) || !HasRecord(names, path))
+            {
+                strange.Add(path);
+            }
+        }
+
+        // The clients of uploads with a note may come back.
+        partial.RemoveAll(upload => disk.Volume.Exists(paths.NotePath(upload.File, upload.Open)));
+        return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
+    }
+
+    /// <summary>A listing may miss a record that is renamed meanwhile, under both its names.</summary>
+    private bool HasRecord(HashSet<string> names, string path) =>
+        names.Contains(Path.GetFileName(path) + RecordSuffix)
+        || HasOpenRecord(names, Path.GetFileName(path))
+        || disk.Volume.Exists(path + RecordSuffix);
+
+    private static bool HasOpenRecord(HashSet<string> names, string file) =>
+        names.Any(name =>
+            name.StartsWith(file + ".", StringComparison.Ordinal)
+            && name.EndsWith(RecordSuffix, StringComparison.Ordinal)
+        );
+
+    private static bool TryParseAsPart(string name, string suffix, out FstProtocol.Held held) =>
+        TryParsePart(name.Replace(suffix, PartSuffix, StringComparison.Ordinal), out held);
+
+    private static bool IsHex(string name) => name.Length >= 8 && name.All(char.IsAsciiHexDigitLower);
+}

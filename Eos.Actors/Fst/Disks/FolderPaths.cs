@@ -1,0 +1,61 @@
+using System.Globalization;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>The names of the files of a mount. docs/internals/data-path.md lists them.</summary>
+internal sealed class FolderPaths(string root)
+{
+    public const string PartSuffix = ".part",
+        PagesSuffix = ".pages",
+        RoomSuffix = ".room",
+        RecordSuffix = ".rec",
+        NewSuffix = StableStorage.NewSuffix;
+    private const ulong FilesPerFolder = 10_000;
+
+    public string NotesFolder => Path.Combine(root, ".eosuploads");
+
+    public string OrphansFolder => Path.Combine(root, ".eosorphans");
+
+    public static ulong FolderNumberOf(FileId file) => file.Value / FilesPerFolder;
+
+    /// <summary>Reads <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c>.</summary>
+    public static bool TryParsePart(string name, out FstProtocol.Held held)
+    {
+        held = default;
+        if (
+            name.Split('.') is not [{ Length: >= 8 } fid, var middle, "part"]
+            || !ulong.TryParse(fid, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var file)
+            || !OpenId.TryParse(middle.Replace('-', '/'), out var open)
+        )
+            return false;
+        held = new FstProtocol.Held(new FileId(file), open);
+        return true;
+    }
+
+    public string Folder(ulong number) => Path.Combine(root, number.ToString("x8", CultureInfo.InvariantCulture));
+
+    public string FolderOf(FileId file) => Folder(FolderNumberOf(file));
+
+    public string PathOf(FileId file) => Path.Combine(FolderOf(file), file.ToString());
+
+    public string PagesPath(FileId file) => PathOf(file) + PagesSuffix;
+
+    public string RecordPath(FileId file) => PathOf(file) + RecordSuffix;
+
+    public string RecordPath(FileId file, OpenId open) => OpenPath(file, open) + RecordSuffix;
+
+    public string PartPath(FileId file, OpenId open) => OpenPath(file, open) + PartSuffix;
+
+    public string RoomPath(FileId file, OpenId open) => OpenPath(file, open) + RoomSuffix;
+
+    public string NotePath(FileId file, OpenId open) =>
+        Path.Combine(NotesFolder, Path.GetFileName(PartPath(file, open)));
+
+    /// <summary>What an open may leave, in the order of removal: a record alone describes the file's bytes.</summary>
+    public string[] FilesOf(FileId file, OpenId open) =>
+        [RecordPath(file, open), RecordPath(file, open) + NewSuffix, RoomPath(file, open), PartPath(file, open)];
+
+    private string OpenPath(FileId file, OpenId open) =>
+        string.Create(CultureInfo.InvariantCulture, $"{PathOf(file)}.{open.Op.Client:n}-{open.Op.Number}");
+}

@@ -1,0 +1,88 @@
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>Opens the replicas of a mount, and reads their records.</summary>
+internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
+{
+    private const int Tries = 5;
+
+    public IStoredBytes Open(FileId file, OpenId open)
+    {
+        for (var attempt = 0; attempt < Tries; attempt++) // a Keep may rename between two of our looks
+        {
+            if (TryOpen(paths.RecordPath(file), paths.PathOf(file), open) is { } kept)
+                return kept;
+            if (TryOpen(paths.RecordPath(file, open), paths.PartPath(file, open), open) is { } complete)
+                return complete;
+            if (TryOpen(paths.RecordPath(file, open), paths.PathOf(file), open) is { } between)
+                return between;
+        }
+
+        throw Missing($"file {file} is not on this filesystem");
+    }
+
+    public IStoredBytes? OpenNewer(FileId file, uint generation) =>
+        ReadRecord(paths.RecordPath(file)) is { } kept && kept.Generation > generation
+            ? TryOpen(paths.RecordPath(file), paths.PathOf(file), kept.Open)
+            : null;
+
+    public (IBareBytes Bytes, Instant Written)? OpenBare(FileId file) =>
+        Array.Find([paths.PathOf(file), Path.Combine(paths.OrphansFolder, file.ToString())], disk.Volume.Exists)
+            is { } path
+            ? (OpenToRead(path), disk.Volume.ChangedAt(path))
+            : null;
+
+    public ReplicaRecord? FindRecord(FileId file) =>
+        DiskFault.Guard(() => disk.Volume.Exists(paths.PathOf(file)) ? ReadRecord(paths.RecordPath(file)) : null);
+
+    /// <summary>The checksums of its blocks may be unread.</summary>
+    public ReplicaRecord? ReadRecord(string path)
+    {
+        using var record = RecordFile.Open(disk.Volume, path);
+        return record?.Head;
+    }
+
+    public IVolumeFile OpenToRead(string path) =>
+        disk.Volume.Open(path, FileMode.Open, FileAccess.Read, options: FileOptions.SequentialScan);
+
+    /// <summary>What a disk that is away seems to lack may be there all the same: that is EAGAIN.</summary>
+    public DiskFault Missing(string text)
+    {
+        disk.CheckLabel(Errno.TryAgain);
+        return new DiskFault(Errno.NoEntry, text);
+    }
+
+    private StoredFile? TryOpen(string recordPath, string bytesPath, OpenId open)
+    {
+        IVolumeFile? handle = null;
+        IVolumeFile? basis = null;
+        RecordFile? record = null;
+        try
+        {
+            handle = OpenToRead(bytesPath);
+            record = RecordFile.Open(disk.Volume, recordPath);
+            if (record?.Head is not { } head || head.Open != open)
+                return null;
+            basis = head.Update is null ? null : OpenToRead(paths.PathOf(head.File));
+            var pages = new PageSums(disk.Volume, paths.PagesPath(head.File));
+            var stored = new StoredFile(handle, basis, pages, record, () => IsThere(head.File, open));
+            handle = basis = null;
+            record = null;
+            return stored;
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+        finally
+        {
+            handle?.Dispose();
+            basis?.Dispose();
+            record?.Dispose();
+        }
+    }
+
+    private bool IsThere(FileId file, OpenId open) =>
+        DiskFault.Guard(() => ReadRecord(paths.RecordPath(file)))?.Open == open || disk.IsUnsettled(file, open);
+}

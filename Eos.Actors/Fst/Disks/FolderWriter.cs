@@ -1,0 +1,227 @@
+using System.Collections.Concurrent;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>Adds replicas to a mount, and removes them.</summary>
+/// <remarks>
+/// The record of an open marks its data as complete. Keeping an upload renames the data first and the record second. A
+/// crash in between leaves the open's record without its data, which shows that the file's data belongs to that open.
+/// </remarks>
+internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
+{
+    /// <summary>Folders of files whose names are known to be on stable storage.</summary>
+    private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
+
+    /// <summary>Uploads that were given up, and that the disk has failed to remove.</summary>
+    private readonly ConcurrentDictionary<(FileId, OpenId), bool> _unremoved = new();
+
+    /// <summary>Complete bytes that the disk has failed to rename: they go when their file is deleted.</summary>
+    private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _unkept = new();
+
+    /// <summary>Held while a file's record is replaced or removed; a file has one of them.</summary>
+    private readonly Lock[] _records = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
+
+    public FolderUpload BeginFirst(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
+        disk.Reader.ReadRecord(paths.RecordPath(file))?.Open == open
+            ? throw new DiskFault(Errno.Stale, $"file {file} is stored already")
+            : Begin(file, open, reserve, sum);
+
+    public FolderUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum)
+    {
+        if (_unremoved.TryRemove((file, open), out _))
+            GiveUp(file, open);
+        if (disk.IsUnsettled(file, open))
+            throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
+        MakeFolder(file);
+        disk.Stop.NoteBegun(file, open);
+        return new FolderUpload(disk, file, open, paths.PartPath(file, open), reserve, sum);
+    }
+
+    /// <summary>Makes a complete upload of an item. It keeps its record, so damage of the bytes still shows.</summary>
+    public void Complete(ReplicaRecord record, ReadOnlySpan<byte> bytes)
+    {
+        Discard(record.File, record.Open);
+        using var upload = Begin(record.File, record.Open, (ulong)bytes.Length, ChecksumType.None);
+        upload.Write(bytes, 0);
+        upload.CompleteAs(record);
+    }
+
+    /// <summary>The folder is synced with it, and so the name of the bytes is too.</summary>
+    public void WriteRecord(ReplicaRecord record)
+    {
+        disk.Volume.WriteFile(paths.RecordPath(record.File, record.Open), ReplicaRecordWire.Write(record));
+        disk.CheckLabel();
+    }
+
+    public void Keep(FileId file, OpenId open)
+    {
+        try
+        {
+            using var record = RecordFile.Open(disk.Volume, paths.RecordPath(file, open));
+            if (record is { Head.Update: not null })
+                disk.Updates.Keep(record.Whole);
+            else
+                lock (LockOf(file))
+                    KeepUpload(file, open);
+        }
+        catch (Exception failure) when (failure is not DiskFault { Why: Errno.NoEntry })
+        {
+            _unkept[(file, open)] = true;
+            throw;
+        }
+
+        _unkept.TryRemove((file, open), out _);
+        disk.Stop.NoteSettled(file, open);
+    }
+
+    /// <summary>No power cut takes the new names back.</summary>
+    public void KeepForGood(FileId file, OpenId open)
+    {
+        Keep(file, open);
+        disk.Volume.SyncFolder(paths.FolderOf(file));
+        disk.CheckLabel();
+    }
+
+    private void KeepUpload(FileId file, OpenId open)
+    {
+        var record = paths.RecordPath(file, open);
+        if (!disk.Volume.Exists(record))
+        {
+            if (disk.Reader.ReadRecord(paths.RecordPath(file))?.Open != open)
+                throw disk.Reader.Missing($"no bytes of open {open} of file {file}");
+            return;
+        }
+        var replaces = disk.Volume.Exists(paths.PathOf(file));
+        var part = paths.PartPath(file, open);
+        if (!replaces && !disk.Volume.Exists(part))
+        {
+            disk.Volume.Remove(record); // its bytes were renamed without it, and deleted since
+            return;
+        }
+        // nobody takes the new bytes for what another open wrote
+        if (disk.Volume.Exists(paths.RecordPath(file)) && disk.Reader.ReadRecord(paths.RecordPath(file))?.Open != open)
+            disk.Volume.Remove(paths.RecordPath(file));
+        if (disk.Volume.Exists(part))
+            disk.Census.Change(file, path => disk.Volume.Move(part, path));
+        disk.Volume.Move(record, paths.RecordPath(file));
+        if (replaces) // else a power cut brings back what was broken, and that is opened first
+            disk.Volume.SyncFolder(paths.FolderOf(file));
+    }
+
+    public void Discard(FileId file, OpenId open)
+    {
+        if (!disk.Volume.Exists(paths.PathOf(file)))
+            disk.Volume.Remove(paths.PagesPath(file));
+        Array.ForEach(paths.FilesOf(file, open), disk.Volume.Remove);
+        disk.Updates.Forget(file, open);
+        _unkept.TryRemove((file, open), out _);
+        disk.Stop.NoteSettled(file, open);
+    }
+
+    /// <summary>The same for a transfer that ends, and must end whatever the disk says.</summary>
+    public void GiveUp(FileId file, OpenId open, ProgressNote? note = null)
+    {
+        try
+        {
+            Discard(file, open);
+            note?.Remove();
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            _unremoved[(file, open)] = true; // for the next copy of these bytes; else the next sweep finds them
+        }
+    }
+
+    /// <param name="mayBeKept">False: the folder has nothing of that file, unless an open has left it.</param>
+    public int Delete(IReadOnlyCollection<FileId> all, Func<FileId, bool> mayBeKept)
+    {
+        disk.CheckLabel();
+        // left alone, a sweep might keep them: their directory may only know that the file has gone elsewhere
+        var unsettled = disk
+            .Updates.Unsettled.Union(_unkept.Keys)
+            .Where(left => all.Contains(left.File))
+            .Union(disk.Stop.LeftoversOf(all))
+            .ToList();
+        var files = all.Where(file => mayBeKept(file) || unsettled.Exists(left => left.File == file)).ToList();
+        foreach (var (file, open) in unsettled)
+            Discard(file, open);
+        var kept = 0;
+        foreach (var ofFolder in files.GroupBy(paths.FolderOf))
+        {
+            if (!disk.Volume.Exists(ofFolder.Key))
+                continue;
+            // not kept, so that an open may have left something, whose name is not known
+            var never = new HashSet<string>(StringComparer.Ordinal);
+            foreach (var file in ofFolder)
+            {
+                if (disk.Volume.Exists(paths.PathOf(file)))
+                {
+                    kept++;
+                    disk.Deleting?.Invoke(file, paths.PathOf(file));
+                }
+                if (!disk.Volume.Exists(paths.RecordPath(file)))
+                    never.Add(file.ToString());
+                lock (LockOf(file))
+                {
+                    disk.Volume.Remove(paths.PagesPath(file));
+                    disk.Census.Change(file, disk.Volume.Remove);
+                    disk.Volume.Remove(paths.RecordPath(file) + FolderPaths.NewSuffix);
+                    disk.Volume.Remove(paths.RecordPath(file));
+                }
+            }
+
+            var names = never.Count > 0 ? disk.Listing.FilesIn(ofFolder.Key) : [];
+            foreach (var left in names.Where(name => never.Contains(name.Split('.')[0])))
+                disk.Volume.Remove(Path.Combine(ofFolder.Key, left));
+            disk.Volume.SyncFolder(ofFolder.Key);
+        }
+
+        if (kept < files.Count)
+            disk.Census.Doubt();
+        return kept;
+    }
+
+    public void Rewrite(ReplicaRecord record)
+    {
+        lock (LockOf(record.File))
+        {
+            if (disk.Reader.ReadRecord(paths.RecordPath(record.File))?.Open != record.Open)
+                throw new DiskFault(Errno.NoEntry, $"no kept bytes of open {record.Open} of file {record.File}");
+            disk.Volume.WriteFile(paths.RecordPath(record.File), ReplicaRecordWire.Write(record));
+        }
+    }
+
+    public void SetAside(string path)
+    {
+        disk.Volume.CreateFolder(paths.OrphansFolder);
+        if (disk.Volume.Exists(path))
+            disk.Volume.Move(path, Path.Combine(paths.OrphansFolder, Path.GetFileName(path)));
+        disk.Census.Doubt();
+    }
+
+    /// <summary>Whether the folder has anything of the file, or of this open of it.</summary>
+    public bool Knows(FileId file, OpenId? open = null)
+    {
+        if (disk.Updates.Has(file))
+            return true;
+        if (!disk.Volume.Exists(paths.FolderOf(file)))
+            return false;
+        string[] ofOpen = open is { } id ? [paths.PartPath(file, id), paths.RecordPath(file, id)] : [];
+        return Array.Exists([paths.PathOf(file), paths.RecordPath(file), .. ofOpen], disk.Volume.Exists);
+    }
+
+    public void MakeFolder(FileId file)
+    {
+        disk.CheckLabel();
+        var folder = paths.FolderOf(file);
+        if (_folders.ContainsKey(folder) && disk.Volume.Exists(folder))
+            return;
+        disk.Volume.CreateFolder(folder);
+        _folders.TryAdd(folder, true);
+    }
+
+    public void ForgetFolders() => _folders.Clear();
+
+    public Lock LockOf(FileId file) => _records[file.Value % (ulong)_records.Length];
+}

@@ -1,0 +1,65 @@
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>Uploads that wait for their clients after their server has stopped.</summary>
+/// <remarks>
+/// Each has a <see cref="ProgressNote"/> in <c>.eosuploads</c>, named as its bytes. The sweep leaves those bytes alone.
+/// </remarks>
+internal sealed class InterruptedUploads(FolderDisk disk, FolderPaths paths)
+{
+    public IInterruptedUpload? Take(FileId file, OpenId open)
+    {
+        using var note = ProgressNote.TryOpen(disk.Volume, paths.NotePath(file, open));
+        if (note is null)
+            return null;
+
+        // Complete bytes may be committed: only their directory decides about them.
+        var isPartial =
+            disk.Volume.Exists(paths.PartPath(file, open)) && !disk.Volume.Exists(paths.RecordPath(file, open));
+        var taken = isPartial && note.Read() is { } noted ? OpenInterrupted(paths.PartPath(file, open), noted) : null;
+        if (isPartial)
+            disk.Discard(file, open);
+        note.Remove();
+        return taken;
+    }
+
+    public void Drop(Instant since)
+    {
+        foreach (
+            var name in disk.Volume.Exists(paths.NotesFolder) ? disk.Listing.FilesIn(paths.NotesFolder).ToArray() : []
+        )
+        {
+            var written = disk.Volume.ChangedAt(Path.Combine(paths.NotesFolder, name));
+            if (written < since && FolderPaths.TryParsePart(name, out var upload))
+                Take(upload.File, upload.Open)?.Dispose();
+        }
+    }
+
+    private InterruptedUpload OpenInterrupted(string path, UploadProgress noted)
+    {
+        // Cutting the file also gives back the space that was reserved for the rest.
+        using (var file = disk.Volume.Open(path, FileMode.Open, FileAccess.Write))
+            file.SetLength(Math.Min(noted.Length, file.Length));
+        return new InterruptedUpload(disk.Reader.OpenToRead(path), noted);
+    }
+
+    private sealed class InterruptedUpload(IVolumeFile handle, UploadProgress noted) : IInterruptedUpload
+    {
+        public UploadProgress Noted => noted;
+
+        public int Read(Span<byte> into, long offset)
+        {
+            try
+            {
+                return handle.Read(into, offset);
+            }
+            catch (Exception failure) when (DiskFault.Covers(failure))
+            {
+                throw DiskFault.From(failure);
+            }
+        }
+
+        public void Dispose() => handle.Dispose();
+    }
+}
