@@ -64,7 +64,7 @@ public abstract record FilesystemEffect
     public sealed record Sweep : FilesystemEffect;
 
     /// <summary>Answer an order of <see cref="OrderKind.List"/>.</summary>
-    internal sealed record List(ReplicaOrder Order) : FilesystemEffect;
+    internal sealed record List(ReplicaOrder Order, ulong Replicas) : FilesystemEffect;
 
     /// <summary>Start to give blocks their checksums where they have none.</summary>
     public sealed record SumBlocks : FilesystemEffect;

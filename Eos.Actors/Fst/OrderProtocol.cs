@@ -115,6 +115,9 @@ internal sealed record OrderResult(FsId Fs, OpId Id, FileId File, Errno Why, str
     /// <summary>Of a list: without the checksums of their blocks.</summary>
     public ImmutableArray<ReplicaRecord> Listed { get; init; } = [];
 
+    /// <summary>Of a list: all replicas of the filesystem, with those being written. 0 from older nodes.</summary>
+    public ulong Replicas { get; init; }
+
     public bool IsDone => Why == Errno.None && !IsPending;
 
     public bool IsGood => IsDone && Fault == CopyFault.None;

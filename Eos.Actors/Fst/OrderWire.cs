@@ -72,6 +72,7 @@ internal static class OrderWire
                     w.Optional(8, (ulong?)m.Stripe);
                     w.UInt(9, m.Length);
                     w.Parts(12, ReplicaRecordWire.Codec, m.Listed);
+                    w.UInt(13, m.Replicas);
                 },
                 r => new OrderResult(
                     new FsId(r.UInt32(1)),
@@ -85,6 +86,7 @@ internal static class OrderWire
                     Fault = (CopyFault)r.UInt(7),
                     Stripe = (int?)r.Optional(8),
                     Length = r.UInt(9),
+                    Replicas = r.UInt(13),
                     Listed = r.Parts(12, ReplicaRecordWire.Codec),
                 }
             ),

@@ -24,8 +24,13 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             ),
             FilesystemEffect.Keep x => new(() => Keep(disk, x), no => new Kept(x.Transfer, no)),
             FilesystemEffect.Discard x => new(() => Discard(disk, x), no => new Discarded(no) { Order = x }),
-            FilesystemEffect.List { Order: var x } => new(
-                () => OrderResult.Of(x) with { Listed = [.. disk.ListRecords(x.File).Take((int)x.Limit)] },
+            FilesystemEffect.List(var x, var replicas) => new(
+                () =>
+                    OrderResult.Of(x) with
+                    {
+                        Listed = [.. disk.ListRecords(x.File).Take((int)x.Limit)],
+                        Replicas = replicas,
+                    },
                 no => OrderResult.Of(x, no.Why, no.Text)
             ),
             _ => throw new InvalidOperationException($"no hand for {effect.GetType().Name}"),

@@ -85,11 +85,14 @@ internal static class DamageRules
     /// <remarks>An order that repairs may follow one to boot, and can only start a repair, which looks again.</remarks>
     public static FilesystemStep OnOrder(FilesystemState s, ReplicaOrder order)
     {
+        if (s.Booted && order.Kind == OrderKind.List)
+        {
+            // A directory counts a replica before the filesystem has kept it.
+            var arriving = (ulong)s.Transfers.Values.Count(transfer => transfer.Writes);
+            return FilesystemStep.To(s, new FilesystemEffect.List(order, s.Replicas + arriving));
+        }
         if (s.Booted || order.IsRepair)
-            return FilesystemStep.To(
-                s,
-                order.Kind == OrderKind.List ? new FilesystemEffect.List(order) : new FilesystemEffect.ToRestorer(order)
-            );
+            return FilesystemStep.To(s, new FilesystemEffect.ToRestorer(order));
 
         var refusal = OrderResult.Of(order, Errno.TryAgain, $"filesystem {order.Fs} does not serve: {s.Health.Text}");
         return FilesystemStep.To(s, new FilesystemEffect.Reply(refusal));

@@ -1,8 +1,8 @@
 using System.ComponentModel;
+using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Operations.CheckPosition;
 
@@ -65,26 +65,38 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
             await rows.CompareRowsAsync(index, from.After);
         }
 
-        if (first.Range.Last != SlotRange.All.Last)
-            return;
-
-        var onDisk = await rows.CountByFilesystemAsync(NamespaceIndex.Replicas, NamespaceIndex.Unlinked);
-        foreach (var (id, fs) in Facts.View().Filesystems)
-            Compare(fs, onDisk.GetValueOrDefault(id), report);
+        if (first.Range.Last == SlotRange.All.Last)
+            await CompareFilesystemsAsync(report, rows);
     }
 
     /// <summary>
-    /// A filesystem reports what it has now and then, and uploads that are under way lie there too: it may have a
-    /// little more, and not less.
+    /// A filesystem may have more replicas than rows, but not fewer. Its last report misses the latest uploads, so one
+    /// that seems to have too few is asked. The rows are then counted again, because files may be deleted meanwhile.
     /// </summary>
-    private static void Compare(ViewState.Heard fs, ulong rows, TreeReport report)
+    private async Task CompareFilesystemsAsync(TreeReport report, IndexCheck rows)
     {
-        if (fs.Report.Usage.Replicas < rows)
-            report.Fail(
-                "/",
-                Errno.BadMessage,
-                $"filesystem {fs.Report.Identity.Id}: has {fs.Report.Usage.Replicas} replicas, but directories say "
-                    + $"{rows}"
-            );
+        var before = await CountRowsAsync();
+        var reported = Facts.View().Filesystems.ToDictionary(fs => fs.Key, fs => fs.Value.Report.Usage.Replicas);
+        var suspects = reported.Keys.Where(fs => reported[fs] < before.GetValueOrDefault(fs)).ToList();
+        if (suspects.Count == 0)
+            return;
+
+        var orders = suspects.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, default, ""));
+        var answers = await Context.OrderAsync([.. orders], Facts.Settings.RequestDeadline / 2);
+        var after = await CountRowsAsync();
+        foreach (var answer in answers)
+        {
+            var found = Math.Max(reported[answer.Fs], answer.Replicas);
+            var expected = Math.Min(before[answer.Fs], after.GetValueOrDefault(answer.Fs));
+            if (found < expected)
+                report.Fail(
+                    "/",
+                    Errno.BadMessage,
+                    $"filesystem {answer.Fs}: has {found} replicas, but directories say {expected}"
+                );
+        }
+
+        Task<Dictionary<FsId, ulong>> CountRowsAsync() =>
+            rows.CountByFilesystemAsync(NamespaceIndex.Replicas, NamespaceIndex.Unlinked);
     }
 }

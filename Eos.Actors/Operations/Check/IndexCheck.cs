@@ -33,6 +33,7 @@ internal sealed class IndexCheck(
     private readonly List<(Row Row, NamespaceIndex.Spot Entry)> _waiting = [];
     private readonly List<DirectoryId> _living = [];
     private readonly ParentCheck _parents = new(context, findings, facts);
+    private readonly CycleCheck _cycles = new(context, report);
 
     public bool IsFull => _waiting.Count + _living.Count >= MaxWaiting;
 
@@ -86,10 +87,14 @@ internal sealed class IndexCheck(
     public async Task CompareRowsAsync(string index, byte[] after)
     {
         var read = new RowSums();
-        await ScanAsync(index, default, rows =>
+        await ScanAsync(index, default, async rows =>
         {
-            rows.FindAll(IsInRange).ForEach(row => read.Add(row.Key, row.Value));
-            return Task.CompletedTask;
+            foreach (var row in rows.Where(IsInRange))
+            {
+                read.Add(row.Key, row.Value);
+                if (!row.IsOfFile)
+                    await _cycles.RunAsync(NamespaceIndex.DirectoryOf(row.Key), NamespaceIndex.DirectoryOf(row.Value));
+            }
         });
         var doubted = _walked[index].Differences(read);
         if (doubted.Count == 0)

@@ -198,7 +198,8 @@ public sealed partial class NamespaceInMemory
         )
         {
             eos.Ordered.AddRange(orders.Where(order => order.Kind > OrderKind.Verify || order.IsRepair));
-            return Task.FromResult<ImmutableArray<OrderResult>>([.. orders.Select(order => OrderResult.Of(order))]);
+            var results = orders.Select(order => OrderResult.Of(order) with { Replicas = eos.Replicas });
+            return Task.FromResult(results.ToImmutableArray());
         }
 
         Task<Workflows.WorkflowOutcome> IOperationContext.RunWorkflowAsync(Workflows.WorkflowJob job) =>

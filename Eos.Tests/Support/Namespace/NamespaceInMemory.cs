@@ -71,6 +71,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>What filesystems were ordered.</summary>
     public List<FstProtocol.IOrder> Ordered { get; } = [];
 
+    /// <summary>The count of replicas that a filesystem gives when it is asked.</summary>
+    public ulong Replicas { get; set; }
+
     /// <summary>Gets the orders of directories to delete replicas.</summary>
     public Action<FstProtocol.DropReplicas> Deleting { get; set; } = _ => { };
 

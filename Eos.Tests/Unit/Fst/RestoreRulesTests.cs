@@ -10,6 +10,16 @@ public class RestoreRulesTests
     private static Capability Wanted(ulong file) => FilesystemCase.Capability(file, CapabilityOperation.Restore);
 
     [Fact]
+    public void A_list_counts_the_replicas_that_are_being_written()
+    {
+        var fs = FilesystemCase.Booted();
+        fs.Begin(FilesystemCase.Capability(1));
+        fs.Begin(FilesystemCase.Capability(2, CapabilityOperation.Read));
+        var order = new ReplicaOrder(FilesystemCase.Identity.Id, default, OrderKind.List, default, "");
+        Assert.Equal(1ul, fs.Only<FilesystemEffect.List>(order).Replicas);
+    }
+
+    [Fact]
     public void A_bad_replica_counts_once_until_it_is_made_good_or_deleted()
     {
         var c = FilesystemCase.Booted();

@@ -133,6 +133,36 @@ public abstract class CheckTests
     }
 
     [Fact]
+    public void Uploads_since_the_last_report_of_a_filesystem_are_no_difference()
+    {
+        Report(replicas: 0);
+        _eos.Replicas = 5;
+        Assert.Empty(Check());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_cycle_of_directories_is_named_once(ulong length)
+    {
+        // The last row hangs below the cycle.
+        for (var i = 0ul; i <= length; i++)
+        {
+            var key = NamespaceIndex.Key(new DirectoryId(i < length ? 9000 + i : 8000));
+            var spot = NamespaceIndex.Value(new NamespaceIndex.Spot(new DirectoryId(9000 + ((i + 1) % length)), "x"));
+            _eos.DamageRows(
+                IdOf("/eos/dev/d"),
+                new SystemProtocol.IndexOp(NamespaceIndex.Directories, key, SystemProtocol.IndexChange.Set, spot, 0)
+            );
+        }
+
+        Assert.Equal(
+            $"cxid:{new DirectoryId(9000)}: is its own ancestor, so no path leads to it",
+            Assert.Single(Check(), fault => fault.Contains("ancestor", StringComparison.Ordinal))
+        );
+    }
+
+    [Fact]
     public void A_quota_node_that_books_other_use_than_its_files_have_is_named()
     {
         Assert.IsType<Report>(
