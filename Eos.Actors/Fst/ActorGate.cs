@@ -83,7 +83,9 @@ public sealed class ActorGate(
     public void Settle(FileId file, OpenId open, Settlement settlement) =>
         actor.Tell(new Settle(file, open, settlement));
 
-    public void FoundBad(ChainGrant replica, ReplicaFault fault) => actor.Tell(new FoundBad(replica, fault));
+    /// <remarks>A repair must see what is on the disks, so it gets no pin.</remarks>
+    public void FoundBad(ChainGrant replica, ReplicaFault fault) =>
+        actor.Tell(new FoundBad(replica with { Pin = null }, fault));
 
     Task IFilesystemGate.RepairAsync(
         ChainGrant replica,

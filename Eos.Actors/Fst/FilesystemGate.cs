@@ -90,6 +90,8 @@ public sealed class FilesystemMeter
     /// <summary>Holds background work back while users have transfers here.</summary>
     internal Throttle Throttle { get; init; } = new();
 
+    internal PinnedStripes Pins { get; } = new();
+
     /// <summary>How the filesystem is, in words: `booted`, or what keeps it from serving.</summary>
     public string State { get; internal set; } = "booting";
 

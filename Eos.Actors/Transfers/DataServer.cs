@@ -110,6 +110,8 @@ public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
     /// <summary>Counts the bytes of a client; null: they are a server's, or nobody counts.</summary>
     internal TransferAccount? Account { get; init; }
 
+    internal Admission WithPin(Guid pin) => this with { Grant = Grant with { Pin = pin } };
+
     /// <summary>The same with an account, if a client has opened the file and somebody counts.</summary>
     /// <param name="hearsCalls">As <see cref="TransferAccount.HearsCalls"/>.</param>
     internal Admission Counted(bool hearsCalls)

@@ -46,6 +46,11 @@ public interface IPeers : IDisposable
     internal Task<IPeerBytes> ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
         ReadAsync(from, part.First, cancel);
 
+    /// <summary>Has the place keep its stripe open for reads with this pin, until the result is disposed.</summary>
+    /// <returns>Null: the protocol has no pins.</returns>
+    internal Task<IDisposable?> PinAsync(ChainGrant at, CancellationToken cancel) =>
+        Task.FromResult<IDisposable?>(null);
+
     /// <summary>Which stripe that place has, if its disk knows it; no byte of it is read.</summary>
     Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel);
 }
@@ -59,6 +64,9 @@ public interface IPeerBytes : IDisposable
 
     /// <summary>Which stripe of the file they are; null: they are the file's own.</summary>
     int? Stripe { get; }
+
+    /// <summary>Blocks that the server knows to be holes. They arrive as zeros.</summary>
+    internal BlockHoles Holes => BlockHoles.None;
 
     /// <summary>0 at the end. <see cref="PeerFault"/>: the server is gone, or silent for too long.</summary>
     ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel);

@@ -36,6 +36,8 @@ internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, ICl
     Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
         peers.ReadPartAsync(Renew(from), part, cancel);
 
+    Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel) => peers.PinAsync(Renew(at), cancel);
+
     public Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel) =>
         peers.FindStripeAsync(Renew(at), cancel);
 
@@ -45,6 +47,6 @@ internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, ICl
     {
         var grant = place.Capability.Grant with { Expires = clock.Now + CapabilityGrant.UsualLife };
         var capability = place.Capability with { Grant = grant };
-        return new ChainGrant(capability, SignedCapability.Sign(capability, keys().Current), place.Position);
+        return place with { Capability = capability, Text = SignedCapability.Sign(capability, keys().Current) };
     }
 }

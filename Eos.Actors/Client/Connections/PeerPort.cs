@@ -18,6 +18,15 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>Query key of a read: only the blocks of its range need to be good.</summary>
     internal const string PartQuery = "part";
 
+    /// <summary>Query key of a read: its <see cref="ChainGrant.Pin"/>.</summary>
+    internal const string PinQuery = "pin";
+
+    /// <summary>Query key of a GET that makes the pin, which lasts until the client closes the connection.</summary>
+    internal const string HoldQuery = "hold";
+
+    /// <summary>Header of a whole replica or stripe: <see cref="BlockHoles.ToText"/>.</summary>
+    internal const string HolesHeader = "X-Eos-Holes";
+
     private readonly HttpClient _http = DirectHttp.Client(patience);
     private readonly ConcurrentDictionary<ReplicaPlace, BatchSender> _batches = new();
 
@@ -88,6 +97,14 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         using var request = RequestFor(HttpMethod.Get, from, $"&{PartQuery}=1");
         request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
         return await BytesOfAsync(from, await SendInTimeAsync(from, request, cancel), cancel);
+    }
+
+    async Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel)
+    {
+        // A server without pins sends one byte.
+        using var request = RequestFor(HttpMethod.Get, at, $"&{HoldQuery}=1&{PartQuery}=1");
+        request.Headers.Range = new RangeHeaderValue(0, 0);
+        return await SendInTimeAsync(at, request, cancel);
     }
 
     public async Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel)
@@ -222,7 +239,8 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     {
         var capability = $"{FstProtocol.CapabilityQuery}={Uri.EscapeDataString(to.Text)}";
         var position = $"{FstProtocol.ChainQuery}={to.Position.ToString(CultureInfo.InvariantCulture)}";
-        var url = HttpUrl.Build(to.Place.Host, to.Place.Port, to.Capability.Path, $"{capability}&{position}{more}");
+        var query = $"{capability}&{position}{more}{(to.Pin is { } pin ? $"&{PinQuery}={pin:n}" : "")}";
+        var url = HttpUrl.Build(to.Place.Host, to.Place.Port, to.Capability.Path, query);
         return PinnedTls.Request(method, url, to.Place.IsEncrypted && Ring is not null ? Ring.Keys.Pins : default);
     }
 
@@ -248,6 +266,11 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         : IPeerBytes
     {
         public int? Stripe { get; } = Number(response, FstProtocol.StripeHeader);
+
+        public BlockHoles Holes { get; } =
+            response.Headers.TryGetValues(HolesHeader, out var holes)
+                ? BlockHoles.Parse(holes.First())
+                : BlockHoles.None;
 
         public Instant Modified { get; } =
             response.Content.Headers.LastModified is { } time ? Instant.From(time) : Instant.Epoch;

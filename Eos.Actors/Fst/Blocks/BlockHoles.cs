@@ -1,10 +1,14 @@
 using System.Collections.Immutable;
+using System.Globalization;
 
 namespace Eos.Fst;
 
 /// <summary>Full blocks that nobody has written. They are zeros, and have neither bytes nor checksums.</summary>
 internal sealed class BlockHoles
 {
+    /// <summary>So many runs fit into an HTTP header.</summary>
+    private const int MaxRunsInText = 1000;
+
     /// <summary>For each run: the holes in it and before it.</summary>
     private readonly long[] _counts;
 
@@ -20,6 +24,26 @@ internal sealed class BlockHoles
     public static BlockHoles None { get; } = new([]);
 
     public ImmutableArray<ulong> Runs { get; }
+
+    /// <summary>Reads <see cref="ToText"/>. Other text has no holes.</summary>
+    public static BlockHoles Parse(string text)
+    {
+        var runs = ImmutableArray.CreateBuilder<ulong>();
+        foreach (var field in text.Split(' '))
+        {
+            if (!ulong.TryParse(field, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+                return None;
+            runs.Add(number);
+        }
+        return new BlockHoles(runs.ToImmutable());
+    }
+
+    /// <summary>The longest runs, in order, as numbers with spaces between them.</summary>
+    public string ToText()
+    {
+        var longest = Runs.Chunk(2).OrderByDescending(run => run[1]).Take(MaxRunsInText);
+        return string.Join(' ', longest.OrderBy(run => run[0]).SelectMany(run => run));
+    }
 
     /// <summary>How many holes follow each other from this block on; 0: it is none.</summary>
     public long CountFrom(long block) => RunAt(block) is var run and >= 0 ? Math.Max(0, EndOf(run) - block) : 0;

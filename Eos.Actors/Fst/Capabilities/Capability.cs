@@ -45,7 +45,10 @@ public sealed record Capability(
     /// <summary>How fast the bytes may go, and how they are written.</summary>
     public CapabilityPace Pace { get; init; } = CapabilityPace.None;
 
-    /// <summary>A write: the modification time that the file gets; null: the moment of the upload.</summary>
+    /// <summary>
+    /// A write: the modification time that the file gets; null: the moment of the upload. A read: that of the
+    /// file, if it is empty.
+    /// </summary>
     public Instant? Modified { get; init; }
 
     /// <summary>A write: the open whose bytes it changes; null: it stores a whole file.</summary>
@@ -160,6 +163,9 @@ public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)
 public sealed record ChainGrant(Capability Capability, string Text, int Position)
 {
     public ReplicaPlace Place => Capability.Places[Position];
+
+    /// <summary>Of a read: the id under which its reader has stripes kept open; null: it has none.</summary>
+    internal Guid? Pin { get; init; }
 
     /// <summary>
     /// The same for the place behind this one; null at the end of the chain. Stripes come straight from the head.

@@ -164,6 +164,9 @@ public interface IResumableUpload : IUpload
     /// </summary>
     internal void Share(IStoredBytes next) { }
 
+    /// <summary>The next block, at the offset, is a hole. Space that was reserved is given back.</summary>
+    internal void WriteHole(long offset) => Write(new byte[BlockTable.UsualBlockSize], offset);
+
     /// <summary>Writes down <see cref="Progress"/>, without a sync: it survives the process, not a power cut.</summary>
     void NoteProgress();
 

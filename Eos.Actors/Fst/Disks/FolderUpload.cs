@@ -89,6 +89,16 @@ internal sealed class FolderUpload : IResumableUpload
                 _reserved = Math.Max(_reserved, _shared = _written + next.Length);
         });
 
+    void IResumableUpload.WriteHole(long offset) =>
+        Attempt(() =>
+        {
+            if (_reserved > _written)
+                _handle.SetLength(_written);
+            _reserved = _written = offset + BlockTable.UsualBlockSize;
+            _handle.SetLength(_written);
+            _summer.AppendHoles(1);
+        });
+
     public void Sync() => Attempt(_handle.Sync);
 
     public UploadProgress Progress => new(_written, _summer.SoFar);

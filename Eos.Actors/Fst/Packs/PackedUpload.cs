@@ -49,6 +49,8 @@ internal sealed class PackedUpload(
 
     void IResumableUpload.Share(IStoredBytes next) => AsFile().Share(next);
 
+    void IResumableUpload.WriteHole(long offset) => AsFile().WriteHole(offset);
+
     public void Sync() => AsFile().Sync();
 
     public void NoteProgress() => AsFile().NoteProgress();

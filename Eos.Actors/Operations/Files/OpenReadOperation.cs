@@ -200,7 +200,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         )
         {
             Generation = file.Content.Generation,
-            Modified = HasNoBytes(file) ? file.Times.Modified : null,
+            Modified = file.Content.Size == 0 ? file.Times.Modified : null,
             Client = client,
             Pace = Pace(
                 SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named

@@ -284,7 +284,10 @@ internal sealed class Scanner(
             [new ReplicaPlace(gate.Id, "", 0)],
             ContentOf(file),
             new CapabilityGrant(0, 0, Instant.Epoch)
-        );
+        )
+        {
+            Generation = file.Content.Generation,
+        };
 
     private static CapabilityContent ContentOf(FileRecord file) =>
         new(file.Content.Layout, file.Content.Checksum, file.Content.Size, 0, 0, 0);

@@ -24,20 +24,22 @@ internal sealed class OpenFileBudget(long maxDescriptors, long maxBytes)
     /// <summary>What is taken is given back when the result is disposed.</summary>
     /// <param name="capability">Of the open; null: it is none, and will be refused.</param>
     /// <param name="buffers">Bytes that the port keeps for the file.</param>
+    /// <param name="pins">A reader of stripes has them kept open, with a connection and a block for each.</param>
     /// <exception cref="EosException">
     /// EDQUOT: the client has too many. Else ENOMEM, for which XRootD's library tries another server.
     /// </exception>
-    public IDisposable Take(Capability? capability, object client, long buffers = 0)
+    public IDisposable Take(Capability? capability, object client, long buffers = 0, bool pins = false)
     {
         // readers of stripes, and writers, have connections to the other places
         var isAlone = capability is null or { Operation: CapabilityOperation.Read, Content.Layout.IsCoded: false };
         var links = isAlone ? 0 : capability!.Places.Length;
         var cells = capability is { Content.Layout.IsCoded: true, HasDraft: false } ? links * CellsAtOnce : 0;
-        var bytes = LeastBytes + buffers + (cells * StripeGeometry.CellSize);
-        return Take(capability?.Grant.Uid ?? 0, client, links + 1, bytes);
+        var pinned = pins && capability is not null && ReaderPins.AreNeededFor(capability) ? links : 0;
+        var bytes = LeastBytes + buffers + (cells * StripeGeometry.CellSize) + (pinned * BlockTable.UsualBlockSize);
+        return Take(capability?.Grant.Uid ?? 0, client, links + pinned + 1, bytes);
     }
 
-    /// <inheritdoc cref="Take(Capability?, object, long)"/>
+    /// <inheritdoc cref="Take(Capability?, object, long, bool)"/>
     public IDisposable Take(uint uid, object client, int descriptors, long bytes)
     {
         (object Key, double Part, string Who, Errno Why)[] shares =

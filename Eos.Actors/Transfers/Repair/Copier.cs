@@ -7,13 +7,13 @@ namespace Eos.Transfers;
 internal static class Copier
 {
     /// <summary>The copy is on stable storage when it returns; after a failure nothing is left of it.</summary>
-    /// <param name="parts">Its bytes, in order.</param>
+    /// <param name="parts">Its bytes, in order, with the holes that their source knows.</param>
     /// <param name="finish">Gives the record of so many bytes with that checksum, or throws if they are wrong.</param>
     public static async Task<ReplicaRecord> StoreAsync(
         IFilesystemGate gate,
         RestoreJob job,
         (ulong Length, ChecksumType Sum) expected,
-        IAsyncEnumerable<ReadOnlyMemory<byte>> parts,
+        IAsyncEnumerable<(ReadOnlyMemory<byte> Bytes, BlockHoles Holes)> parts,
         Func<ulong, Checksum, ReplicaRecord> finish
     )
     {
@@ -21,11 +21,15 @@ internal static class Copier
         OverwriteGuard.Check(gate, capability);
         using var upload = gate.Disk.BeginAnew(capability.File, capability.Open, expected.Length, expected.Sum);
         var at = 0L;
+        var inHole = 0;
         var since = Throttle.Now;
-        await foreach (var part in parts)
+        await foreach (var (part, holes) in parts)
         {
             job.Cancel.ThrowIfCancellationRequested();
-            upload.Write(part.Span, at);
+            if (holes.Runs.IsEmpty && inHole == 0)
+                upload.Write(part.Span, at);
+            else
+                inHole = WriteSparse(upload, part.Span, at, holes, inHole);
             gate.Meter.Wrote(part.Length);
             at += part.Length;
             if (!capability.IsBackground || !job.IsLarge)
@@ -35,10 +39,41 @@ internal static class Copier
             since = await gate.Meter.Throttle.YieldAsync(since, job.Cancel);
         }
 
+        if (inHole > 0)
+            upload.Write(new byte[inHole], at - inHole);
         var record = finish((ulong)at, upload.Sum());
         if (job.Gather is { } gather)
             await gather();
         await upload.CompleteAsync(record);
         return record;
+    }
+
+    /// <summary>Parts may end anywhere, so a hole is made when all its zeros have arrived.</summary>
+    /// <param name="inHole">The zeros before the offset that are not written yet.</param>
+    /// <returns>The same after these bytes.</returns>
+    private static int WriteSparse(IResumableUpload to, ReadOnlySpan<byte> bytes, long at, BlockHoles holes, int inHole)
+    {
+        while (!bytes.IsEmpty)
+        {
+            var (block, inBlock) = Math.DivRem(at, BlockTable.UsualBlockSize);
+            var piece = bytes[..(int)Math.Min(bytes.Length, BlockTable.UsualBlockSize - inBlock)];
+            if (inHole == inBlock && holes.CountFrom(block) > 0 && !piece.ContainsAnyExcept((byte)0))
+                inHole += piece.Length;
+            else
+            {
+                if (inHole > 0)
+                    to.Write(new byte[inHole], at - inHole);
+                to.Write(piece, at);
+                inHole = 0;
+            }
+
+            at += piece.Length;
+            bytes = bytes[piece.Length..];
+            if (inHole < BlockTable.UsualBlockSize)
+                continue;
+            to.WriteHole(at - inHole);
+            inHole = 0;
+        }
+        return inHole;
     }
 }

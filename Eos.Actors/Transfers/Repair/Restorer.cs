@@ -96,9 +96,15 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         {
             throw new EosException(fault.Why, fault.Message);
         }
-        catch (DiskFault fault)
+        catch (DiskFault fault) when (fault.Why == Errno.NoEntry)
         {
-            return Verdict(fault.Why == Errno.NoEntry ? CopyFault.Missing : CopyFault.DiskChecksum);
+            // After a restore, a missing replica may be given up, but not one that is newer than the metadata.
+            var isNewer = OverwriteGuard.Forbids(gate.Disk, capability);
+            return Verdict(isNewer ? CopyFault.NamespaceChecksum : CopyFault.Missing);
+        }
+        catch (DiskFault)
+        {
+            return Verdict(CopyFault.DiskChecksum);
         }
 
         CopyVerdict Verdict(CopyFault fault) =>
@@ -308,7 +314,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
     }
 
-    private static async IAsyncEnumerable<ReadOnlyMemory<byte>> PartsAsync(
+    private static async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync(
         IPeerBytes from,
         [EnumeratorCancellation] CancellationToken cancel
     )
@@ -317,7 +323,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         try
         {
             while (await from.ReadAsync(buffer, cancel) is var read and > 0)
-                yield return buffer.AsMemory(0, read);
+                yield return (buffer.AsMemory(0, read), from.Holes);
         }
         finally
         {

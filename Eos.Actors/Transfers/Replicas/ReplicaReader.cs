@@ -83,7 +83,8 @@ internal sealed class ReplicaReader : IFileBytes
     private void OpenOwn(IDisk disk, bool alone)
     {
         var capability = _here.Capability;
-        _own = disk.OpenNewer(capability.File, capability.Generation);
+        var pinned = _gate.Meter.Pins.Open(_here);
+        _own = pinned is null ? disk.OpenNewer(capability.File, capability.Generation) : null;
         if (_own is not null)
         {
             if (alone) // the asker may have bytes of another place already
@@ -94,7 +95,7 @@ internal sealed class ReplicaReader : IFileBytes
             _others.Clear(); // some may have the older bytes yet: two versions are never mixed
             return;
         }
-        _own = disk.Open(capability.File, capability.Open);
+        _own = pinned ?? disk.Open(capability.File, capability.Open);
         ValidateCapability(_own);
     }
 

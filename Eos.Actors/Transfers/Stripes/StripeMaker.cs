@@ -75,7 +75,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
             Finish
         );
 
-        async IAsyncEnumerable<ReadOnlyMemory<byte>> PartsAsync()
+        async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync()
         {
             int[] wanted = isCopy ? [index] : [.. Enumerable.Range(0, geometry.Data).Append(index).Distinct()];
             for (var at = 0L; at < geometry.StripeLength; at += PartSize)
@@ -84,7 +84,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
                 var stripes = await set.ReadAsync(at, length, wanted, job.Cancel);
                 foreach (var cell in isCopy ? [] : geometry.CellsIn(at, length))
                     fileSum.Append(stripes[cell.Stripe].Span.Slice(cell.Offset, cell.Length));
-                yield return stripes[index];
+                yield return (stripes[index], set.Holes);
             }
         }
 

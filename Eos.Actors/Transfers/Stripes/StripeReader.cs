@@ -17,6 +17,7 @@ internal sealed class StripeReader : IFileBytes
     private readonly Capability _capability;
     private readonly StripeGeometry _geometry;
     private readonly Admission _from;
+    private ReaderPins? _pins;
     private IReadOnlyList<Memory<byte>> _stripes = [];
     private long _start;
     private long _end;
@@ -39,7 +40,7 @@ internal sealed class StripeReader : IFileBytes
             capability.Content.Size ?? 0,
             capability.Content.Checksum,
             capability.Content.Layout,
-            Instant.Epoch,
+            capability.Modified ?? Instant.Epoch,
             capability.Grant.Uid
         )
         {
@@ -66,7 +67,7 @@ internal sealed class StripeReader : IFileBytes
     )
     {
         var here = from.Grant;
-        var places = refusal is null ? here.Others.Prepend(here) : here.Others;
+        var places = (refusal is null ? here.Others.Prepend(here) : here.Others).ToList();
         var set = new StripeSet(
             peers,
             from.Gate,
@@ -78,15 +79,19 @@ internal sealed class StripeReader : IFileBytes
         var reader = new StripeReader(set, from);
         try
         {
-            if (reader.Length > 0)
-                await reader.LoadAsync(0, (int)Math.Min(reader.Length, reader._geometry.GroupSize), cancel);
+            if (reader.Length == 0)
+                return reader;
+            if (here.Pin is not null && ReaderPins.AreNeededFor(here.Capability))
+                reader._pins = new ReaderPins(peers, from.Gate, places, settings.StripePatience);
+            await reader.LoadAsync(0, (int)Math.Min(reader.Length, reader._geometry.GroupSize), cancel);
+            await (reader._pins?.Ready ?? Task.CompletedTask);
             reader.Record = reader.Record with { Modified = set.Modified };
             reader._hadOwn = set.ReadsOwn;
             return reader;
         }
         catch
         {
-            set.Dispose();
+            await reader.DisposeAsync();
             throw;
         }
     }
@@ -119,7 +124,7 @@ internal sealed class StripeReader : IFileBytes
     public ValueTask DisposeAsync()
     {
         _set.Dispose();
-        return ValueTask.CompletedTask;
+        return _pins?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
     /// <summary>

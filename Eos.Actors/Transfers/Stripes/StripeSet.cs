@@ -43,6 +43,9 @@ internal sealed class StripeSet : IDisposable
     /// <summary>The modification time that a place has of the file; known after the first read.</summary>
     public Instant Modified { get; private set; }
 
+    /// <summary>The holes that a place has named so far. A hole in one stripe is zeros in all of them.</summary>
+    public BlockHoles Holes { get; private set; } = BlockHoles.None;
+
     /// <summary>The stripe on this server's disk is open.</summary>
     public bool ReadsOwn => _sources.Any(source => source.IsOpenHere);
 
@@ -103,7 +106,11 @@ internal sealed class StripeSet : IDisposable
     {
         Modified = found.Values.First().Modified;
         foreach (var (index, source) in found)
+        {
             _stripes[index] = source.Bytes;
+            if (source.Holes.Runs.Length > Holes.Runs.Length)
+                Holes = source.Holes;
+        }
         int[] missing = [.. wanted.Where(index => !found.ContainsKey(index))];
         if (missing.Length == 0)
             return _stripes;

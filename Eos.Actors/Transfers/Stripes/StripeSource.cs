@@ -24,6 +24,9 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
     /// <inheritdoc cref="Index"/>
     public Instant Modified { get; private set; }
 
+    /// <summary>The holes that the place has named for the last read.</summary>
+    public BlockHoles Holes { get; private set; } = BlockHoles.None;
+
     /// <summary>What the last read gave.</summary>
     public Memory<byte> Bytes { get; private set; }
 
@@ -64,16 +67,12 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         if (_own is null)
         {
             var capability = place.Capability;
-            using (var newer = gate.Disk.OpenNewer(capability.File, capability.Generation))
-            {
-                if (newer is not null)
-                    throw new DiskFault(Errno.Stale, $"file {capability.File} was changed since it was opened");
-            }
-            _own = gate.Disk.Open(capability.File, capability.Open);
+            _own = gate.Meter.Pins.Open(place) ?? OpenOwn(capability);
             if (StoredBytesRules.WhyBroken(_own, capability.Content) is { } why)
                 throw new DiskFault(Errno.InputOutput, why);
             Index = _own.Head.Stripe!.Value.Index;
             Modified = _own.Head.Modified;
+            Holes = _own.Head.Blocks?.Holes ?? BlockHoles.None;
         }
 
         for (var done = 0; done < Bytes.Length; )
@@ -81,6 +80,14 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
             var read = _own.Read(Bytes.Span[done..], at + done);
             done += read > 0 ? read : throw new DiskFault(Errno.InputOutput, "the stripe ends early");
         }
+    }
+
+    private IStoredBytes OpenOwn(Capability capability)
+    {
+        using var newer = gate.Disk.OpenNewer(capability.File, capability.Generation);
+        return newer is null
+            ? gate.Disk.Open(capability.File, capability.Open)
+            : throw new DiskFault(Errno.Stale, $"file {capability.File} was changed since it was opened");
     }
 
     private async Task ReadRemoteAsync(long at, bool readsOn, CancellationToken cancel)
@@ -94,6 +101,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
             _remoteAt = at;
             Index = _remote.Stripe ?? throw Failure("gave no stripe");
             Modified = _remote.Modified;
+            Holes = _remote.Holes;
         }
 
         for (var done = 0; done < Bytes.Length; )

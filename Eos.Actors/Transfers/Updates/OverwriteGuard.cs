@@ -12,12 +12,15 @@ internal static class OverwriteGuard
     /// <exception cref="EosException">EAGAIN: the write must go to another filesystem.</exception>
     public static void Check(IFilesystemGate gate, Capability write)
     {
-        if (FindRecord(gate.Disk, write.File) is { } existing && !MayReplace(existing, write))
+        if (Forbids(gate.Disk, write))
             throw new EosException(
                 Errno.TryAgain,
                 $"filesystem {gate.Id} has other bytes under file id {write.File}: see 'eos ns salvage'"
             );
     }
+
+    public static bool Forbids(IDisk disk, Capability write) =>
+        FindRecord(disk, write.File) is { } existing && !MayReplace(existing, write);
 
     internal static bool MayReplace(ReplicaRecord existing, Capability write)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Host.Callers;
 using Eos.Kernel;
@@ -6,6 +7,8 @@ using Eos.Transfers;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
@@ -102,6 +105,14 @@ internal sealed class DataEndpoint(
         }
 
         var isOfPeer = operation == CapabilityOperation.Read && place is not null;
+        if (isOfPeer && Guid.TryParse(request.Query[PeerPort.PinQuery].ToString(), out var pin))
+            admission = admission.WithPin(pin);
+        if (admission.Grant.Pin is not null && request.Query.ContainsKey(PeerPort.HoldQuery))
+        {
+            await HoldAsync(http, admission);
+            return null;
+        }
+
         using var share = isOfPeer ? null : TakeShare(http, admission.Grant);
         if (operation == CapabilityOperation.Read)
             return await DownloadAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
@@ -109,6 +120,20 @@ internal sealed class DataEndpoint(
         if (admission.Grant.Position > 0)
             http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
         return await _uploads.RunAsync(http, admission.Grant);
+    }
+
+    /// <summary>Pins a stripe until the server of its reader closes the connection, or this server stops.</summary>
+    private static async Task HoldAsync(HttpContext http, Admission at)
+    {
+        var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);
+        using var pin = at.Gate.Meter.Pins.Add(at.Gate.Disk, at.Grant);
+
+        // No body follows. HttpClient would wait for the rest of a short one before it closes the connection.
+        http.Response.ContentLength = int.MaxValue;
+        await http.Response.BodyWriter.FlushAsync(http.RequestAborted);
+        await Task.Delay(Timeout.Infinite, ended.Token).WhenEndedAsync();
+        http.Abort();
     }
 
     /// <param name="alone">Another server asks for what lies here.</param>

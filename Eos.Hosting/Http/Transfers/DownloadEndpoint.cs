@@ -30,6 +30,12 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
             && from.Gate.Disk.DescribeItem(file.Record.File) is { } item
         )
             http.Response.Headers[FstProtocol.ItemHeader] = item;
+        if (
+            alone
+            && http.Request.Headers.Range.Count == 0
+            && file.Record.Blocks?.Holes is { Runs.IsEmpty: false } holes
+        )
+            http.Response.Headers[PeerPort.HolesHeader] = holes.ToText();
         return await AnswerAsync(http, file);
     }
 

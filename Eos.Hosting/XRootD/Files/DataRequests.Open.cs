@@ -23,7 +23,7 @@ internal sealed partial class DataRequests
         if (_files.Count >= maxFiles)
             return Reply.Error(RootError.OverQuota, $"a client may have {maxFiles} files open");
         var capability = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
-        var share = budget.Take(capability, this);
+        var share = budget.Take(capability, this, pins: true);
         var reply = default(Reply);
         try
         {

@@ -68,7 +68,7 @@ internal sealed class PinnedReads(string alias, IClock clock)
         CancellationToken cancel
     )
     {
-        var opened = await server.OpenReadAsync(from, alone: false, cancel);
+        var opened = await server.OpenReadAsync(from.WithPin(Guid.NewGuid()), alone: false, cancel);
         if (!IsPinned(path))
             return opened;
         if (opened.Value is not { } reader)

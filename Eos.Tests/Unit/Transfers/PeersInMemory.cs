@@ -68,11 +68,18 @@ internal sealed class PeersInMemory : IPeers
             await new TaskCompletionSource().Task.WaitAsync(cancel);
         var server = _servers[from.Place.Fs];
         var admission = server.Admit(from.Text, CapabilityOperation.Read, from.Position).Value!;
+        admission = admission with { Grant = from };
         var opened = await server.OpenReadAsync(admission, alone: true, cancel);
         var refusal = opened.Refusal ?? (await opened.Value!.VerifyAsync([], cancel)).Refusal;
         return refusal is null
             ? new Bytes(opened.Value!, offset, from.Place.Fs)
             : throw new PeerFault(from.Place.Fs, refusal.Why, refusal.Text);
+    }
+
+    Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel)
+    {
+        var gate = _servers[at.Place.Fs].Admit(at.Text, CapabilityOperation.Read, at.Position).Value!.Gate;
+        return Task.FromResult<IDisposable?>(gate.Meter.Pins.Add(gate.Disk, at));
     }
 
     public async Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel)
@@ -88,6 +95,8 @@ internal sealed class PeersInMemory : IPeers
         private long _at = at;
 
         public Instant Modified => file.Record.Modified;
+
+        public BlockHoles Holes => file.Record.Blocks?.Holes ?? BlockHoles.None;
 
         public int? Stripe => file.Record.Stripe?.Index;
 

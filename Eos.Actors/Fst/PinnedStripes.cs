@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// The stripes that a filesystem keeps open for readers, so that they can read on after the file was appended to,
+/// replaced or removed. Only requests with the id of a pin see its stripe. Safe for concurrent use.
+/// </summary>
+internal sealed class PinnedStripes
+{
+    private readonly ConcurrentDictionary<(Guid? Id, FileId File, OpenId Open), Pin> _pins = new();
+
+    public int Count => _pins.Count;
+
+    /// <summary>Keeps the stripe open until the result is disposed.</summary>
+    /// <exception cref="DiskFault">The disk does not have the stripe, or the pin exists.</exception>
+    public IDisposable Add(IDisk disk, ChainGrant grant)
+    {
+        var key = KeyOf(grant);
+        var pin = new Pin(disk.Open(key.File, key.Open), closed => _pins.TryRemove(new(key, closed)));
+        if (_pins.TryAdd(key, pin))
+            return pin;
+        pin.Dispose();
+        throw new DiskFault(Errno.Busy, $"the stripe of file {key.File} is pinned already");
+    }
+
+    /// <summary>Null: the request has no pin here.</summary>
+    public IStoredBytes? Open(ChainGrant grant) =>
+        grant.Pin is not null && _pins.TryGetValue(KeyOf(grant), out var pin) ? new View(pin) : null;
+
+    private static (Guid? Id, FileId File, OpenId Open) KeyOf(ChainGrant grant) =>
+        (grant.Pin, grant.Capability.File, grant.Capability.Open);
+
+    private sealed class Pin : IDisposable
+    {
+        private readonly Lock _lock = new();
+        private readonly Action<Pin> _closed;
+
+        /// <summary>An append divides the last group into other cells, so the last block stays in memory.</summary>
+        private readonly byte[] _tail;
+        private bool _isClosed;
+
+        public Pin(IStoredBytes stored, Action<Pin> closed)
+        {
+            Stored = stored;
+            _closed = closed;
+            _tail = ReadTail(stored);
+        }
+
+        public IStoredBytes Stored { get; }
+
+        public int Read(Span<byte> into, long offset, bool verifies)
+        {
+            var inTail = offset - (Stored.Length - _tail.Length);
+            if (inTail >= 0 && inTail < _tail.Length)
+            {
+                var count = Math.Min(into.Length, _tail.Length - (int)inTail);
+                _tail.AsSpan((int)inTail, count).CopyTo(into);
+                return count;
+            }
+
+            lock (_lock)
+            {
+                if (_isClosed)
+                    throw new DiskFault(Errno.TryAgain, $"the stripe of file {Stored.Head.File} is no longer pinned");
+                return verifies ? Stored.Read(into, offset) : Stored.ReadUnchecked(into, offset);
+            }
+        }
+
+        public void Dispose()
+        {
+            _closed(this);
+            lock (_lock)
+            {
+                _isClosed = true;
+                Stored.Dispose();
+            }
+        }
+
+        private static byte[] ReadTail(IStoredBytes stored)
+        {
+            var start = Math.Max(0, stored.Length - 1) / BlockTable.UsualBlockSize * BlockTable.UsualBlockSize;
+            var tail = new byte[stored.Length - start];
+            try
+            {
+                return stored.Read(tail, start) == tail.Length ? tail : [];
+            }
+            catch (DiskFault)
+            {
+                return []; // a read of that block reports the damage
+            }
+        }
+    }
+
+    /// <summary>Disposing it leaves the stripe open.</summary>
+    private sealed class View(Pin pin) : IStoredBytes
+    {
+        public ReplicaRecord Record => pin.Stored.Head;
+
+        public long Length => pin.Stored.Length;
+
+        public int Read(Span<byte> into, long offset) => pin.Read(into, offset, verifies: true);
+
+        public int ReadUnchecked(Span<byte> into, long offset) => pin.Read(into, offset, verifies: false);
+
+        public void Dispose() { }
+    }
+}

@@ -1,0 +1,109 @@
+using System.Diagnostics;
+using System.Globalization;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Eos.Transfers;
+
+namespace Eos.Tests.Unit.Transfers;
+
+/// <summary>Replicas and stripes that are made from others.</summary>
+public sealed class RestorerTests : IDisposable
+{
+    private const int Block = BlockTable.UsualBlockSize;
+    private static readonly byte[] Bytes = HttpFiles.Bytes(1, 1000);
+    private readonly TemporaryFolder _folder = new();
+    private readonly PeerPort _peers = new(Eventually.Timeout);
+
+    public void Dispose()
+    {
+        _peers.Dispose();
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData(ChecksumType.Adler32, 0)]
+    [InlineData(ChecksumType.Md5, 77)]
+    public async Task A_copy_of_a_replica_keeps_its_holes(ChecksumType type, int tail)
+    {
+        await using var source = await DataPort.StartAsync(_folder.Of("source"));
+        var written = source.ToWrite(5, type: type);
+        using var stored = await source.Client.PutAsync(DataPort.Url(written), new ByteArrayContent(Bytes));
+        var sparse = Update(source.Gate.Disk, source.ToRead(written), (40 * Block) + tail, at: 20 * Block);
+        var disk = new FolderDisk(_folder.Of("target"));
+        var restorer = new Restorer(new PlayedGate(disk, 2), _peers);
+
+        await restorer.MakeAsync(JobFor(sparse, position: -1), ReplicaFault.Missing);
+
+        using var original = source.Gate.Disk.Open(sparse.File, sparse.Open);
+        using var copy = disk.Open(sparse.File, sparse.Open);
+        Assert.Equal<ulong>([1, 19, 21, 19], copy.Record.Blocks!.Holes.Runs);
+        Assert.Equal(original.Record.Blocks, copy.Record.Blocks);
+        Assert.Null(await restorer.ExamineAsync(sparse, whole: true));
+        Assert.InRange(await MeasureAllocatedAsync(disk.PathOf(sparse.File)), 0, 4 * Block);
+    }
+
+    [Fact]
+    public async Task A_rebuilt_stripe_has_the_holes_of_the_file_and_no_others()
+    {
+        using var files = new StripedFiles("raid6");
+        var sparse = await files.ChangeAsync(await files.StoreAsync(new byte[8 * Block]), async file =>
+            Assert.Null(await file.WriteAsync(40 * Block, new(Bytes), default))
+        );
+        var gate = files.Gates[2];
+        using var lost = gate.Disk.Open(sparse.File, sparse.Open);
+        gate.Disk.Delete([sparse.File]);
+
+        var job = JobFor(sparse, sparse.Locations.IndexOf(gate.Id));
+        await new Restorer(gate, files.Peers).MakeAsync(job, ReplicaFault.Missing);
+
+        using var rebuilt = gate.Disk.Open(sparse.File, sparse.Open);
+        Assert.Equal<ulong>([2, 8], rebuilt.Record.Blocks!.Holes.Runs);
+        Assert.Equal(lost.Record.Blocks, rebuilt.Record.Blocks);
+    }
+
+    [Fact]
+    public async Task A_replica_that_is_newer_than_restored_metadata_is_neither_missing_nor_overwritten()
+    {
+        await using var outdated = await DataPort.StartAsync(_folder.Of("outdated"));
+        var old = await outdated.StoreAsync(5, Bytes);
+        using (var stored = outdated.Gate.Disk.Open(old.File, old.Open))
+            old = old with
+            {
+                Content = old.Content with { Size = stored.Record.Size, Checksum = stored.Record.Checksum },
+            };
+        var disk = new FolderDisk(_folder.Of("current"));
+        var restorer = new Restorer(new PlayedGate(disk, 2), _peers);
+        await restorer.MakeAsync(JobFor(old, position: -1), ReplicaFault.Missing);
+        var newer = Update(disk, old, 2000, at: 1000);
+
+        Assert.Equal(ReplicaFault.Broken, await restorer.ExamineAsync(old, whole: false));
+        await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(JobFor(old, -1), ReplicaFault.Broken));
+        Assert.Null(await restorer.ExamineAsync(newer, whole: true));
+        Assert.Equal(ReplicaFault.Missing, await new Restorer(outdated.Gate, _peers).ExamineAsync(newer, whole: false));
+    }
+
+    private static async Task<long> MeasureAllocatedAsync(string path)
+    {
+        var start = new ProcessStartInfo("du", ["-k", path]) { RedirectStandardOutput = true };
+        using var du = System.Diagnostics.Process.Start(start)!;
+        return 1024 * long.Parse((await du.StandardOutput.ReadToEndAsync()).Split()[0], CultureInfo.InvariantCulture);
+    }
+
+    private static RestoreJob JobFor(Capability read, int position) =>
+        new(RestoreTask.Attach, new ChainGrant(read, DataPort.Signed(read), position), null);
+
+    /// <summary>Extends a replica and writes into it. Returns the capability to read the result.</summary>
+    private static Capability Update(IDisk disk, Capability read, long length, long at)
+    {
+        var next = disk.FindRecord(read.File)! with { Open = new OpenId(OpSource.Fresh().Next()), Generation = 1 };
+        using var update = disk.BeginUpdate(next, read.Open);
+        update.SetLength(length);
+        update.Write(Bytes, at);
+        update.Complete(next with { Size = (ulong)length, Checksum = update.Sum() });
+        disk.Keep(next.File, next.Open);
+        var content = read.Content with { Size = (ulong)length, Checksum = update.Sum() };
+        return read with { Open = next.Open, Generation = 1, Content = content };
+    }
+}
