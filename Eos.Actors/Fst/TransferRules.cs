@@ -256,6 +256,9 @@ public static class TransferRules
             transfer.Writes && transfer.Capability.File == held.File && transfer.Capability.Open == held.Open
         );
 
+    private static bool IsUnacceptedRepair(Transfer transfer, FileId file, FsId fs) =>
+        transfer is { Restores: true, Commit: not null } && transfer.Capability.File == file && WasThere(transfer, fs);
+
     private static Refusal? Refusal(FilesystemState s, Capability c, FilesystemFacts facts)
     {
         var fs = facts.Identity.Id;
@@ -281,6 +284,9 @@ public static class TransferRules
             && s.Transfers.Values.Any(other => other.Restores && other.Capability.File == c.File)
         )
             return new Refusal(Errno.Busy, $"filesystem {fs} is making a copy of file {c.File}");
+        // An update keeps the bytes that it changes. If their repair were then refused, nobody would delete them.
+        if (c.Updates is not null && s.Transfers.Values.Any(other => IsUnacceptedRepair(other, c.File, fs)))
+            return new Refusal(Errno.TryAgain, $"the repair of file {c.File} is not accepted yet");
         if (DiscardRules.Hinders(s, c))
             return new Refusal(Errno.Busy, $"filesystem {fs} is removing earlier bytes of file {c.File}");
         if (s.Health.Error == Errno.ReadOnly)

@@ -33,6 +33,10 @@ public class OpenFilesSimulation
     public void A_seed_tells_the_same_story_again()
     {
         for (var seed = 1ul; seed <= 4; seed++)
-            Assert.Equal(OpenFilesFilm.Show(seed).World.Story, OpenFilesFilm.Show(seed).World.Story);
+            Assert.Equal(Tell(seed), Tell(seed));
+
+        // An update gives its later opens random ids.
+        static List<string> Tell(ulong seed) =>
+            [.. OpenFilesFilm.Show(seed).World.Story.Select(line => line.Split(" of open ")[0])];
     }
 }

@@ -10,6 +10,20 @@ public class RestoreRulesTests
     private static Capability Wanted(ulong file) => FilesystemCase.Capability(file, CapabilityOperation.Restore);
 
     [Fact]
+    public void No_update_begins_on_a_repaired_replica_that_the_directory_may_refuse()
+    {
+        var fs = FilesystemCase.Booted();
+        var repair = FilesystemCase.Capability(1, CapabilityOperation.Restore);
+        var update = FilesystemCase.Capability(2) with { File = repair.File, Updates = repair.Open };
+        var transfer = fs.Begin(repair);
+        fs.Take(new Finish(transfer, FilesystemCase.Record(repair)));
+        Assert.Equal(Errno.TryAgain, fs.Refused(update).Why);
+
+        fs.Take(new Kept(transfer, null));
+        fs.Begin(update);
+    }
+
+    [Fact]
     public void A_list_counts_the_replicas_that_are_being_written()
     {
         var fs = FilesystemCase.Booted();
