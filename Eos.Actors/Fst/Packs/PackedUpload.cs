@@ -49,6 +49,8 @@ internal sealed class PackedUpload(
 
     void IResumableUpload.Share(IStoredBytes next) => AsFile().Share(next);
 
+    void IResumableUpload.WriteHole(long offset) => AsFile().WriteHole(offset);
+
     public void Sync() => AsFile().Sync();
 
     public void NoteProgress() => AsFile().NoteProgress();
@@ -64,13 +66,13 @@ internal sealed class PackedUpload(
         if (_file is not null || _failure is not null)
             AsFile().Complete(record);
         else
-            FolderDisk.Guarded(() => log.Append([ItemOf(record)], record.Open));
+            DiskFault.Guard(() => log.Append([ItemOf(record)], record.Open));
     }
 
     Task IUpload.CompleteAsync(ReplicaRecord record) =>
         _file is not null || _failure is not null
             ? AsFile().CompleteAsync(record)
-            : FolderDisk.Guarded(() => log.AppendAsync(ItemOf(record), record.Open));
+            : DiskFault.Guard(() => log.AppendAsync(ItemOf(record), record.Open));
 
     public void Dispose()
     {

@@ -204,7 +204,8 @@ public sealed partial class NamespaceInMemory
                     eos.Commit(new Redirect(default, "", 0, "", order.Target, copy.File, copy.Open, 0), size);
             }
 
-            return Task.FromResult<ImmutableArray<OrderResult>>([.. orders.Select(order => OrderResult.Of(order))]);
+            var results = orders.Select(order => OrderResult.Of(order) with { Replicas = eos.Replicas });
+            return Task.FromResult(results.ToImmutableArray());
         }
 
         Task<Workflows.WorkflowOutcome> IOperationContext.RunWorkflowAsync(Workflows.WorkflowJob job) =>
