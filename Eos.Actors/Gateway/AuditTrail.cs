@@ -1,3 +1,4 @@
+using Eos.Namespace;
 using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Api;
@@ -32,7 +33,10 @@ internal sealed record AuditRecord(
     /// <summary>What was asked for: a mode, an owner, attributes.</summary>
     public ImmutableArray<KeyValuePair<string, string>> After { get; init; } = [];
 
-    public string Trace { get; init; } = "";
+    /// <summary>The path ends with an S3 key, which may look like a reserved name.</summary>
+public bool IsOfKey { get; init; }
+
+public string Trace { get; init; } = "";
 
     public Instant At { get; init; }
 }
@@ -73,6 +77,7 @@ internal sealed class AuditTrail(IActorRef? log)
         record switch
         {
             { Operation: Publish } => Upload(record),
+{ IsOfKey: true } => [record],
             { Operation: "RENAME" } when IsUnfinished(record.Path) && !IsUnfinished(record.Target) => Upload(
                 record with
                 {
@@ -80,7 +85,7 @@ internal sealed class AuditTrail(IActorRef? log)
                     Target = "",
                 }
             ),
-            { Operation: "RENAME" } when !IsUnfinished(record.Path) => [record],
+            
             _ => IsUnfinished(record.Path) ? [] : [record],
         };
 
@@ -143,10 +148,7 @@ internal sealed class AuditTrail(IActorRef? log)
             };
 
         AuditRecord Of(string operation, params (string Key, string Value)[] after) =>
-            new(operation, path, who.Uid, who.Gid, account, who.Host, who.Protocol, who.App)
-            {
-                After =
-                [
+            new(operation, path, who.Uid, who.Gid, account, who.Host, who.Protocol, who.App) { IsOfKey = request is KeyProtocol.IKeyRequest, After = [
                     .. after
                         .Concat(isTree ? [("recursive", "true")] : [])
                         .Select(p => KeyValuePair.Create(p.Item1, p.Item2)),
@@ -154,7 +156,7 @@ internal sealed class AuditTrail(IActorRef? log)
             };
     }
 
-    private static bool IsUnfinished(string path) => EntryRoles.OfPath(path.TrimEnd('/').Split('/')).IsUnfinished();
+    private static bool IsUnfinished(string path) => EosPath.Parse(path).Path?.Role.IsUnfinished() == true;
 
     private static AuditRecord[] Upload(AuditRecord record) =>
         [record with { Operation = "CREATE" }, record with { Operation = "WRITE" }];

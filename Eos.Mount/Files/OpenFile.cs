@@ -199,23 +199,11 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         DropRemains();
     }
 
-    private async Task RepeatAsync(EosClient client, Func<Retries, Task> attempt)
-    {
-        var retries = new Retries(client);
-        while (true)
-        {
-            try
-            {
-                await attempt(retries);
-                return;
-            }
-            catch (Exception failure) when (failure is EosException or TransferFault)
-            {
-                await retries.AfterAsync(failure);
-                await parts.Finder.LocateAsync(node, client);
-            }
-        }
-    }
+    private Task<bool> RepeatAsync(EosClient client, Func<Retries, Task> attempt)
+{
+ var retries = new Retries(client);
+ return retries.RunAsync(async () => { await attempt(retries); return true; }, () => parts.Finder.LocateAsync(node, client));
+}
 
     private Changes ChangesOf(EosClient writer)
     {

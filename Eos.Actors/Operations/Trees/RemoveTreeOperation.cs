@@ -55,8 +55,9 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             return await RemoveFileAsync(path);
         if (found.Entry is not ChildEntry child)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
-        if (await CheckRightsAsync(path, real, found.Self, child) is { } denied)
-            return denied;
+        if (await CheckRightsAsync(path, real, found.Self, child) is { } denied) return denied;
+if (real.Role == EntryRole.VersionDirectory) await ResolveAsync(real); // learns what the caller may do with these versions
+
         var (above, missing) = await KnowAsync(request.KeepsHistory ? real : real.Parent);
         if (missing is not null)
             return missing;
@@ -319,9 +320,15 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             .Split('/', StringSplitOptions.RemoveEmptyEntries)
             .Aggregate(_names.Real, (path, name) => path.Child(name));
 
-    private async Task RemoveFileAsync(TreeNode directory, string name)
-    {
-        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory.Id, call, name)
+    private async Task RemoveFileAsync(TreeNode directory, string name) {
+var caller = Caller;
+if (directory is { IsOfVersions: true, Parent.Self: { } above, Entry: { } versions } && !caller.IsRoot)
+{
+ var current = await AskAsync(Lookup(above.Id, EntryRoles.VisibleName(versions.Name))) as DirectoryProtocol.Found;
+ caller = caller with { Versions = AccessRules.ForVersions(caller, above, versions, current?.Entry as FileEntry) };
+}
+
+var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory.Id, call with { Caller = caller }, name)
         {
             SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,
         });

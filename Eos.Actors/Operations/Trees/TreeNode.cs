@@ -55,7 +55,10 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
     /// <summary>Children whose pages were asked for, and that the walk has not reached.</summary>
     internal List<ChildEntry> Begun { get; } = [];
 
-    public bool HasPage => _page is not null;
+    /// <summary>It is a version directory, for which the permissions of its parent count.</summary>
+internal bool IsOfVersions => parent?.Self is not null && EntryRoles.OfName(entry?.Name ?? "") == EntryRole.VersionDirectory;
+
+public bool HasPage => _page is not null;
 
     /// <summary>More names follow the current page.</summary>
     public bool HasMore { get; private set; }

@@ -219,9 +219,7 @@ internal static class DavTrees
         var isTop = from == call.Name;
         if (
             target is not null
-            && (
-                target.Kind != source.Kind
-                || (
+            && (target.Kind != source.Kind || (!isTop && target is { Kind: EntryKind.File, OtherLinks: > 0 }) || (
                     isTop
                     && source.Kind == EntryKind.Directory
                     && await call.Client.InfoAsync(to, call.Cancel) is not DirectoryInformation

@@ -40,10 +40,16 @@ public sealed class FileRoleTests
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new RemoveFile(h, version), Bob));
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new OpenUpdate(h, version), Ann));
 
-        Set($"{D}/f", "sys.acl", $"u:{Bob}:!r");
+        _eos.Do(h => new Find(h, D, "", FindQuery.Everything), Bob);
+Assert.Contains(_eos.Parts.SelectMany(part => part.Rows), row => row.Path == version);
+
+Set($"{D}/f", "sys.acl", $"u:{Bob}:!r");
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new OpenRead(h, version), Bob));
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new List(h, Versions, "", false), Bob));
-    }
+
+Set(D, "sys.acl", $"u:{Bob}:rwx");
+Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, Versions), Bob)).Faults);
+}
 
     [Theory]
     [InlineData(1, 2)]
@@ -107,6 +113,7 @@ public sealed class FileRoleTests
 
         Assert.Equal(Errno.Invalid, _eos.Refusal(h => new Rename(h, $"{D}/.sys.a#.f.1/0", $"{D}/f", false), Ann));
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new Rename(h, $"{D}/.sys.a#.f.1", $"{D}/f", false), Ann));
+Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeLink(h, $"{D}/.sys.a#.f.1/1", E, false), Ann));
         Assert.Equal(
             Errno.NotPermitted,
             _eos.Refusal(h => new MountProtocol.MakeHardLink(h, $"{D}/.sys.a#.f.1/0", $"{D}/f"), Ann)
@@ -129,7 +136,7 @@ public sealed class FileRoleTests
     [Fact]
     public void A_silent_upload_frees_its_quota_and_may_go_on()
     {
-        var directory = new DirectoryModel();
+        var directory = DirectoryModel.Begun();
         var open = directory.Open("f", 1);
         var facts = new Facts(directory.Now + TimeSpan.FromSeconds(33), DirectoryModel.Settings);
 

@@ -62,7 +62,7 @@ public sealed class ObjectRoleTests
 
         Assert.Equal("f:0 f:2 f:1 g:2", History);
         Assert.Equal((1ul, 2ul), (_bucket.Find("f", first)!.Content.Size, _bucket.Find("f", second)!.Content.Size));
-        var earlier = Eos.Ls(B).First(name => EntryRoles.OfName(name) == EntryRole.ObjectVersion);
+        var earlier = Eos.Ls(B).Last(name => EntryRoles.OfName(name) == EntryRole.ObjectVersion);
         Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new OpenUpdate(h, $"{B}/{earlier}")));
         Eos.MustBeOneTree();
     }
