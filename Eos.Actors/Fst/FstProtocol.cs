@@ -103,7 +103,13 @@ public static partial class FstProtocol
     /// <summary>May these replicas stay? At most 1 000 in a message. <see cref="Asked"/> names the question.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record WhoOwns(DirectoryId Directory, OpId Asked, FsId Fs, ImmutableArray<Held> Replicas)
-        : IForDirectory;
+        : IForDirectory
+    {
+        /// <summary>
+        /// The one replica is overwritten if it is unknown, so no attachment that was sent for it may count any more.
+        /// </summary>
+        internal bool IsBeforeOverwrite { get; init; }
+    }
 
     /// <summary>One replica found on disk, complete or not.</summary>
     public readonly record struct Held(FileId File, OpenId Open)

@@ -27,6 +27,7 @@ public static class DirectoryRules
             FstProtocol.ReplicaDropped c => DeletionRules.ReplicaDropped(s, c, facts),
             FstProtocol.AttachReplica c => ReplicaRules.AttachReplica(s, c, facts),
             FstProtocol.CorrectFile c => ReplicaRules.CorrectFile(s, c, facts),
+            FstProtocol.WhoOwns { IsBeforeOverwrite: true } q => ReplicaRules.FenceAttachments(s, q, facts),
             FstProtocol.WhoOwns q => DeletionRules.WhoOwns(s, q, facts.DeletionPause),
             _ => throw new InvalidOperationException($"no rule for {message.GetType().Name}"),
         };

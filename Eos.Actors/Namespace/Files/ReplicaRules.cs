@@ -53,6 +53,25 @@ public static class ReplicaRules
     }
 
     /// <summary>
+    /// Answers a filesystem that is about to overwrite a stray stripe. The stripe counts as dropped and deleted, which
+    /// raises the file's count of drops: an attachment of it that is still in flight changes nothing.
+    /// </summary>
+    internal static Decision FenceAttachments(DirectoryState s, FstProtocol.WhoOwns q, Facts facts)
+    {
+        var answer = DeletionRules.WhoOwns(s, q, facts.DeletionPause);
+        if (
+            answer.Reply is not FstProtocol.Owned { Verdicts: [FstProtocol.Ownership.Unknown] }
+            || s.Entries.FileOf(q.Replicas[0].File) is not { } entry
+        )
+            return answer;
+
+        var stamp = new Stamp(q.Asked, 0, facts.Now);
+        return answer
+            .And(new ReplicaDetached(stamp, entry.Name, entry.File.Id, q.Fs))
+            .And(new ReplicasForgotten(stamp, q.Fs, [entry.File.Id]));
+    }
+
+    /// <summary>
     /// Size and checksum become what a replica has: an administrator said so. The other replicas are wrong from then
     /// on, and repaired when somebody meets them.
     /// </summary>

@@ -52,11 +52,15 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
 
     /// <summary>
     /// The order may be older than the stripe that lies here. Both stripes would have the same open, so nobody could
-    /// tell later which of them the directory counts: it is asked before anything is written.
+    /// tell later which of them the directory counts: it is asked before anything is written, and then accepts no
+    /// earlier attachment any more.
     /// </summary>
     private async Task CheckOwnIsStrayAsync(Capability c)
     {
-        var question = new FstProtocol.WhoOwns(c.Directory, OpSource.Fresh().Next(), gate.Id, [new(c.File, c.Open)]);
+        var question = new FstProtocol.WhoOwns(c.Directory, OpSource.Fresh().Next(), gate.Id, [new(c.File, c.Open)])
+        {
+            IsBeforeOverwrite = true,
+        };
         if (await gate.AskDirectoryAsync(question) is not { Verdicts: [FstProtocol.Ownership.Unknown] })
             throw new EosException(Errno.TryAgain, "it has another stripe, which the file may count by now");
     }

@@ -234,6 +234,12 @@ public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
         return Task.CompletedTask;
     }
 
+    /// <summary>What the directory says about a replica; null: it does not answer.</summary>
+    public Func<FstProtocol.WhoOwns, FstProtocol.Owned?> Ownership { get; set; } = _ => null;
+
+    Task<FstProtocol.Owned?> IFilesystemGate.AskDirectoryAsync(FstProtocol.WhoOwns question) =>
+        Task.FromResult(Ownership(question));
+
     public void End(TransferId transfer)
     {
         Running.TryRemove(transfer, out _);

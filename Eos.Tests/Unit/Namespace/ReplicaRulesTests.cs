@@ -42,6 +42,12 @@ public class ReplicaRulesTests
     private void Deleted(FsId fs) =>
         _directory.Ask<FstProtocol.Noted>(new FstProtocol.ReplicaDropped(DirectoryModel.Id, NextOp(), fs, [File().Id]));
 
+    private FstProtocol.Ownership AskBeforeOverwrite(FsId fs)
+    {
+        var question = new FstProtocol.WhoOwns(DirectoryModel.Id, NextOp(), fs, [new(File().Id, File().Open)]);
+        return _directory.Ask<FstProtocol.Owned>(question with { IsBeforeOverwrite = true }).Verdicts.Single();
+    }
+
     private void MustReplay()
     {
         var again = _directory.Journal.Aggregate(DirectoryState.Unborn, (s, e) => s.Apply(e));
@@ -132,6 +138,30 @@ public class ReplicaRulesTests
         Deleted(Three);
 
         _directory.Ask<FstProtocol.CommitUnknown>(late);
+        Assert.Equal([One, Two], File().Content.Locations.ToArray());
+    }
+
+    [Fact]
+    public void An_attachment_in_flight_does_not_count_once_its_bytes_may_be_overwritten()
+    {
+        var inFlight = Attachment(Two, replaces: One) with { Drops = 0 };
+
+        Assert.Equal(FstProtocol.Ownership.Unknown, AskBeforeOverwrite(Two));
+
+        var drops = _directory.Ask<FstProtocol.CommitUnknown>(inFlight).Drops;
+        Assert.Equal([One], File().Content.Locations.ToArray());
+        Assert.Empty(_directory.State.UnlinkedOf(File().Id));
+        _directory.Ask<FstProtocol.Committed>(Attachment(Two) with { Drops = drops });
+        MustReplay();
+    }
+
+    [Fact]
+    public void A_replica_whose_attachment_has_arrived_may_not_be_overwritten()
+    {
+        _directory.Ask<FstProtocol.Committed>(Attachment(Two));
+
+        Assert.Equal(FstProtocol.Ownership.Keep, AskBeforeOverwrite(Two));
+
         Assert.Equal([One, Two], File().Content.Locations.ToArray());
     }
 
