@@ -29,6 +29,9 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
     /// <summary>The store that the disks of this node must belong to; null: they are not checked.</summary>
     internal MetadataStore? Store { get; init; }
 
+    /// <summary>The link of a disk-only node to its gateways; null: the node is a cluster member.</summary>
+    internal IActorRef? Uplink { get; init; }
+
     /// <summary>The format in which this node stores now.</summary>
     internal Func<int> Format { get; init; } = () => Kernel.Levels.OfThisBuild.Formats.Highest;
 }

@@ -10,6 +10,8 @@ using Eos.Namespace;
 using Eos.Remoting;
 using Eos.Services;
 using Eos.Transfers;
+using Eos.Uplinks;
+using static Eos.Kv.SystemProtocol;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos;
@@ -35,6 +37,9 @@ internal static class FilesystemStart
         var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
         var packed = disk is FolderDisk folder ? WithPacks(folder, handles, identity.Id, settings) : null;
         disk = packed ?? disk;
+        var index = NodeShards.KeepsRows(system)
+            ? new IndexReader(KvGroup.Get(system).Client.LookAsync, handles.Uplink)
+            : null;
         var parts = new FilesystemParts(
             identity,
             status,
@@ -49,19 +54,9 @@ internal static class FilesystemStart
             Instance = handles.Instance,
             Admission = packed is null ? null : AdmissionOf(system, handles, packed),
             System = () => ProcessGauge.Measure(NodeVersion.Server, NodeVersion.Engine),
-            Find = NodeShards.KeepsRows(system)
-                ? file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, settings.Sweep.RetryInterval)
-                : null,
-            List = NodeShards.KeepsRows(system)
-                ? (first, last) =>
-                    FileIndex.FilesOn(
-                        scan => KvGroup.Get(system).Client.LookAsync(scan, settings.Sweep.RetryInterval),
-                        identity.Id,
-                        first,
-                        last
-                    )
-                : null,
-            Scanner = NodeShards.KeepsRows(system) ? ScanActor.Props(ScanPartsOf(KvGroup.Get(system).Client)) : null,
+            Find = index is null ? null : file => FileIndex.OwnerOf(ReadIndexAsync, file),
+            List = index is null ? null : (first, last) => FileIndex.FilesOn(ReadIndexAsync, identity.Id, first, last),
+            Scanner = index is null ? null : ScanActor.Props(ScanPartsOf(index)),
             Restorer = self =>
                 RestoreActor.Props(
                     Gate(self),
@@ -78,7 +73,9 @@ internal static class FilesystemStart
 
         PeerPort Peers() => new(endpoints.Duration("peer-timeout")) { Ring = KeyRing.Find(system) };
 
-        ScanParts ScanPartsOf(KvClient rows) =>
+        Task<IAnswer> ReadIndexAsync(ScanIndex scan) => index!.ReadAsync(scan, settings.Sweep.RetryInterval);
+
+        ScanParts ScanPartsOf(IndexReader rows) =>
             new(
                 identity,
                 Gate,

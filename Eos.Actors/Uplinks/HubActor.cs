@@ -3,7 +3,9 @@ using Akka.Actor;
 using Akka.Event;
 using Eos.Fst;
 using Eos.Instance;
+using Eos.Journal;
 using Eos.Kernel;
+using Eos.Kv;
 using Eos.Master;
 using Eos.Remoting;
 using Eos.Roster;
@@ -17,12 +19,14 @@ namespace Eos.Uplinks;
 /// <summary>What the hub of a gateway works with.</summary>
 /// <param name="Others">Where the other gateways are.</param>
 /// <param name="Look">Reads the group; null: it does not answer in that time.</param>
+/// <param name="ReadIndex">Reads an index for a node that does not reach the leader.</param>
 /// <param name="Holds">Whether the session of this node holds.</param>
 /// <param name="Linked">Gets the nodes that run.</param>
 internal sealed record HubParts(
     UplinkSettings Settings,
     Func<IEnumerable<Address>> Others,
     Func<TimeSpan, Task<ClusterPicture?>> Look,
+    Func<SystemProtocol.ScanIndex, Task<SystemProtocol.IAnswer>> ReadIndex,
     Func<bool> Holds,
     LinkedNodes Linked,
     IClock Clock
@@ -72,6 +76,10 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         Receive<FstProtocol.IOrder>(
             _ => IsFromNode,
             order => parts.Views.Tell(new ViewProtocol.Deliver(order, _returns.To(Sender)) { IsPassedOn = true })
+        );
+        Receive<KvDoorProtocol.Requests>(
+            _ => IsFromNode,
+            read => IndexReader.RelayAsync(read, parts.ReadIndex).PipeTo(Sender)
         );
         Receive<TrafficProtocol.Demand>(demand => _demands.Hear(demand, parts.Clock.Now));
         Receive<Tick>(_ => Turn());

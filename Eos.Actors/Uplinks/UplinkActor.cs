@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Instance;
+using Eos.Journal;
 using Eos.Kernel;
 using Eos.Master;
 using Eos.Remoting;
@@ -59,6 +60,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
         Receive<FsReport>(HandleReport);
         Receive<IOrder>(order => _disks.ActorOf(order.Fs)?.Forward(order));
         Receive<IForDirectory>(message => BestHub?.Forward(message));
+        Receive<KvDoorProtocol.Requests>(read => BestHub?.Forward(read));
         Receive<InstanceProtocol.Subscribe>(_ => AddReader());
         Receive<Terminated>(gone => _readers.Remove(gone.ActorRef));
         Receive<PubSub.Subscribe>(subscription => _traffic = subscription.Ref);

@@ -13,15 +13,18 @@ internal static class FileIndex
     /// </summary>
     /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
     public static Task<DirectoryId?> OwnerOf(KvClient client, FileId file, TimeSpan within) =>
-        FindAsync(client, NamespaceIndex.Files, NamespaceIndex.Key(file), within);
+        OwnerOf(scan => client.LookAsync(scan, within), file);
 
-    /// <inheritdoc cref="OwnerOf"/>
+    /// <summary>The same by another route to the index.</summary>
+    public static Task<DirectoryId?> OwnerOf(Func<ScanIndex, Task<IAnswer>> look, FileId file) =>
+        FindAsync(look, NamespaceIndex.Files, NamespaceIndex.Key(file));
+
+    /// <inheritdoc cref="OwnerOf(KvClient, FileId, TimeSpan)"/>
     public static Task<DirectoryId?> HomeOf(KvClient client, string hidden, TimeSpan within) =>
-        FindAsync(client, NamespaceIndex.Homes, NamespaceIndex.HomeKey(hidden), within);
+        FindAsync(scan => client.LookAsync(scan, within), NamespaceIndex.Homes, NamespaceIndex.HomeKey(hidden));
 
-    private static async Task<DirectoryId?> FindAsync(KvClient client, string index, byte[] key, TimeSpan within) =>
-        await client.LookAsync(new ScanIndex(index, key, default, 1), within).ConfigureAwait(false)
-            is IndexRows { Rows: var rows }
+    private static async Task<DirectoryId?> FindAsync(Func<ScanIndex, Task<IAnswer>> look, string index, byte[] key) =>
+        await look(new ScanIndex(index, key, default, 1)).ConfigureAwait(false) is IndexRows { Rows: var rows }
             ? rows.IsEmpty
                 ? null
                 : NamespaceIndex.DirectoryOf(rows[0].Value.Span)

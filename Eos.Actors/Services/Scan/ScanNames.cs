@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Api;
-using Eos.Journal;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Uplinks;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Services;
@@ -18,7 +18,7 @@ internal interface IScanNames
     Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files);
 }
 
-internal sealed class ScanNames(KvClient rows, IActorRef directories, FsId fs) : IScanNames
+internal sealed class ScanNames(IndexReader rows, IActorRef directories, FsId fs) : IScanNames
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
@@ -28,7 +28,7 @@ internal sealed class ScanNames(KvClient rows, IActorRef directories, FsId fs) :
     {
         var from = NamespaceIndex.Key(fs, after);
         var scan = new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), from, max);
-        return await rows.LookAsync(scan, Timeout) is IndexRows page
+        return await rows.ReadAsync(scan, Timeout) is IndexRows page
             ? [.. page.Rows.Select(r => (NamespaceIndex.FileOf(r.Key.Span), NamespaceIndex.DirectoryOf(r.Value.Span)))]
             : throw new EosException(Errno.TryAgain, "the group does not answer");
     }
