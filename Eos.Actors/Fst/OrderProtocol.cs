@@ -112,6 +112,9 @@ internal sealed record OrderResult(FsId Fs, OpId Id, FileId File, Errno Why, str
     /// <summary>Bytes that lie there.</summary>
     public ulong Length { get; init; }
 
+    /// <summary>The part of the length for which a copy needs no free space. 0 from older nodes.</summary>
+    public ulong HoleBytes { get; init; }
+
     /// <summary>Of a list: without the checksums of their blocks.</summary>
     public ImmutableArray<ReplicaRecord> Listed { get; init; } = [];
 

@@ -73,6 +73,7 @@ internal static class OrderWire
                     w.UInt(9, m.Length);
                     w.Parts(12, ReplicaRecordWire.Codec, m.Listed);
                     w.UInt(13, m.Replicas);
+                    w.UInt(14, m.HoleBytes);
                 },
                 r => new OrderResult(
                     new FsId(r.UInt32(1)),
@@ -87,6 +88,7 @@ internal static class OrderWire
                     Stripe = (int?)r.Optional(8),
                     Length = r.UInt(9),
                     Replicas = r.UInt(13),
+                    HoleBytes = r.UInt(14),
                     Listed = r.Parts(12, ReplicaRecordWire.Codec),
                 }
             ),

@@ -39,16 +39,28 @@ internal sealed class BlockHoles
     }
 
     /// <summary>The longest runs, in order, as numbers with spaces between them.</summary>
-    public string ToText()
-    {
-        var longest = Runs.Chunk(2).OrderByDescending(run => run[1]).Take(MaxRunsInText);
-        return string.Join(' ', longest.OrderBy(run => run[0]).SelectMany(run => run));
-    }
+    public string ToText() => string.Join(' ', Longest().Runs);
+
+    /// <summary>The bytes of a replica of that length which a copy does not store.</summary>
+    public ulong BytesSavedIn(ulong length) =>
+        Math.Min(
+            length,
+            (ulong)Longest().CountBefore((long)(length / BlockTable.UsualBlockSize)) * BlockTable.UsualBlockSize
+        );
 
     /// <summary>How many holes follow each other from this block on; 0: it is none.</summary>
     public long CountFrom(long block) => RunAt(block) is var run and >= 0 ? Math.Max(0, EndOf(run) - block) : 0;
 
     public long CountBefore(long block) => RunAt(block) is var run and >= 0 ? _counts[run] - CountFrom(block) : 0;
+
+    private BlockHoles Longest()
+    {
+        if (_counts.Length <= MaxRunsInText)
+            return this;
+
+        var longest = Runs.Chunk(2).OrderByDescending(run => run[1]).Take(MaxRunsInText);
+        return new BlockHoles([.. longest.OrderBy(run => run[0]).SelectMany(run => run)]);
+    }
 
     private long EndOf(int run) => (long)(Runs[2 * run] + Runs[(2 * run) + 1]);
 

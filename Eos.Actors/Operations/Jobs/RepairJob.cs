@@ -105,7 +105,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     private async Task<JobResult?> StepAsync(FoundFile found, FileHealth health)
     {
         var content = found.Record.Content;
-        switch (Repairs ? RepairPlan.Next(QuestionOf(found, health)) : null)
+        switch (Repairs ? await PlanAsync(found, health) : null)
         {
             case { } step when Facts.DeletionPause.StopsCleanup && DestroysBytes(step, health):
                 return Concluded(health, DeletionPause.Refusal);
@@ -125,6 +125,18 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             default:
                 return Concluded(health, null);
         }
+    }
+
+    /// <summary>A file that only lacks free space may be sparse, and fit without its holes.</summary>
+    private async Task<RepairStep> PlanAsync(FoundFile found, FileHealth health)
+    {
+        var question = QuestionOf(found, health);
+        var step = RepairPlan.Next(question);
+        if (step is not RepairStep.Stuck || RepairPlan.Next(question with { Size = 0 }) is not RepairStep.Copy)
+            return step;
+
+        var stored = await MeasureStoredSizeAsync(found, SourcesOf(health, Leaves));
+        return RepairPlan.Next(question with { Size = stored });
     }
 
     /// <summary>

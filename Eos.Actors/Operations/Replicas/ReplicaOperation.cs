@@ -119,7 +119,23 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         return new DropRequest(file, serving.Remove(fs), Capability(path, parent, file, serving));
     }
 
+    /// <summary>The size of a file without its holes, which only a filesystem knows; else its full size.</summary>
+    /// <param name="sources">Where a copy would be read from, the first choice first.</param>
+    private protected async Task<ulong> MeasureStoredSizeAsync(FoundFile found, IEnumerable<FsId> sources)
+    {
+        var file = found.Record;
+        var size = file.Content.Size;
+        if (size < BlockTable.UsualBlockSize || sources.ToList() is not [var source, ..])
+            return size;
+
+        var capability = Capability(found.Path, found.Parent, file, [source]);
+        var look = new ReplicaOrder(source, Facts.NewOp(), OrderKind.Look, file.Id, capability);
+        var result = (await Context.OrderAsync([look], Timeout))[0];
+        return size - Math.Min(size, result.HoleBytes * (ulong)file.Content.Layout.Needed);
+    }
+
     /// <summary>Why the second filesystem can't fetch the file's bytes from the first; null: it can.</summary>
+    /// <remarks>The file may have holes, so the target itself decides whether it fits.</remarks>
     protected Refusal? WhyNot(FileRecord file, FsId source, FsId target)
     {
         var there = ViewRules
@@ -132,7 +148,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
                 ? new Refusal(Errno.NetworkUnreachable, $"filesystem {source} does not serve")
             : there is null ? new Refusal(Errno.NoEntry, $"there is no filesystem {target}")
             : !there.Writable ? new Refusal(Errno.ReadOnly, $"filesystem {target} takes nothing now")
-            : there.Usable <= file.Content.Size / (ulong)file.Content.Layout.Needed
+            : there.Usable == 0
                 ? new Refusal(Errno.NoSpace, $"filesystem {target} has no room for {file.Content.Size} bytes")
             : null;
     }

@@ -43,6 +43,11 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
             .Candidates(Facts.View(), Facts.Now, Facts.Settings.OfflineAfter)
             .Select(c => c with { Writable = c.Writable && !request.Excluded.Contains(c.Fs) });
         var (plan, refusal) = Adjustment.Plan(wanted, [.. candidates]);
+        if (refusal?.Why == Errno.NoSpace)
+        {
+            var stored = await MeasureStoredSizeAsync(found, serving);
+            (plan, refusal) = Adjustment.Plan(wanted with { Size = stored }, [.. candidates]);
+        }
         if (refusal is not null)
             return Refuse(refusal, path);
 

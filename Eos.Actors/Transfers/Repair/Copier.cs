@@ -19,12 +19,18 @@ internal static class Copier
     {
         var capability = job.Grant.Capability;
         OverwriteGuard.Check(gate, capability);
-        using var upload = gate.Disk.BeginAnew(capability.File, capability.Open, expected.Length, expected.Sum);
+
+        // The first part names the holes, which need no free space.
+        await using var source = parts.GetAsyncEnumerator();
+        var hasPart = await source.MoveNextAsync();
+        var stored = hasPart ? expected.Length - source.Current.Holes.BytesSavedIn(expected.Length) : 0;
+        using var upload = gate.Disk.BeginAnew(capability.File, capability.Open, stored, expected.Sum);
         var at = 0L;
         var inHole = 0;
         var since = Throttle.Now;
-        await foreach (var (part, holes) in parts)
+        for (; hasPart; hasPart = await source.MoveNextAsync())
         {
+            var (part, holes) = source.Current;
             job.Cancel.ThrowIfCancellationRequested();
             if (holes.Runs.IsEmpty && inHole == 0)
                 upload.Write(part.Span, at);

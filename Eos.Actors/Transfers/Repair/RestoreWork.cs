@@ -187,6 +187,7 @@ internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
                 Fault = Verdict.Fault,
                 Stripe = Verdict.Stripe,
                 Length = Verdict.Length,
+                HoleBytes = Verdict.HoleBytes,
             },
             _ => OrderResult.Of(order),
         };

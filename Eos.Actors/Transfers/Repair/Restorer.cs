@@ -90,7 +90,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             var fault = FaultOfRecord(stored, capability.Content);
             if (fault == CopyFault.None && whole)
                 fault = await FaultOfBytesAsync(stored, rate, cancel);
-            return Verdict(fault) with { Length = (ulong)stored.Length };
+            return Verdict(fault) with
+            {
+                Length = (ulong)stored.Length,
+                HoleBytes = stored.Head.Blocks?.Holes.BytesSavedIn((ulong)stored.Length) ?? 0,
+            };
         }
         catch (DiskFault fault) when (fault.Why == Errno.TryAgain)
         {
@@ -356,6 +360,9 @@ internal readonly record struct CopyVerdict(CopyFault Fault, int? Stripe)
 {
     /// <summary>Bytes that lie there; 0 also if they can't be read.</summary>
     public ulong Length { get; init; }
+
+    /// <inheritdoc cref="OrderResult.HoleBytes"/>
+    public ulong HoleBytes { get; init; }
 
     /// <summary>Null: it is good.</summary>
     public ReplicaFault? Kind =>

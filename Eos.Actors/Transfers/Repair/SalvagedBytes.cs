@@ -16,6 +16,8 @@ internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGra
 
     public int? Stripe => null;
 
+    BlockHoles IPeerBytes.Holes => _local?.Head.Blocks?.Holes ?? BlockHoles.None;
+
     public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
     {
         var leftInFile = (long)(here.Capability.Content.Size ?? 0) - _offset;

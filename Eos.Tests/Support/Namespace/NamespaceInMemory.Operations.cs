@@ -204,7 +204,13 @@ public sealed partial class NamespaceInMemory
                     eos.Commit(new Redirect(default, "", 0, "", order.Target, copy.File, copy.Open, 0), size);
             }
 
-            var results = orders.Select(order => OrderResult.Of(order) with { Replicas = eos.Replicas });
+            var results = orders.Select(order =>
+                OrderResult.Of(order) with
+                {
+                    Replicas = eos.Replicas,
+                    HoleBytes = eos.HoleBytes,
+                }
+            );
             return Task.FromResult(results.ToImmutableArray());
         }
 

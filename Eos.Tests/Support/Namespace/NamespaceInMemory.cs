@@ -74,6 +74,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>The count of replicas that a filesystem gives when it is asked.</summary>
     public ulong Replicas { get; set; }
 
+    /// <summary>The holes that a filesystem finds in any replica.</summary>
+    public ulong HoleBytes { get; set; }
+
     /// <summary>Gets the orders of directories to delete replicas.</summary>
     public Action<FstProtocol.DropReplicas> Deleting { get; set; } = _ => { };
 

@@ -4,6 +4,8 @@ using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Tests.Support;
+using Eos.Tests.Support.Files;
+using Eos.Tests.Support.Raft;
 using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
@@ -15,6 +17,7 @@ public sealed class RestorerTests : IDisposable
     private static readonly byte[] Bytes = HttpFiles.Bytes(1, 1000);
     private readonly TemporaryFolder _folder = new();
     private readonly PeerPort _peers = new(Eventually.Timeout);
+    private readonly SimDisk _medium = new(new Chances(1), SystemClock.Instance);
 
     public void Dispose()
     {
@@ -42,6 +45,72 @@ public sealed class RestorerTests : IDisposable
         Assert.Equal(original.Record.Blocks, copy.Record.Blocks);
         Assert.Null(await restorer.ExamineAsync(sparse, whole: true));
         Assert.InRange(await MeasureAllocatedAsync(disk.PathOf(sparse.File)), 0, 4 * Block);
+    }
+
+    [Fact]
+    public async Task A_copy_needs_free_space_only_for_the_blocks_that_are_stored()
+    {
+        await using var source = await DataPort.StartAsync(_folder.Of("source"));
+        var sparse = Update(source.Gate.Disk, await source.StoreAsync(5, Bytes), 40 * Block, at: 20 * Block);
+        var restorer = new Restorer(GateWithFreeSpace(Block), _peers);
+
+        var full = await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(JobFor(sparse, -1), null));
+        Assert.Equal(Errno.NoSpace, full.Why);
+
+        _medium.Leave(3 * Block);
+        await restorer.MakeAsync(JobFor(sparse, -1), null);
+
+        var verdict = await restorer.JudgeAsync(sparse, whole: true, rate: 0, CancellationToken.None);
+        Assert.Equal((CopyFault.None, 38ul * Block), (verdict.Fault, verdict.HoleBytes));
+    }
+
+    [Fact]
+    public async Task A_sparse_copy_leaves_nothing_on_a_disk_that_fills_up_meanwhile()
+    {
+        using var files = new StripedFiles("raid6");
+        var gate = GateWithFreeSpace(3 * Block);
+        var job = JobFor(files.ToWrite(), -1);
+        var holes = new BlockHoles([1, 8]);
+
+        var full = await Assert.ThrowsAsync<DiskFault>(() =>
+            Copier.StoreAsync(gate, job, (10ul * Block, ChecksumType.Adler32), PartsAsync(), (_, _) => null!)
+        );
+
+        Assert.Equal(Errno.NoSpace, full.Why);
+        Assert.Equal(9L * Block, gate.Meter.BytesWritten);
+        Assert.DoesNotContain(_medium.Names, name => name.Value?.Space >= Block);
+
+        async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync()
+        {
+            yield return (new byte[9 * Block], holes);
+            await Task.Yield();
+            _medium.Leave(0);
+            yield return (new byte[Block], holes);
+        }
+    }
+
+    [Fact]
+    public async Task A_stray_stripe_is_overwritten_only_after_its_attachments_are_fenced()
+    {
+        using var files = new StripedFiles("raid6");
+        var read = await files.StoreAsync(Bytes);
+        var (source, target) = (files.Gates[0], files.Gates[5]);
+        var others = read with { Places = read.Places.RemoveAll(place => place.Fs == target.Id) };
+        var job = JobFor(others, -1) with { Replaces = source.Id };
+        var restorer = new Restorer(target, files.Peers);
+        var stray = StripeOn(target);
+
+        await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(job, null));
+        Assert.Equal(stray, StripeOn(target));
+
+        target.Ownership = question =>
+            question.IsBeforeOverwrite
+                ? new(question.Asked, question.Directory, [FstProtocol.Ownership.Unknown])
+                : null;
+        await restorer.MakeAsync(job, null);
+        Assert.Equal(StripeOn(source), StripeOn(target));
+
+        int StripeOn(PlayedGate gate) => gate.Disk.FindRecord(read.File)!.Stripe!.Value.Index;
     }
 
     [Fact]
@@ -82,6 +151,12 @@ public sealed class RestorerTests : IDisposable
         await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(JobFor(old, -1), ReplicaFault.Broken));
         Assert.Null(await restorer.ExamineAsync(newer, whole: true));
         Assert.Equal(ReplicaFault.Missing, await new Restorer(outdated.Gate, _peers).ExamineAsync(newer, whole: false));
+    }
+
+    private PlayedGate GateWithFreeSpace(long bytes)
+    {
+        _medium.Leave(bytes);
+        return new PlayedGate(new FolderDisk(SimDisk.Root) { Volume = new SimVolume(_medium, null) }, 2);
     }
 
     private static async Task<long> MeasureAllocatedAsync(string path)
