@@ -175,9 +175,9 @@ public static class FstWire
                     w.Value(2, KernelShapes.Op, m.Asked);
                     w.UInt(3, m.Fs.Value);
                     w.Parts(4, HeldCodec, m.Replicas);
-                    w.Flag(5, m.IsBeforeOverwrite);
+                    w.Flag(6, m.IsBeforeOverwrite);
                 },
-                r => new WhoOwns(To(r), OpOf(r, 2), FsOf(r, 3), r.Parts(4, HeldCodec)) { IsBeforeOverwrite = r.Flag(5) }
+                r => new WhoOwns(To(r), OpOf(r, 2), FsOf(r, 3), r.Parts(4, HeldCodec)) { IsBeforeOverwrite = r.Flag(6) }
             ),
             Manifest.Create<Committed>(
                 "fst.committed",
