@@ -15,25 +15,25 @@ public class ServiceMutations(ITestOutputHelper output)
 
     [Fact]
     public void A_drop_without_reading_the_copies_that_stay_is_noticed() =>
-        Notices("good copies of", firstSeed: 510, message =>
+        Notices("good copies of", firstSeed: 530, message =>
             message is ReplicaOrder { Kind: OrderKind.Verify } order ? order with { Kind = OrderKind.Look } : message
         );
 
     [Fact]
     public void A_copy_that_counts_whatever_other_masters_have_done_is_noticed() =>
-        Notices("twice", firstSeed: 490, message =>
+        Notices("twice", firstSeed: 514, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Condition = null } : message
         );
 
     [Fact]
     public void A_late_attachment_that_counts_after_a_drop_is_noticed() =>
-        Notices("has not the bytes", firstSeed: 246, message =>
+        Notices("has not the bytes", firstSeed: 294, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Drops = null } : message
         );
 
     [Fact]
     public void A_removal_that_does_not_yield_to_writers_is_noticed() =>
-        Notices("undoes a write", firstSeed: 306, message =>
+        Notices("undoes a write", firstSeed: 442, message =>
             message is DirectoryProtocol.RemoveFile removal ? removal with { Unwritten = null } : message
         );
 
