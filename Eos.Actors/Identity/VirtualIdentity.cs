@@ -96,6 +96,19 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     /// <summary>The caller's group ids.</summary>
     public ImmutableArray<uint> Gids => [Caller.Gid, .. Caller.Gids.Where(g => g != Caller.Gid)];
 
+    /// <summary>
+    /// For steps on the versions of a file whose path has been checked. A token for it does not cover them.
+    /// </summary>
+    internal VirtualIdentity WithoutPathLimits() =>
+        this with
+        {
+            Scopes = null,
+            Caller = Caller with
+            {
+                Token = Caller.Token is { } token ? token with { Paths = ["/"], Tree = true } : null,
+            },
+        };
+
     public static VirtualIdentity Nobody(string host, string app) =>
         new(new Caller(NobodyId, NobodyId) { App = app }, "nobody", host, Proof.None);
 }

@@ -183,7 +183,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
             [.. places.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.Look, file.Id, text))],
             Timeout
         );
-        return looks.Count(look => !look.IsDone || look.Fault != CopyFault.Missing) >= file.Content.Layout.Needed;
+        return looks.Count(look => !look.IsDone || look.Fault == CopyFault.None) >= file.Content.Layout.Needed;
     }
 
     /// <summary>No disk has the bytes, but a tape may. Null: the file is tape-only, or has changed meanwhile.</summary>

@@ -21,21 +21,8 @@ public sealed class PurgeVersionsOperation(
     int? keep,
     VirtualIdentity who,
     OperationFacts facts
-) : Operation(head, WithoutPathLimits(who), facts)
+) : Operation(head, who.WithoutPathLimits(), facts)
 {
-    /// <summary>
-    /// Whoever runs this has checked the path of the file. A token for that does not cover its versions.
-    /// </summary>
-    private static VirtualIdentity WithoutPathLimits(VirtualIdentity who) =>
-        who with
-        {
-            Scopes = null,
-            Caller = who.Caller with
-            {
-                Token = who.Caller.Token is { } token ? token with { Paths = ["/"], Tree = true } : null,
-            },
-        };
-
     protected override async Task<IFinal> RunAsync()
     {
         var (home, missing) = await KnowAsync(versions.Parent);
@@ -149,6 +136,14 @@ public sealed class GrabVersionOperation(
             return Refuse(denied, path);
 
         var versions = path.Parent.Child(HiddenNames.VersionsOf(path.Name));
+        if (Who.Caller.Token?.Paths is not (null or ["/"]))
+            return await new GrabVersionOperation(request, $"{real}", version, Who.WithoutPathLimits(), Facts).RunAsync(
+                Context
+            );
+
+        if (EosPath.CheckName(version) is { } bad)
+            return Refuse(bad);
+
         var ((_, kept), end) = await LookAtAsync(versions.Child(version), Op);
         if (end is not null)
             return end;
