@@ -1,10 +1,10 @@
-using Eos.Namespace;
 using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -34,9 +34,9 @@ internal sealed record AuditRecord(
     public ImmutableArray<KeyValuePair<string, string>> After { get; init; } = [];
 
     /// <summary>The path ends with an S3 key, which may look like a reserved name.</summary>
-public bool IsOfKey { get; init; }
+    public bool IsOfKey { get; init; }
 
-public string Trace { get; init; } = "";
+    public string Trace { get; init; } = "";
 
     public Instant At { get; init; }
 }
@@ -77,7 +77,7 @@ internal sealed class AuditTrail(IActorRef? log)
         record switch
         {
             { Operation: Publish } => Upload(record),
-{ IsOfKey: true } => [record],
+            { IsOfKey: true } => [record],
             { Operation: "RENAME" } when IsUnfinished(record.Path) && !IsUnfinished(record.Target) => Upload(
                 record with
                 {
@@ -85,7 +85,7 @@ internal sealed class AuditTrail(IActorRef? log)
                     Target = "",
                 }
             ),
-            
+
             _ => IsUnfinished(record.Path) ? [] : [record],
         };
 
@@ -148,7 +148,11 @@ internal sealed class AuditTrail(IActorRef? log)
             };
 
         AuditRecord Of(string operation, params (string Key, string Value)[] after) =>
-            new(operation, path, who.Uid, who.Gid, account, who.Host, who.Protocol, who.App) { IsOfKey = request is KeyProtocol.IKeyRequest, After = [
+            new(operation, path, who.Uid, who.Gid, account, who.Host, who.Protocol, who.App)
+            {
+                IsOfKey = request is KeyProtocol.IKeyRequest,
+                After =
+                [
                     .. after
                         .Concat(isTree ? [("recursive", "true")] : [])
                         .Select(p => KeyValuePair.Create(p.Item1, p.Item2)),

@@ -52,6 +52,47 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         return AccessRules.Check(Caller, found.Self, Intent.Read, (latest as DirectoryProtocol.Found)?.Entry);
     }
 
+    /// <summary>
+    /// Replaces a hard link in a versioned bucket with a copy of its file, before it becomes an earlier version or is
+    /// locked. Its other names could change it otherwise.
+    /// </summary>
+    /// <returns>False: the entry is no such link, or the caller may not read and replace it.</returns>
+    private protected async Task<Result<bool>> UnshareAsync(KnownPlace directory, DirectoryEntry? entry)
+    {
+        if (
+            entry is not FileEntry { File.IsHardLink: true } link
+            || RulesOf(directory) is null
+            || !EntryRoles.OfName(link.Name).HasKey()
+            || !AccessRules.May(Caller, directory.Record, Intent.Update)
+            || await LookAtAsync(directory.Path.Child(link.Name), follow: true)
+                is not
+                ((_, { Entry: FileEntry { File.IsLink: false } file } home), null)
+            || AccessRules.Check(Caller, home.Self, Intent.Read, file) is not null
+        )
+            return false;
+
+        var (copy, end) = await CopyVersionOperation.CopyAsync(directory, home.Directory, file, Op, Facts, Context);
+        if (end is not null)
+            return new(end);
+
+        var change = new KeyChange(KeyAction.Unshare, default) { Expects = link.File.Open };
+        var reply = await Facts.OwnIds.UseAsync(Caller.Root, call =>
+            AskAsync(
+                new KeyCommands.AlterKey(
+                    directory.Directory,
+                    call,
+                    EntryRoles.VisibleName(link.Name),
+                    change,
+                    copy!.Value
+                )
+                {
+                    Shared = file.File,
+                }
+            )
+        );
+        return reply is DirectoryProtocol.Done ? true : Refuse(reply, directory.Path.Child(link.Name));
+    }
+
     /// <summary>Puts a delete marker on the earlier versions of a key whose file has left.</summary>
     private protected async Task MarkDeletedAsync(DirectoryId directory, string name)
     {

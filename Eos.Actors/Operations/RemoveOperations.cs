@@ -82,6 +82,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return await ChangeAtAsync(real.Parent, real, at => new DirectoryProtocol.RemoveFile(at, Call, real.Name)
         {
             Only = file.Id,
+            IsAlone = true,
             AsVersion = plan,
         });
     }
@@ -108,8 +109,15 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, entry)) is { } denied)
             return Refuse(denied, real);
 
+        var (unshared, failed) = await UnshareAsync(home, entry);
+        if (failed is not null)
+            return failed;
+
         var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
-        var change = new KeyChange(KeyAction.Remove, BucketVersioning.Enabled) { Expects = entry.File.Open };
+        var change = new KeyChange(KeyAction.Remove, BucketVersioning.Enabled)
+        {
+            Expects = unshared ? null : entry.File.Open,
+        };
         var key = EntryRoles.VisibleName(entry.Name);
         return await ChangeAtAsync(real.Parent, real, at => new KeyCommands.AlterKey(at, Call, key, change, marker));
     }

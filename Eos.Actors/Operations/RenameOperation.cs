@@ -125,6 +125,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         {
             if (file.File.IsHardLink && order.Source != order.Target)
                 return Refuse(Errno.CrossDevice, $"{target.Path}: a file in a bucket with versions has one name");
+            if (request.Overwrite && (await UnshareAsync(to, target.There)).End is { } failed)
+                return failed;
             displacement = (displacement ?? new(null, null)) with { Bucket = bucket };
         }
 
@@ -197,7 +199,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 return Refuse(denied, target.Path);
         }
 
-        var (copy, end) = await CopyVersionOperation.CopyAsync(from, file, Op, Facts, Context);
+        var (copy, end) = await CopyVersionOperation.CopyAsync(from, from.Directory, file, Op, Facts, Context);
         if (end is not null)
             return end;
 

@@ -37,21 +37,22 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
             ? await parts.Finder.LocateAsync(node, _client)
             : Address.Of(node).Path;
         var isFirst = true;
-return await _retries.RunAsync(
- async () =>
- {
-  if (isFirst && IsSmallAndNew && parts.Carriage.TakeTurn()) return await CarryAsync(path);
+        return await _retries.RunAsync(
+            async () =>
+            {
+                if (isFirst && IsSmallAndNew && parts.Carriage.TakeTurn())
+                    return await CarryAsync(path);
 
-  await TryAsync(path);
-  return false;
- },
- async () =>
- {
-  (isFirst, _isCarrying) = (false, false);
-  path = await parts.Finder.LocateAsync(node, _client);
- },
- isExcused: () => _isCarrying // a data server may have refused, and the normal way finds another
-);
+                await TryAsync(path);
+                return false;
+            },
+            async () =>
+            {
+                (isFirst, _isCarrying) = (false, false);
+                path = await parts.Finder.LocateAsync(node, _client);
+            },
+            isExcused: () => _isCarrying // a data server may have refused, and the normal way finds another
+        );
     }
 
     /// <summary>Of an upload that takes the place of the file as it is known here, and of no other.</summary>

@@ -200,10 +200,17 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     }
 
     private Task<bool> RepeatAsync(EosClient client, Func<Retries, Task> attempt)
-{
- var retries = new Retries(client);
- return retries.RunAsync(async () => { await attempt(retries); return true; }, () => parts.Finder.LocateAsync(node, client));
-}
+    {
+        var retries = new Retries(client);
+        return retries.RunAsync(
+            async () =>
+            {
+                await attempt(retries);
+                return true;
+            },
+            () => parts.Finder.LocateAsync(node, client)
+        );
+    }
 
     private Changes ChangesOf(EosClient writer)
     {

@@ -151,6 +151,9 @@ internal enum KeyAction
 
     /// <summary>A staged copy takes the place of the current version in the history, which gets a new id.</summary>
     Preserve = 5,
+
+    /// <summary>A staged copy of its file replaces a hard link.</summary>
+    Unshare = 6,
 }
 
 /// <summary>What becomes of a key, in one step.</summary>

@@ -20,22 +20,26 @@ internal sealed class Retries(EosClient client)
     public ImmutableArray<FsId> Avoided => [.. client.Suspects.Now.Union(_failed)];
 
     /// <summary>Makes attempts until one succeeds, or its failure is final.</summary>
-/// <param name="recover">Runs before each further attempt.</param>
-/// <param name="isExcused">Whether the last failure needs neither a check nor a pause. Null: none does.</param>
-public async Task<T> RunAsync<T>(Func<Task<T>> attempt, Func<Task> recover, Func<bool>? isExcused = null)
-{
- while (true)
- {
-  try { return await attempt(); }
-  catch (Exception failure) when (failure is EosException or TransferFault)
-  {
-   if (isExcused?.Invoke() != true) await AfterAsync(failure);
-   await recover();
-  }
- }
-}
+    /// <param name="recover">Runs before each further attempt.</param>
+    /// <param name="isExcused">Whether the last failure needs neither a check nor a pause. Null: none does.</param>
+    public async Task<T> RunAsync<T>(Func<Task<T>> attempt, Func<Task> recover, Func<bool>? isExcused = null)
+    {
+        while (true)
+        {
+            try
+            {
+                return await attempt();
+            }
+            catch (Exception failure) when (failure is EosException or TransferFault)
+            {
+                if (isExcused?.Invoke() != true)
+                    await AfterAsync(failure);
+                await recover();
+            }
+        }
+    }
 
-/// <summary>Waits until the next try, or throws the failure.</summary>
+    /// <summary>Waits until the next try, or throws the failure.</summary>
     public async Task AfterAsync(Exception failure)
     {
         var error = failure as EosException ?? ((TransferFault)failure).ForCaller();

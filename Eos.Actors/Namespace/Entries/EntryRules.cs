@@ -31,19 +31,29 @@ public static class EntryRules
             return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
         if (WriterRules.ValidateRemoving(s, c.Name, file, c.Unwritten) is { } written)
             return c.Refuse(written);
+        var versions = HiddenNames.VersionsOf(c.Name);
+        if (c.IsAlone && s.Entries.Find(versions) is ChildEntry)
+            return c.Refuse(Errno.NotEmpty, $"'{c.Name}' has versions");
+
         if (
             c.AsVersion is { } plan
+            && s.Entries.Find(versions) is null
             && FormerName.Find(file, facts.Now) is { } name
             && HandoverRules.AgainstVersions(s, name) is null
         )
         {
             var leaves = HandoverRules.ToVersions(s, new FileEntry(name, file), plan, c.Call.Op, default, facts);
             var removed = new FileRemoved(c.StampAt(facts), c.Name) { Leaves = leaves };
-            return Decision.Accept(removed, c.Done(), HandoverRules.Order(s, leaves)) with { Until = leaves.Number };
-        }
+            var decision = Decision.Accept(removed, c.Done(), HandoverRules.Order(s, leaves)) with
+            {
+                Until = leaves.Number,
+            };
 
-        if (c.IsAlone && s.Entries.Find(HiddenNames.VersionsOf(c.Name)) is ChildEntry)
-            return c.Refuse(Errno.NotEmpty, $"'{c.Name}' has versions");
+            // The removal names a new version directory after the file that it removes.
+            return leaves.Begins is null
+                ? decision
+                : decision.And(new EntryRenamed(removed.Stamp, versions, HiddenNames.VersionsOf(name)));
+        }
 
         return Decision.Accept(
             new FileRemoved(c.StampAt(facts), c.Name),

@@ -17,6 +17,9 @@ internal static class KeyCommands
         /// <summary>What becomes of a file that is replaced in a bucket without versions; null: it goes.</summary>
         public Displacement? Displaces { get; init; }
 
+        /// <summary>The file of the hard link that a copy replaces. Null: there is none.</summary>
+        public FileRecord? Shared { get; init; }
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
             [Name, ObjectNames.EscapedFile + Name, HiddenNames.VersionsOf(Name), Change.Source];
 
@@ -83,10 +86,12 @@ internal static class KeyCommands
                     w.Part(4, KeyWire.Change, m.Change);
                     w.UInt(5, m.Marker.Value);
                     w.Part(6, HandoverWire.Displaced, m.Displaces);
+                    w.Part(7, RecordShapes.File, m.Shared);
                 },
                 r => new AlterKey(To(r), CallOf(r), r.Text(3), r.Part(4, KeyWire.Change), new FileId(r.UInt(5)))
                 {
                     Displaces = r.OptionalPart(6, HandoverWire.Displaced),
+                    Shared = r.OptionalPart(7, RecordShapes.File),
                 }
             ),
             Command<MakeFolder>(

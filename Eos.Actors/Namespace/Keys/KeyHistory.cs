@@ -74,9 +74,18 @@ internal static class KeyHistory
     /// The steps by which a staged copy of the current version takes its place in the history, with its version id.
     /// </summary>
     /// <returns>Null: the copy is gone, or has other contents.</returns>
-    public static ImmutableArray<IEvent>? Preserve(DirectoryState s, FileEntry current, FileId copy, Stamp stamp)
+    public static ImmutableArray<IEvent>? Preserve(DirectoryState s, FileEntry current, FileId copy, Stamp stamp) =>
+        TakeCopy(s, current.File, copy, KeyOf(s, current.Name).NextVersions().First, stamp);
+
+    /// <summary>The same steps for a copy of any file, which gets that name.</summary>
+    public static ImmutableArray<IEvent>? TakeCopy(
+        DirectoryState s,
+        FileRecord file,
+        FileId copy,
+        string name,
+        Stamp stamp
+    )
     {
-        var file = current.File;
         if (
             s.Entries.FileOf(copy) is not { File.Content: { Generation: 0 } content } staged
             || EntryRoles.OfName(staged.Name) != EntryRole.StagedUpload
@@ -94,21 +103,19 @@ internal static class KeyHistory
                 ? attributes
                 : attributes.SetItem(ObjectAttributes.Versioned, file.VersionId()),
         };
-        return
-        [
-            new FileMade(stamp, staged.Name, kept),
-            new EntryRenamed(stamp, staged.Name, KeyOf(s, current.Name).NextVersions().First),
-        ];
+        return [new FileMade(stamp, staged.Name, kept), new EntryRenamed(stamp, staged.Name, name)];
     }
 
     /// <summary>
     /// With versioning suspended, the file is the null version. If the history has that already, the file gets an id
-    /// instead, because only S3 destroys versions. An empty file is not retained: programs make one before they write.
+    /// instead, because only S3 destroys versions. So does a file whose own id names its earlier contents. An empty
+    /// file is not retained: programs make one before they write.
     /// </summary>
     private static FileRecord AsVersion(DirectoryState s, FileEntry entry, string id, BucketRules? bucket)
     {
         var isNull =
             bucket is { IsEnabled: false }
+            && id == ObjectAttributes.OwnId
             && !KeyOf(s, entry.Name).Earlier.Any(earlier => earlier.File.IsNullVersion());
         var attributes = isNull
             ? entry.File.Attributes.Remove(ObjectAttributes.Versioned)

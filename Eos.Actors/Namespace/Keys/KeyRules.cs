@@ -43,7 +43,12 @@ internal static class KeyRules
             KeyAction.Publish => Publish(s, c, key, facts),
             KeyAction.Remove when change.Version.Length == 0 => Hide(s, c, key, facts),
             KeyAction.Remove => meant is null ? Done(c) : RemoveVersion(s, c, key, meant, facts),
-            KeyAction.Preserve when meant is not null && c.Call.Caller.IsRoot => Preserve(s, c, meant, facts),
+            KeyAction.Preserve or KeyAction.Unshare when meant is not null && c.Call.Caller.IsRoot => Preserve(
+                s,
+                c,
+                meant,
+                facts
+            ),
             KeyAction.Describe when meant is not null => Describe(s, c, meant, facts),
             KeyAction.Describe => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
             _ => c.Refuse(Errno.Invalid, "no such change of a key"),
@@ -127,8 +132,23 @@ internal static class KeyRules
     private static Decision Preserve(DirectoryState s, AlterKey c, FileEntry current, Facts facts)
     {
         var stamp = c.StampAt(facts);
-        if (KeyHistory.Preserve(s, current, c.Marker, stamp) is not { } steps)
+        var kept = c.Shared is { } shared
+            ? KeyHistory.TakeCopy(
+                s,
+                SharedNames.Without(shared) with
+                {
+                    Attributes = SharedNames.Without(shared).Attributes.Remove(ObjectAttributes.Versioned),
+                },
+                c.Marker,
+                current.Name,
+                stamp
+            )
+            : KeyHistory.Preserve(s, current, c.Marker, stamp);
+        if (kept is not { } steps)
             return c.Refuse(Errno.Stale, $"the copy of '{c.Name}' is gone");
+
+        if (c.Shared is not null)
+            return new Decision(steps, c.Done(), []);
 
         var id = c.Change.Attributes.SetItem(
             ObjectAttributes.Versioned,

@@ -119,13 +119,16 @@ internal static class LinkCounts
         return decision.And(new NamesCounted(stamp, shared.Name, names.Here, names.Away));
     }
 
-    /// <summary>The right to take a name is judged by its link, which needs the file's owner and rules.</summary>
+    /// <summary>
+    /// The right to take a name is judged by its link, which needs the file's owner, rules and locks.
+    /// </summary>
     private static IEnumerable<IEvent> Align(Stamp stamp, FileEntry link, FileRecord file)
     {
         if (link.File.Owner != file.Owner)
             yield return new OwnerChanged(stamp, link.Name, file.Owner);
 
         var differing = RuleKeys
+            .Union(file.Attributes.Keys.Concat(link.File.Attributes.Keys).Where(WriteLock.IsKey))
             .Where(key => link.File.Attributes.GetValueOrDefault(key) != file.Attributes.GetValueOrDefault(key))
             .ToList();
         if (differing.Count == 0)

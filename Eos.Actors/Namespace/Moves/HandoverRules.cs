@@ -175,18 +175,34 @@ public static class HandoverRules
             : null;
         var name = existing is null || becomesVersion ? c.Name : WithNumber(c.Name, c.File.Id);
 
-        var file = new FileEntry(name, c.File);
+        var file = new FileEntry(name, becomesVersion ? WithRightsOf(((FileEntry)existing!).File, c.File) : c.File);
         var dropped = VersionsToDrop(s, file, c.Keep, facts);
         var orders = dropped
             .Select(version => version == name ? file : (FileEntry)s.Entries.Find(version)!)
             .SelectMany(version => DeletionRules.OrdersFor(c.Directory, version.File));
         var decision = Decision.Accept(
-            new FileAdopted(c.StampAt(facts), name, c.File, dropped) { Leaves = leaves, Unlinked = c.Unlinked },
+            new FileAdopted(c.StampAt(facts), name, file.File, dropped) { Leaves = leaves, Unlinked = c.Unlinked },
             c.Done(),
             leaves is null ? [.. orders] : [.. orders, Order(s, leaves)]
         );
         return decision with { Until = leaves?.Number };
     }
+
+    /// <summary>A version that is restored gets the permissions that its file has now.</summary>
+    private static FileRecord WithRightsOf(FileRecord current, FileRecord version) =>
+        current.IsLink
+            ? version
+            : version with
+            {
+                Owner = current.Owner,
+                Mode = current.Mode,
+                SetIds = version.Owner == current.Owner ? version.SetIds & current.SetIds : 0,
+                Attributes = version.Attributes.SetItems(
+                    current.Attributes.Where(rule =>
+                        rule.Key is EntryAcl.SysKey or EntryAcl.UserKey or EntryAcl.EvaluateKey
+                    )
+                ),
+            };
 
     /// <summary>Nobody's permissions are checked here, so only what Eos has made a version may go.</summary>
     private static ImmutableArray<string> VersionsToDrop(DirectoryState s, FileEntry newest, int keep, Facts facts)

@@ -114,7 +114,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var (copy, failed) =
             bucket is null || RewriteRules.IsPlaceholder(file)
                 ? default
-                : await CopyVersionOperation.CopyAsync(directory, entry, Op, Facts, Context);
+                : await CopyVersionOperation.CopyAsync(directory, directory.Directory, entry, Op, Facts, Context);
         if (failed is not null)
             return failed;
 

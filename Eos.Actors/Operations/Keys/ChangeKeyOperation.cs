@@ -16,6 +16,12 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     private KeyChange Change { get; set; } = request.Change;
 
+    /// <summary>The current version stays, and must not change any more.</summary>
+    private bool MakesHistory =>
+        Change
+            is { Versioning: not BucketVersioning.Off }
+                and ({ Action: KeyAction.Publish or KeyAction.Describe } or { Action: KeyAction.Remove, Version: "" });
+
     protected override async Task<IFinal> RunInBucketAsync()
     {
         if (Change.BypassesGovernance)
@@ -27,7 +33,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         }
 
         if (
-            (Change.Expects is not null || Change.Action == KeyAction.Describe)
+            (Change.Expects is not null || Change.Action == KeyAction.Describe || MakesHistory)
             && await FollowHardLinkAsync() is { } followed
         )
             return followed;
@@ -57,9 +63,15 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         if (Change.Expects is { } expected && expected != home.File.File.Open)
             return Refuse(Errno.Stale, $"'{Name}' has changed meanwhile");
 
-        Change = Change with { Expects = link.File.Open };
-        if (Change.Action != KeyAction.Describe)
-            return null;
+        var (isUnshared, failed) =
+            MakesHistory && await KnowEffectiveAsync(Folder) is ({ } folder, null)
+                ? await UnshareAsync(folder, link)
+                : default;
+        Change = Change with { Expects = isUnshared || Change.Expects is null ? null : link.File.Open };
+        if (isUnshared || failed is not null || Change.Action != KeyAction.Describe)
+            return failed;
+        if (Change.Attributes.Keys.Any(key => key is ObjectAttributes.Retention or ObjectAttributes.LegalHold))
+            return Refuse(Errno.NotPermitted, $"'{Name}' is a hard link, which can't be locked");
 
         var path = Folder.Child(link.Name);
         if ((await LookAtAsync(path, follow: true)).End is { } closed)

@@ -15,15 +15,25 @@ internal sealed class CopyVersionOperation : ReplicaOperation
 {
     private readonly Head _head;
     private readonly KnownPlace _directory;
+    private readonly DirectoryId _home;
     private readonly FileEntry _entry;
 
-    private CopyVersionOperation(Head head, KnownPlace directory, FileEntry entry, OperationFacts facts)
-        : base(head, RecycleBin.Keeper, facts) => (_head, _directory, _entry) = (head, directory, entry);
+    private CopyVersionOperation(
+        Head head,
+        KnownPlace directory,
+        DirectoryId home,
+        FileEntry entry,
+        OperationFacts facts
+    )
+        : base(head, RecycleBin.Keeper, facts) => (_head, _directory, _home, _entry) = (head, directory, home, entry);
 
+    /// <param name="directory">Where the copy is made.</param>
+    /// <param name="home">Where the file is.</param>
     /// <param name="asker">The operation that a failure answers.</param>
     /// <returns>The id of the copy.</returns>
     public static async Task<Result<FileId?>> CopyAsync(
         KnownPlace directory,
+        DirectoryId home,
         FileEntry entry,
         OpId asker,
         OperationFacts facts,
@@ -33,6 +43,7 @@ internal sealed class CopyVersionOperation : ReplicaOperation
             new CopyVersionOperation(
                 new Head(call.Op, call.AnsweredBelow, Claim.Nobody),
                 directory,
+                home,
                 entry,
                 facts
             ).RunAsync(context)
@@ -69,7 +80,7 @@ internal sealed class CopyVersionOperation : ReplicaOperation
         if (answer is not Redirect target)
             return answer;
 
-        var source = Capability(path, _directory.Directory, file, Serving(file));
+        var source = Capability(path, _home, file, Serving(file));
         var order = new ReplicaOrder(target.Locations[0], Facts.NewOp(), OrderKind.Convert, target.File, source)
         {
             Target = target.Capability,

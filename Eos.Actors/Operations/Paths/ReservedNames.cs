@@ -12,7 +12,9 @@ internal static class ReservedNames
 {
     /// <summary>For a new directory, or a file that is written. Clients may stage their own uploads.</summary>
     public static Refusal? CheckCreate(EosPath path) =>
-        EntryRoles.OfName(path.Name) is EntryRole.StagedUpload or EntryRole.Current ? CheckParents(path) : CheckTarget(path);
+        EntryRoles.OfName(path.Name) is EntryRole.StagedUpload or EntryRole.Current
+            ? CheckParents(path)
+            : CheckTarget(path);
 
     /// <summary>The same for a file. The target of hard links may be written, but only if it exists.</summary>
     public static Refusal? CheckWrite(EosPath path) => MustExist(path) ? null : CheckCreate(path);
@@ -30,9 +32,10 @@ internal static class ReservedNames
 
     public static bool MustExist(EosPath path) => EntryRoles.OfName(path.Name) == EntryRole.HardLinkTarget;
 
-    /// <summary>For the name of a link, or the new name of an entry. Neither lies among parts, where nothing is audited.</summary>
+    /// <summary>For a link or the new name of an entry. Neither lies among parts, where nothing is audited.</summary>
     public static Refusal? CheckTarget(EosPath path) =>
-        EntryRoles.OfName(path.Name) == EntryRole.Current && path.Role != EntryRole.UploadPart ? CheckParents(path)
+        EntryRoles.OfName(path.Name) == EntryRole.Current && path.Role != EntryRole.UploadPart
+            ? CheckParents(path)
             : new Refusal(Errno.NotPermitted, $"{path}: the name is reserved");
 
     public static Refusal? CheckRename(EosPath from, EosPath to, DirectoryEntry moved) =>
@@ -48,7 +51,7 @@ internal static class ReservedNames
                 $"{from}: the directory of an upload can't be renamed"
             ),
             _ when from.Role == EntryRole.UploadPart && moved is FileEntry => CheckCreate(to),
-_ => CheckTarget(to),
+            _ => CheckTarget(to),
         };
 
     private static Refusal? CheckParents(EosPath path) =>

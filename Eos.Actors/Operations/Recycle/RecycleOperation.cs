@@ -47,6 +47,29 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         return check.Denied;
     }
 
+    /// <summary>Why the entry would not go as a whole. Null: it would.</summary>
+    private protected async Task<Refusal?> CheckRemovalAsync(
+        EosPath real,
+        DirectoryRecord above,
+        DirectoryEntry entry,
+        bool keepsHistory
+    )
+    {
+        if (AccessRules.Check(Caller, above, Intent.Delete, entry) is { } denied)
+            return denied.At(real);
+        if (entry is not ChildEntry tree)
+            return Limits.ChangeFile(real);
+        if ((Limits.TakeTree(real) ?? await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true)) is { } why)
+            return why;
+        return
+            keepsHistory
+            && await FindAsync(real) is (FoundDirectory { Counts: var counts }, null)
+            && counts != default
+            && (await KnowAsync(real)).Value?.Bucket is not null
+            ? new Refusal(Errno.NotEmpty, $"{real}: its S3 versions would keep the directory")
+            : null;
+    }
+
     /// <summary>A tree leaves its directory for the bin, as one thing.</summary>
     /// <param name="owner">In whose bin it comes to lie.</param>
     protected async Task<Result<RecycleKey>> RecycleTreeAsync(

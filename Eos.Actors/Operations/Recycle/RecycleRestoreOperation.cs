@@ -59,7 +59,7 @@ public sealed class RecycleRestoreOperation(
             return new Done(Op);
         if (!isInBin || await FindRecycledAsync(place!) is not { } recycled)
             return Refuse(Errno.NoEntry, $"{wanted}: there is no such key in the recycle bin");
-        if (await CheckRightsAsync(place!, recycled.Owner) is { } refused)
+        if (await CheckRightsAsync(wanted, place!, recycled.Owner) is { } refused)
             return refused;
 
         var text = recycled.Attributes.GetValueOrDefault(RecycleNames.PathKey)
@@ -243,7 +243,7 @@ public sealed class RecycleRestoreOperation(
     /// EPERM: it was somebody else's. In a project's bin everybody has what was his own, and the bin says itself who
     /// may have the rest.
     /// </summary>
-    private async Task<Refused?> CheckRightsAsync(EosPath place, Owner owner)
+    private async Task<Refused?> CheckRightsAsync(RecycleKey wanted, EosPath place, Owner owner)
     {
         var bin = place.Names[Bin.Names.Length];
         if (Who.IsRoot || bin == RecycleNames.UserBin(Who.Uid))
@@ -256,7 +256,7 @@ public sealed class RecycleRestoreOperation(
             if (project is not null && AccessRules.May(Caller, project.Self, Intent.Read))
                 return null;
         }
-        return Refuse(Errno.NotPermitted, $"{key}: to restore it is not permitted");
+        return Refuse(Errno.NotPermitted, $"{wanted}: to restore it is not permitted");
     }
 
     /// <summary>The directory that it goes back to.</summary>

@@ -184,6 +184,8 @@ internal sealed class RecyclePurge(
     public ulong Files { get; private set; }
     public ulong Bytes { get; private set; }
 
+    private const int SiblingsAtOnce = 8;
+
     /// <summary>So many fit into one report, also with long paths.</summary>
     private const int MaxReported = 100;
 
@@ -225,53 +227,60 @@ internal sealed class RecyclePurge(
     }
 
     /// <returns>False: something of it is left.</returns>
-    private async Task<bool> RemoveAsync(RecycleItem item)
-    {
-        var kept = Kept;
-        if (item.Entry is ChildEntry tree)
-            await RemoveTreeAsync(item.Parent, tree, item.Path);
-        else
-            await RemoveFilesAsync(item.Parent.Id, [(item.Entry.Name, item.Path)]);
-        return Kept == kept;
-    }
+    private Task<bool> RemoveAsync(RecycleItem item) =>
+        item.Entry is ChildEntry tree
+            ? RemoveTreeAsync(item.Parent, tree, item.Path, SiblingsAtOnce)
+            : RemoveFilesAsync(item.Parent.Id, [(item.Entry.Name, item.Path)]);
 
     /// <param name="files">Names, and the paths that they had.</param>
-    private async Task RemoveFilesAsync(DirectoryId directory, IReadOnlyList<(string Name, string Path)> files)
+    private async Task<bool> RemoveFilesAsync(DirectoryId directory, IReadOnlyList<(string Name, string Path)> files)
     {
         var replies = await ChangeEachAsync(files, (file, call) =>
             new DirectoryProtocol.RemoveFile(directory, call, file.Name)
         );
-        foreach (var (file, reply) in files.Zip(replies))
-            Note(WhyLeft(reply, file.Name, file.Path));
+        return files
+            .Zip(replies, (file, reply) => Note(WhyLeft(reply, file.Name, file.Path)))
+            .ToList()
+            .TrueForAll(isGone => isGone);
     }
 
-    private void Note(Refusal? left)
+    private bool Note(Refusal? left)
     {
         if (left is null)
-            return;
+            return true;
+
         Kept++;
         if (_left.Count < MaxReported)
             _left.Add(left);
+        return false;
     }
 
-    /// <summary>
-    /// Files, then directories, then the tree itself; a look at the beginning finds what is left, so that nothing is
-    /// passed over.
-    /// </summary>
-    private async Task RemoveTreeAsync(DirectoryRecord above, ChildEntry tree, string path)
+    /// <summary>Files, then directories, then the tree itself.</summary>
+    /// <param name="width">So many of its directories are removed at once.</param>
+    private async Task<bool> RemoveTreeAsync(DirectoryRecord above, ChildEntry tree, string path, int width)
     {
         Learn(above.Id, tree);
-        var kept = Kept;
+        var isEmpty = true;
         await foreach (var page in ReadAsync(tree.Id))
         {
             var files = page.Entries.OfType<FileEntry>().Select(file => (file.Name, $"{path}/{file.Name}"));
-            await RemoveFilesAsync(page.Directory, [.. files]);
-            foreach (var child in page.Entries.OfType<ChildEntry>())
-                await RemoveTreeAsync(page.Self, child, $"{path}/{child.Name}");
+            isEmpty &= await RemoveFilesAsync(page.Directory, [.. files]);
+            foreach (var some in page.Entries.OfType<ChildEntry>().Chunk(width))
+                isEmpty &= !(
+                    await Task.WhenAll(
+                        some.Select(child =>
+                            RemoveTreeAsync(page.Self, child, $"{path}/{child.Name}", width / some.Length)
+                        )
+                    )
+                ).Contains(false);
         }
-        if (Kept > kept)
-            return;
-        var left = await WithOwnIdAsync(call => RemoveDirectoryAsync(path, above, tree, call));
-        Note(left is { Why: Errno.NoEntry } ? null : left);
+
+        return isEmpty
+            && Note(
+                await WithOwnIdAsync(call => RemoveDirectoryAsync(path, above, tree, call))
+                    is { Why: not Errno.NoEntry } left
+                    ? left
+                    : null
+            );
     }
 }

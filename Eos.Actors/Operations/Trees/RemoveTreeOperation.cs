@@ -50,13 +50,17 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (found.Earlier is DirectoryProtocol.Done)
             return _report.Done;
         if (request.IsTrial && found.Entry is { } entry)
-            return await TryAsync(real, found.Self, entry);
+            return await CheckRemovalAsync(real, found.Self, entry, request.KeepsHistory) is { } why
+                ? Refuse(why)
+                : _report.Done;
         if (found.Entry is FileEntry)
             return await RemoveFileAsync(path);
         if (found.Entry is not ChildEntry child)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
-        if (await CheckRightsAsync(path, real, found.Self, child) is { } denied) return denied;
-if (real.Role == EntryRole.VersionDirectory) await ResolveAsync(real); // learns what the caller may do with these versions
+        if (await CheckRightsAsync(path, real, found.Self, child) is { } denied)
+            return denied;
+        if (real.Role == EntryRole.VersionDirectory)
+            await ResolveAsync(real); // learns what the caller may do with these versions
 
         var (above, missing) = await KnowAsync(request.KeepsHistory ? real : real.Parent);
         if (missing is not null)
@@ -64,17 +68,6 @@ if (real.Role == EntryRole.VersionDirectory) await ResolveAsync(real); // learns
         _keepsHistory = above.Bucket is not null && !request.IsForced;
         return (_keepsHistory ? null : await RecycleAsync(real, found, child))
             ?? await RemoveTreeAsync(path, real, found.Self, child);
-    }
-
-    private async Task<IFinal> TryAsync(EosPath real, DirectoryRecord above, DirectoryEntry entry)
-    {
-        var denied = AccessRules.Check(Caller, above, Intent.Delete, entry)?.At(real)
-            ?? (
-                entry is ChildEntry tree
-                    ? Limits.TakeTree(real) ?? await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true)
-                    : Limits.ChangeFile(real)
-            );
-        return denied is null ? _report.Done : Refuse(denied);
     }
 
     private async Task<IFinal> RemoveFileAsync(EosPath path)
@@ -320,15 +313,27 @@ if (real.Role == EntryRole.VersionDirectory) await ResolveAsync(real); // learns
             .Split('/', StringSplitOptions.RemoveEmptyEntries)
             .Aggregate(_names.Real, (path, name) => path.Child(name));
 
-    private async Task RemoveFileAsync(TreeNode directory, string name) {
-var caller = Caller;
-if (directory is { IsOfVersions: true, Parent.Self: { } above, Entry: { } versions } && !caller.IsRoot)
-{
- var current = await AskAsync(Lookup(above.Id, EntryRoles.VisibleName(versions.Name))) as DirectoryProtocol.Found;
- caller = caller with { Versions = AccessRules.ForVersions(caller, above, versions, current?.Entry as FileEntry) };
-}
+    private async Task RemoveFileAsync(TreeNode directory, string name)
+    {
+        var caller = Caller;
+        if (directory is { IsOfVersions: true, Parent.Self: { } above, Entry: { } versions } && !caller.IsRoot)
+        {
+            var current =
+                await AskAsync(Lookup(above.Id, EntryRoles.VisibleName(versions.Name))) as DirectoryProtocol.Found;
+            caller = caller with
+            {
+                Versions = AccessRules.ForVersions(caller, above, versions, current?.Entry as FileEntry),
+            };
+        }
 
-var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory.Id, call with { Caller = caller }, name)
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(
+            directory.Id,
+            call with
+            {
+                Caller = caller,
+            },
+            name
+        )
         {
             SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,
         });

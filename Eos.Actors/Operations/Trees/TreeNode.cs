@@ -56,9 +56,10 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
     internal List<ChildEntry> Begun { get; } = [];
 
     /// <summary>It is a version directory, for which the permissions of its parent count.</summary>
-internal bool IsOfVersions => parent?.Self is not null && EntryRoles.OfName(entry?.Name ?? "") == EntryRole.VersionDirectory;
+    internal bool IsOfVersions =>
+        parent?.Self is not null && EntryRoles.OfName(entry?.Name ?? "") == EntryRole.VersionDirectory;
 
-public bool HasPage => _page is not null;
+    public bool HasPage => _page is not null;
 
     /// <summary>More names follow the current page.</summary>
     public bool HasMore { get; private set; }

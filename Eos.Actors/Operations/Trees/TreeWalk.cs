@@ -182,7 +182,10 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
             visitor.Enter(node);
         if (plan == TreeStep.Look || node.IsClosed)
             node.SetEmptyPage();
-        else if ((Limit(node) ?? AccessRules.Check(caller(), node.IsOfVersions ? node.Parent!.Self! : self, Intent.Read)) is { } denied)
+        else if (
+            (Limit(node) ?? AccessRules.Check(caller(), node.IsOfVersions ? node.Parent!.Self! : self, Intent.Read)) is
+            { } denied
+        )
         {
             node.SetEmptyPage();
             visitor.Fail(node, denied);

@@ -25,7 +25,7 @@ internal static class DavTrees
         if (target is not null && (source.Kind == EntryKind.Directory || target.Kind == EntryKind.Directory))
         {
             await RequireReadableAsync(call, source);
-            await RequireRemovableAsync(call, to);
+            await RequireRemovableAsync(call, to, goes: source.Kind != target.Kind);
             await RequireQuotaAsync(
                 call,
                 to,
@@ -157,16 +157,20 @@ internal static class DavTrees
                 head => new Rename(head, call.Name, to, Overwrite: true) { IsExact = true, IsTrial = true },
                 call.Cancel
             );
-            await RequireRemovableAsync(call, to);
+            await RequireRemovableAsync(call, to, goes: true);
             await RemoveAsync(call, to);
             await call.Client.RenameAsync(call.Name, to, overwrite: false, CancellationToken.None);
         }
     }
 
-    private static async Task RequireRemovableAsync(NamespaceCall call, string path)
+    /// <param name="goes">Its name must become free. Otherwise only what is in it is replaced.</param>
+    private static async Task RequireRemovableAsync(NamespaceCall call, string path, bool goes)
     {
         await DavLocks.RequireAsync(call, path);
-        await call.Client.AskAsync<TreeDone>(head => new RemoveTree(head, path) { IsTrial = true }, call.Cancel);
+        await call.Client.AskAsync<TreeDone>(
+            head => new RemoveTree(head, path) { IsTrial = true, KeepsHistory = goes },
+            call.Cancel
+        );
     }
 
     private static async Task RequireQuotaAsync(NamespaceCall call, string to, ulong bytes, Entry target)
@@ -219,7 +223,10 @@ internal static class DavTrees
         var isTop = from == call.Name;
         if (
             target is not null
-            && (target.Kind != source.Kind || (!isTop && target is { Kind: EntryKind.File, OtherLinks: > 0 }) || (
+            && (
+                target.Kind != source.Kind
+                || (!isTop && target is { Kind: EntryKind.File, OtherLinks: > 0 })
+                || (
                     isTop
                     && source.Kind == EntryKind.Directory
                     && await call.Client.InfoAsync(to, call.Cancel) is not DirectoryInformation

@@ -1,7 +1,7 @@
-using Eos.Client;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Net;
+using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -49,9 +49,12 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
     {
         var body = HttpMethods.IsGet(http.Request.Method) ? null : new Body(http);
         var (failed, mayRetry) = (ImmutableArray<FsId>.Empty, false);
-await Conflicts.RetryAsync(AttemptAsync, _ => mayRetry);
+        await Conflicts.RetryAsync(AttemptAsync, _ => mayRetry);
 
-async Task<bool> AttemptAsync() { mayRetry = false; var to = await open(failed);
+        async Task<bool> AttemptAsync()
+        {
+            mayRetry = false;
+            var to = await open(failed);
             var query = queryFor(to);
             if (local() is { } here && here.Serves(to, isRead: body is null))
             {
@@ -60,18 +63,22 @@ async Task<bool> AttemptAsync() { mayRetry = false; var to = await open(failed);
                     FileHeaders.WriteOwnCloudSum(http.Response);
                     return Task.CompletedTask;
                 });
-                await here.AnswerAsync(http, to, query); return true;
+                await here.AnswerAsync(http, to, query);
+                return true;
             }
 
             try
             {
                 using var answer = await SendAsync(http, to, query, body);
-                await AnswerAsync(http, answer); return true;
+                await AnswerAsync(http, answer);
+                return true;
             }
             catch (Exception broken) when (broken is HttpRequestException or IOException or TimeoutException)
             {
                 failed = failed.AddRange(to.Locations.Take(1));
-                mayRetry = body is not { HasBegun: true } && !http.Response.HasStarted && failed.Length is not (0 or MaxTries); throw new EosException(Errno.TryAgain, $"the transfer by {to.Host}:{to.Port}: {broken.Message}");
+                mayRetry =
+                    body is not { HasBegun: true } && !http.Response.HasStarted && failed.Length is not (0 or MaxTries);
+                throw new EosException(Errno.TryAgain, $"the transfer by {to.Host}:{to.Port}: {broken.Message}");
             }
         }
     }

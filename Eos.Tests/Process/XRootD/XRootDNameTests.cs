@@ -82,9 +82,15 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
         Assert.Equal("eleven char", await File.ReadAllTextAsync(_folder.Of("hard/g")));
 
         (await one.Node.CliAsync("cp", "-r", "/eos/dev/hard/", _folder.Of("by-cp") + "/")).MustBe(Errno.None, "");
-Assert.Equal(["f:11", "g:11"], new DirectoryInfo(_folder.Of("by-cp")).GetFiles("*", SearchOption.AllDirectories).Select(file => $"{file.Name}:{file.Length}").Order());
+        Assert.Equal(
+            ["f:11", "g:11"],
+            new DirectoryInfo(_folder.Of("by-cp"))
+                .GetFiles("*", SearchOption.AllDirectories)
+                .Select(file => $"{file.Name}:{file.Length}")
+                .Order()
+        );
 
-(await one.Node.CliAsync("cp", "-r", "/eos/dev/hard/", "/eos/dev/hard-copy/")).MustBe(Errno.None, "");
+        (await one.Node.CliAsync("cp", "-r", "/eos/dev/hard/", "/eos/dev/hard-copy/")).MustBe(Errno.None, "");
         using var console = new ConsoleClient($"http://{one.Node.Status.Http}");
         foreach (var directory in (string[])["hard", "hard-copy"])
         {

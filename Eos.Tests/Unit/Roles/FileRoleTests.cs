@@ -41,15 +41,16 @@ public sealed class FileRoleTests
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new OpenUpdate(h, version), Ann));
 
         _eos.Do(h => new Find(h, D, "", FindQuery.Everything), Bob);
-Assert.Contains(_eos.Parts.SelectMany(part => part.Rows), row => row.Path == version);
+        Assert.Contains(_eos.Parts.SelectMany(part => part.Rows), row => row.Path == version);
 
-Set($"{D}/f", "sys.acl", $"u:{Bob}:!r");
+        Set($"{D}/f", "sys.acl", $"u:{Bob}:!r");
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new OpenRead(h, version), Bob));
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new List(h, Versions, "", false), Bob));
 
-Set(D, "sys.acl", $"u:{Bob}:rwx");
-Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, Versions), Bob)).Faults);
-}
+        Set(D, "sys.acl", $"u:{Bob}:rwx");
+        Set($"{D}/f", "sys.acl", $"u:{Bob}:rwx");
+        Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, Versions), Bob)).Faults);
+    }
 
     [Theory]
     [InlineData(1, 2)]
@@ -91,6 +92,52 @@ Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, Version
     }
 
     [Fact]
+    public void The_first_save_of_a_file_makes_its_first_version()
+    {
+        Set(D, "sys.versioning", "5");
+        _eos.Put($"{D}/f");
+        _eos.Must(h => new Rename(h, $"{D}/f", $"{D}/f~", false));
+        _eos.Put($"{D}/f");
+
+        _eos.Must(h => new RemoveFile(h, $"{D}/f~"));
+
+        Assert.Equal([".sys.v#.f", "f"], _eos.Ls(D));
+        Assert.Single(_eos.Ls(Versions));
+        _eos.MustBeOneTree();
+    }
+
+    [Fact]
+    public void A_restored_version_has_the_permissions_of_its_file()
+    {
+        Set(D, "sys.versioning", "5");
+        Set(D, "sys.acl", $"u:{Bob}:rx");
+        _eos.Put($"{D}/f", Ann);
+        _eos.Put($"{D}/f", Ann);
+        Set($"{D}/f", "sys.acl", $"u:{Bob}:!r");
+
+        var version = _eos.Ls(Versions).Single();
+        Assert.IsType<Report>(_eos.Do(h => new Administer(h, "file", "grab", [$"{D}/f", version], NoOptions), Ann));
+
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new OpenRead(h, $"{D}/f"), Bob));
+    }
+
+    [Fact]
+    public void A_WebDAV_lock_holds_the_names_of_a_file_until_it_is_released()
+    {
+        _eos.Put($"{D}/f", Ann);
+        _eos.Must(h => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{D}/g"), Ann);
+        var held = new WriteLock("1", _eos.Now.Seconds + 60, false, false, $"{D}/f", "");
+
+        Set($"{D}/f", held.Key, held.Text);
+        Assert.Equal(
+            ErrorReason.WebDavLock,
+            Assert.IsType<Refused>(_eos.Do(h => new RemoveFile(h, $"{D}/f"), Ann)).Reason
+        );
+        Set($"{D}/f", held.Key, "");
+        _eos.Must(h => new RemoveFile(h, $"{D}/f"), Ann);
+    }
+
+    [Fact]
     public void Find_shows_hard_links_as_files()
     {
         _eos.Put($"{D}/f", size: 7);
@@ -113,7 +160,7 @@ Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, Version
 
         Assert.Equal(Errno.Invalid, _eos.Refusal(h => new Rename(h, $"{D}/.sys.a#.f.1/0", $"{D}/f", false), Ann));
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new Rename(h, $"{D}/.sys.a#.f.1", $"{D}/f", false), Ann));
-Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeLink(h, $"{D}/.sys.a#.f.1/1", E, false), Ann));
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeLink(h, $"{D}/.sys.a#.f.1/1", E, false), Ann));
         Assert.Equal(
             Errno.NotPermitted,
             _eos.Refusal(h => new MountProtocol.MakeHardLink(h, $"{D}/.sys.a#.f.1/0", $"{D}/f"), Ann)

@@ -170,6 +170,60 @@ public sealed class ObjectRoleTests
             Assert.Equal(all, listed);
         });
 
+    [Fact]
+    public void A_write_in_place_in_a_suspended_bucket_leaves_the_old_id_to_the_old_contents()
+    {
+        Enable();
+        _bucket.Put("f", 1);
+        var first = _bucket.Find("f")!.VersionId();
+        _bucket.Configure(ObjectAttributes.Versioning, "Suspended");
+
+        Eos.Commit(Assert.IsType<Redirect>(Eos.Do(h => new OpenUpdate(h, $"{B}/f"), Owner)), 2);
+
+        Assert.Equal(1ul, _bucket.Find("f", first)!.Content.Size);
+    }
+
+    [Theory]
+    [InlineData("put", "f:2 f:1")]
+    [InlineData("rm", "f:0 f:1")]
+    [InlineData("hold", "f:1")]
+    public void A_hard_link_becomes_a_file_of_its_own_before_it_is_kept_or_locked(string how, string history)
+    {
+        _bucket.Put("f", 1);
+        Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{B}/f", "/eos/dev/other"));
+        Enable();
+
+        var hold = new KeyChange(KeyAction.Describe, BucketVersioning.Enabled)
+        {
+            Attributes = NoOptions.Add(ObjectAttributes.LegalHold, "ON"),
+        };
+        Assert.IsNotType<Refused>(
+            how switch
+            {
+                "put" => _bucket.TryPut("f", 2),
+                "rm" => Eos.Do(h => new RemoveFile(h, $"{B}/f"), Owner),
+                _ => _bucket.Change("f", hold),
+            }
+        );
+        Eos.Put("/eos/dev/other", size: 9);
+
+        Assert.Equal(history, History);
+        Assert.Equal(how == "hold", _bucket.Remove("f", ObjectAttributes.NullVersion) is Refused);
+    }
+
+    [Fact]
+    public void A_trial_tells_that_versions_would_keep_a_directory()
+    {
+        Enable();
+        _bucket.Put("d/f", 1);
+
+        Assert.Equal(
+            Errno.NotEmpty,
+            Eos.Refusal(h => new RemoveTree(h, $"{B}/d") { IsTrial = true, KeepsHistory = true })
+        );
+        Assert.Equal("d/f:1", History);
+    }
+
     private void Enable()
     {
         _bucket.Configure(ObjectAttributes.Versioning, "Enabled");
