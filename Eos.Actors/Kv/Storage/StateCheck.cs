@@ -65,7 +65,9 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
                 return null;
 
             var mark = StateMark.Load(db);
-            var trouble = readsAll ? db.FindCorruption() ?? StateCare.Trouble(db, mark, () => false) : null;
+            var trouble = readsAll
+                ? db.FindCorruption() ?? StateCare.Trouble(db, mark, () => false) ?? FindHiddenRow(db)
+                : null;
             return trouble is null ? null : $"is damaged: {trouble}";
         }
         catch (SqliteFailure e)
@@ -78,6 +80,12 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
             return e.IsDamage || (isStrict && !StateRefused.MayPass(e)) ? e.What : null;
         }
     }
+
+    /// <summary>One bit turns a key's type into text. Its bytes still fit the digest, but no lookup finds it.</summary>
+    private static string? FindHiddenRow(SqliteFile db) =>
+        StateCare.All(db, () => false).Any(row => StateTables.Get(db, row.Key.Span) is null)
+            ? "a row is not found by its key"
+            : null;
 
     /// <summary>The database goes first: SQLite ignores a write-ahead file that has none.</summary>
     private void MoveAside()

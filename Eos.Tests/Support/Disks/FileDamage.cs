@@ -14,8 +14,9 @@ internal static class FileDamage
         RandomAccess.Write(file, one, offset);
     }
 
-    /// <summary>Flips a bit in the last byte of each occurrence of a text, and returns how many there were.</summary>
-    public static int FlipText(string path, string text)
+    /// <summary>Flips a bit in each occurrence of a text, and returns how many there were.</summary>
+    /// <param name="back">Which byte, counted from the end.</param>
+    public static int FlipText(string path, string text, int back = 1)
     {
         var bytes = File.Exists(path) ? File.ReadAllBytes(path) : [];
         var wanted = Encoding.UTF8.GetBytes(text);
@@ -23,7 +24,7 @@ internal static class FileDamage
         for (var end = 0; bytes.AsSpan(end).IndexOf(wanted) is >= 0 and var at; count++)
         {
             end += at + wanted.Length;
-            FlipBit(path, end - 1);
+            FlipBit(path, end - back);
         }
         return count;
     }

@@ -55,6 +55,19 @@ public sealed class StateDamageTests : IDisposable
         Assert.InRange(found, 150, 200);
     }
 
+    [Theory]
+    [InlineData(4)]
+    [InlineData(Levels.VerifiedMetadata)]
+    public async Task A_key_whose_type_was_flipped_is_damage(int format)
+    {
+        await CreateAsync(format);
+
+        // A record begins with the size of its header and the types of its key and value: blobs of 7 and 8 bytes.
+        Assert.NotEqual(0, FileDamage.FlipText(Path, "\u0003\u001a\u001cukkey32", back: 9));
+
+        Assert.NotNull(Check().Run(canRebuild: true));
+    }
+
     [Fact]
     public async Task A_damaged_row_stops_the_engine_instead_of_being_answered()
     {
