@@ -1,5 +1,6 @@
 using System.Buffers;
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.MountProtocol;
 
@@ -14,9 +15,6 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         ReadLock = 0,
         WriteLock = 1,
         NoLock = 2;
-
-    /// <summary>How often an open begins again because others replace the file just then.</summary>
-    private const int MaxReplacements = 10;
 
     private static readonly TimeSpan LongestLockPause = TimeSpan.FromMilliseconds(250);
 
@@ -163,27 +161,17 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var needs = (reads ? Rights.Read : Rights.None) | (handle.Writes ? Rights.Write : Rights.None);
 
         // after ESTALE the kernel looks the name up again, but only once
-        for (var tries = 1; ; tries++)
-        {
-            if (
-                node.Names.Count == 0
-                || !(
-                    await TryBeginAsync(handle)
-                    || await parts.Finder.IsAtItsNameAsync(node, handle.Client, needs)
-                    || await parts.Finder.TrySucceedAsync(node, handle.Client, needs)
-                )
+        var isCached = await Conflicts.RetryAsync<bool?>(async () =>
+            node.Names.Count > 0
+            && (
+                await TryBeginAsync(handle)
+                || await parts.Finder.IsAtItsNameAsync(node, handle.Client, needs)
+                || await parts.Finder.TrySucceedAsync(node, handle.Client, needs)
             )
-                throw NodeTable.Gone();
-
-            try
-            {
-                return await RefreshAsync(handle);
-            }
-            catch (EosException replaced) when (replaced.Why == Errno.Stale && tries < MaxReplacements)
-            {
-                // the name is yet another file's
-            }
-        }
+                ? await RefreshAsync(handle)
+                : null
+        );
+        return isCached ?? throw NodeTable.Gone();
     }
 
     /// <summary>Where the kernel needs the bytes, one request checks the name and begins the download.</summary>
