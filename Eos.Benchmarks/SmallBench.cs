@@ -13,15 +13,23 @@ public sealed class SmallBench : IBenchmark
     public string Name => "small";
 
     public string Purpose =>
-        "objects of 4 KiB by HTTP and S3, beside MinIO and SeaweedFS, and on three nodes: [seconds a round, default 2]";
+        "objects of 4 KiB by HTTP and S3, beside MinIO and SeaweedFS, and on three nodes: [seconds a round, default 2] "
+        + "[Eos.Host.dll of another build, to compare with that instead]";
 
     public async Task Run(string[] args)
     {
-        var time = TimeSpan.FromSeconds(args is [var arg] ? double.Parse(arg, CultureInfo.InvariantCulture) : 2);
+        var time = TimeSpan.FromSeconds(args is [var arg, ..] ? double.Parse(arg, CultureInfo.InvariantCulture) : 2);
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try
         {
             await using var eos = await SmallServer.StartEosAsync(Path.Combine(folder, "eos"), 1);
+            if (args is [_, var program])
+            {
+                await using var other = await SmallServer.StartEosAsync(Path.Combine(folder, "other"), 1, program);
+                CompareProtocols([eos, other], time);
+                return;
+            }
+
             await CompareWithRivalsAsync(eos, folder, time);
             const int nodes = 3;
             await using var three = await SmallServer.StartEosAsync(Path.Combine(folder, "three"), nodes);
@@ -38,7 +46,11 @@ public sealed class SmallBench : IBenchmark
     {
         await using var minio = await SmallServer.StartMinioAsync(Path.Combine(folder, "minio"));
         await using var seaweed = await SmallServer.StartSeaweedAsync(Path.Combine(folder, "seaweedfs"));
-        var all = new[] { eos, minio, seaweed }.OfType<SmallServer>().ToList();
+        CompareProtocols([.. new[] { eos, minio, seaweed }.OfType<SmallServer>()], time);
+    }
+
+    private static void CompareProtocols(SmallServer[] all, TimeSpan time)
+    {
         Compare("HTTP", [.. all.Select(server => (server.Name, server.Plain))], time, "http");
         Compare(
             "signed S3",
@@ -61,9 +73,9 @@ public sealed class SmallBench : IBenchmark
     {
         Console.WriteLine($"{title}: objects a second");
         var stored = new Dictionary<HttpTarget, int>();
-        foreach (var (_, target) in systems)
+        foreach (var (name, target) in systems)
         {
-            var warmUp = target == systems[0].Target ? nodes * WarmUp : time;
+            var warmUp = target == systems[0].Target || name == SmallServer.OtherBuild ? nodes * WarmUp : time;
             stored[target] = SmallLoad.Put(target, $"{prefix}-", 16, warmUp).Count;
             SmallLoad.Get(target, $"{prefix}-", stored[target], 16, warmUp / 3);
         }

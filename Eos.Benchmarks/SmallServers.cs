@@ -7,19 +7,27 @@ namespace Eos.Benchmarks;
 internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Signed, IAsyncDisposable[] Processes)
     : IAsyncDisposable
 {
+    public const string OtherBuild = "other build";
+
     private const string Folder = "/eos/dev/small";
 
     /// <summary>With several nodes files have two replicas, and all clients ask the first node.</summary>
-    public static async Task<SmallServer> StartEosAsync(string folder, int count)
+    public static async Task<SmallServer> StartEosAsync(string folder, int count, string? program = null)
     {
         var (dav, s3) = (ServerProcess.FreePorts(count), ServerProcess.FreePorts(count));
         string[] others = ["http.mgm-port", "http.fst-port", "resp.port", "root.port", "root.fst-port"];
-        var nodes = await HostNodes.StartAsync(folder, count, "qdb,mgm,fst", node =>
-            [$"eos.dav.port={dav[node]}", $"eos.s3.port={s3[node]}", .. others.Select(key => $"eos.{key}=0")]
+        var nodes = await HostNodes.StartAsync(
+            folder,
+            count,
+            "qdb,mgm,fst",
+            node => [$"eos.dav.port={dav[node]}", $"eos.s3.port={s3[node]}", .. others.Select(key => $"eos.{key}=0")],
+            program
         );
         return await ReadyAsync(
             new(
-                count == 1 ? "eos" : $"eos x{count}",
+                program is not null ? OtherBuild
+                    : count == 1 ? "eos"
+                    : $"eos x{count}",
                 new(dav[0], Folder),
                 count == 1 ? SignedAt(s3[0]) : null,
                 [nodes]
