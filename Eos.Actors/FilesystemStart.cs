@@ -65,7 +65,7 @@ internal static class FilesystemStart
                     Transfers.TransferSettings.From(endpoints)
                 ),
         };
-        var actor = system.ActorOf(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
+        var actor = system.StartActor(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
         LeaveInOrder(system, identity.Id, actor, settings.LeaveTimeout);
         if (packed is not null)
             _ = CloseAfterAsync(actor, system, packed);
@@ -155,9 +155,10 @@ internal static class FilesystemStart
     private static void LeaveInOrder(ActorSystem system, FsId id, IActorRef filesystem, TimeSpan timeout)
     {
         var name = $"filesystem {id}: transfers end";
+        var phase = system.IsEmbedded() ? Embedding.StopPhase : CoordinatedShutdown.PhaseBeforeServiceUnbind;
         CoordinatedShutdown
             .Get(system)
-            .AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, name, async () =>
+            .AddTask(phase, name, async () =>
             {
                 try
                 {

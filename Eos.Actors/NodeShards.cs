@@ -5,6 +5,7 @@ using Eos.Journal;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
+using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos;
@@ -33,7 +34,7 @@ internal static class NodeShards
         var stores = StoresOf(system);
         var view = Views.LatestView.Follow(system, views);
         var parts = new DirectoryParts(
-            () => sharding.ShardRegion(DirectorySharding.TypeName),
+            () => sharding.ShardRegion(system.NameOf(DirectorySharding.TypeName)),
             views,
             DirectorySettings.From(new Settings(config, "eos.namespace")),
             clock,
@@ -51,10 +52,10 @@ internal static class NodeShards
                     : Task.FromResult<DirectoryId?>(null),
             Pages = stores.Pages,
             MostClean = budget / 8,
-            Memory = (system.ActorOf(DirectoryMemory.Props(budget), "directory-memory"), memory.ReportInterval),
+            Memory = (system.StartActor(DirectoryMemory.Props(budget), "directory-memory"), memory.ReportInterval),
         };
         return sharding.Start(
-            DirectorySharding.TypeName,
+            system.NameOf(DirectorySharding.TypeName),
             id => id[0] == SleepReader.Mark ? SleepReader.Props(parts, stores) : DirectoryActor.Props(id, parts),
             settings,
             new DirectoryExtractor(shards),
@@ -67,14 +68,18 @@ internal static class NodeShards
     public static IActorRef StartProxy(ActorSystem system, int shards) =>
         ClusterSharding
             .Get(system)
-            .StartProxy(DirectorySharding.TypeName, SettingsOf(system).Role, new DirectoryExtractor(shards));
+            .StartProxy(
+                system.NameOf(DirectorySharding.TypeName),
+                SettingsOf(system).Role,
+                new DirectoryExtractor(shards)
+            );
 
     public static IActorRef StartNumbers(ActorSystem system, IClock clock)
     {
         var sharding = ClusterSharding.Get(system);
         var settings = SettingsOf(system);
         return sharding.Start(
-            IdAllocator.Name,
+            system.NameOf(IdAllocator.Name),
             _ => IdAllocator.Props(() => LowestId(system, clock)),
             settings,
             new IdExtractor(),
@@ -89,7 +94,7 @@ internal static class NodeShards
         var settings = SettingsOf(system);
         var retry = DirectorySettings.From(new Settings(system.Settings.Config, "eos.namespace")).HandoverInterval;
         return sharding.Start(
-            Mover.Name,
+            system.NameOf(Mover.Name),
             _ => Mover.Props(directories, retry),
             settings,
             new MoverExtractor(),
@@ -100,7 +105,14 @@ internal static class NodeShards
 
     public static ClusterShardingSettings SettingsOf(ActorSystem system)
     {
-        var settings = ClusterShardingSettings.Create(system);
+        var own = EosNode.Configuration;
+        // The application's settings are for its own regions.
+        var settings = system.IsEmbedded()
+            ? ClusterShardingSettings.Create(
+                own.GetConfig("akka.cluster.sharding"),
+                own.GetConfig("akka.cluster.singleton")
+            )
+            : ClusterShardingSettings.Create(system);
         var role = new Settings(system.Settings.Config, "eos.namespace").Text("role");
         return role.Length > 0 ? settings.WithRole(role) : settings;
     }

@@ -190,7 +190,7 @@ public sealed class FileBench : IBenchmark
             throw new InvalidOperationException($"{command} failed");
     }
 
-    private static async Task WriteSourceAsync(string path, int mebibytes)
+    internal static async Task WriteSourceAsync(string path, int mebibytes)
     {
         var block = new byte[1 << 20];
         new Random(1).NextBytes(block);

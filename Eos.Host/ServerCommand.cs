@@ -70,14 +70,8 @@ internal static class ServerCommand
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         var node = new Node(options, folder);
         using var trimmer = MemoryTrimmer.Start(node.TrimAfter);
-        using var traces = node.Traces.StartExport(options.Name);
-        await node.TakePortAsync();
-        var loop = new NodeLoop(node.Start, node.RestartPause, e =>
-            Console.Error.WriteLine($"the next incarnation could not start, will try again: {e.Message}")
-        );
-        var running = loop.Run(stop.Token);
-        await await Task.WhenAny(running, node.Failed);
-        await node.Closed;
+        using var traces = TraceExport.Start(node.Traces, options.Name);
+        await node.RunAsync(Console.Error.WriteLine, stop.Token);
         return 0;
 
         void Stop(PosixSignalContext signal)

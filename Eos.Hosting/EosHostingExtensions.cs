@@ -4,88 +4,155 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Eos.Client;
 using Eos.Gateway;
-using Eos.Host;
-using Eos.Journal;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Settings = Eos.Kernel.Settings;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Eos.Hosting;
 
-/// <summary>Provides extension methods that add Eos to applications that use Akka.Hosting.</summary>
+/// <summary>Provides extension methods that add an Eos node, a client or a health check to an application.</summary>
 public static class EosHostingExtensions
 {
     /// <summary>
-    /// How long an injected client waits for an answer about names; transfers take as long as they take.
-    /// </summary>
-    private static readonly TimeSpan ClientTimeout = TimeSpan.FromMinutes(1);
-
-    /// <summary>
-    /// Adds an Eos node to the application's actor system, with directories, a filesystem in the data folder and the
-    /// data port. The node starts and stops with the host. The application's remoting, clustering and persistence
+    /// Adds an Eos node, which starts and stops with the host. The application's remoting, clustering and persistence
     /// settings apply whether they are made before or after this call. If remoting is not configured, the system
     /// accepts only local connections, on any free port.
     /// </summary>
-    /// <param name="dataFolder">The folder that holds all of the node's data. It is created if it is missing.</param>
-    /// <exception cref="ConfigurationException">The actor system already has an Eos node.</exception>
+    /// <param name="builder">The application's actor system.</param>
+    /// <param name="dataFolder">The folder that holds the node's data. It is created if it is missing.</param>
+    /// <param name="configure">Chooses the metadata store, disks and ports.</param>
+    /// <exception cref="ConfigurationException">The options are wrong, or the system already has Eos.</exception>
     public static AkkaConfigurationBuilder WithEos(
         this AkkaConfigurationBuilder builder,
         string dataFolder,
         Action<EosOptions>? configure = null
     )
     {
-        if (builder.Setups.OfType<EosSetup>().Any())
-            throw new ConfigurationException("WithEos is called twice: an actor system is one node of Eos");
+        ArgumentException.ThrowIfNullOrEmpty(dataFolder);
         var options = new EosOptions(dataFolder);
         configure?.Invoke(options);
+        var gate = new Lock();
+        EmbeddedNode? node = null;
+        // A startup task runs after the application's actors have taken their names.
+        return Add(builder, new EosSetup(system => NodeOf(system).CreateClient()))
+            .AddHocon(EmbeddedSettings.ForApplication(options), HoconAddMode.Append)
+            .AddStartup((system, _) => NodeOf(system).StartOnceAsync());
 
-        var setup = new EosSetup(options);
-        return builder
-            .WithClustering()
-            .AddSetup(setup)
-            .AddHocon(EosSerializer.Bindings.WithFallback(ConfigurationOf(options)), HoconAddMode.Append)
-            .WithActors((system, _) => new ApplicationNode(system, setup).StartAsync());
+        EmbeddedNode NodeOf(ActorSystem system)
+        {
+            lock (gate)
+                return node ??= new EmbeddedNode(system, options);
+        }
     }
 
     /// <summary>
-    /// Registers an <see cref="EosClient"/> for dependency injection. It acts as root on the node that
-    /// <see cref="WithEos"/> adds; use <see cref="EosClient.As(GatewayProtocol.Claim)"/> to act as another user.
-    /// Requests made before the node is ready wait for it.
+    /// Lets a cluster member without Eos use the nodes on other members, through
+    /// <see cref="AddEosClient(IServiceCollection)"/>. It adds no serializer and no setting.
     /// </summary>
+    /// <param name="builder">The application's actor system.</param>
+    /// <param name="role">The cluster role of the members that run Eos: their <see cref="EosOptions.Role"/>.</param>
+    /// <exception cref="ConfigurationException">The system already has Eos.</exception>
+    public static AkkaConfigurationBuilder WithEosProxy(this AkkaConfigurationBuilder builder, string role)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(role);
+        return Add(builder, EosSetup.ForProxy(role));
+    }
+
+    /// <summary>
+    /// Registers an <see cref="EosClient"/> that acts as root, for <see cref="WithEos"/> or <see cref="WithEosProxy"/>.
+    /// Use <see cref="EosClient.As(GatewayProtocol.Claim)"/> to act as another user. Requests made before the node is
+    /// ready wait for it.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
     public static IServiceCollection AddEosClient(this IServiceCollection services)
     {
+        ArgumentNullException.ThrowIfNull(services);
+        services.TryAddSingleton(provider =>
+            provider.GetService<ActorSystem>() is { } system
+            && system.Settings.Setup.Get<EosSetup>() is { HasValue: true } setup
+                ? setup.Value.Connect(system)
+                : throw new ConfigurationException(
+                    "an EosClient needs endpoints, or an actor system with WithEos or WithEosProxy"
+                )
+        );
+        return services;
+    }
+
+    /// <summary>
+    /// Registers an <see cref="EosClient"/> of an instance in other processes. It needs no actor system of the
+    /// application, and changes none. Wrong options keep the host from starting.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="configure">Sets the endpoints and credentials.</param>
+    public static IServiceCollection AddEosClient(this IServiceCollection services, Action<EosClientOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(configure);
+        services
+            .AddOptions<EosClientOptions>()
+            .Configure(configure)
+            .PostConfigure(options => options.Validate())
+            .ValidateOnStart();
         services.TryAddSingleton(provider =>
         {
-            var system = provider.GetRequiredService<ActorSystem>();
-            var setup = system.Settings.Setup.Get<EosSetup>();
-            if (!setup.HasValue)
-                throw new ConfigurationException($"an EosClient needs a node: {system.Name} is without WithEos");
-
-            var settings = ClientSettings.From(new Settings(system.Settings.Config, "eos.client"));
-            var claim = new GatewayProtocol.Claim(0, 0, "root", "localhost", system.Name);
-            return new EosClient(new LateLink(setup.Value.Gateway.Task, settings.Transfer), claim, ClientTimeout);
+            var log = provider.GetService<ILogger<EosClient>>();
+            return provider
+                .GetRequiredService<IOptions<EosClientOptions>>()
+                .Value.Connect(text => log?.LogWarning("Eos: {Problem}", text));
         });
         return services;
     }
 
-    private static Config ConfigurationOf(EosOptions options)
+    /// <summary>
+    /// Registers an <see cref="EosClient"/> whose options are read from the application's configuration.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="section">A section with the properties of <see cref="EosClientOptions"/>, and no other
+    /// keys.</param>
+    public static IServiceCollection AddEosClient(this IServiceCollection services, IConfiguration section)
     {
-        var own = ConfigurationFactory.ParseString(
-            $$"""
-            akka.remote.dot-netty.tcp {
-              hostname = "127.0.0.1"
-              port = 0
-              maximum-frame-size = 4194304b
-            }
-            eos.persistence {
-              journal-plugin = {{(options.Shared?.JournalPlugin ?? OwnJournal.JournalId).ToHocon()}}
-              snapshot-plugin = {{(options.Shared?.SnapshotPlugin ?? OwnJournal.SnapshotsId).ToHocon()}}
-              filesystem-journal-plugin = {{OwnJournal.JournalId}}
-              filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
-            }
-            eos.namespace.role = {{options.Role.ToHocon()}}
-            """
+        ArgumentNullException.ThrowIfNull(section);
+        return services.AddEosClient(options =>
+            section.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true)
         );
-        return own.WithFallback(OwnJournal.At(DataFolder.JournalOf(options.DataFolder)));
+    }
+
+    /// <summary>
+    /// Adds a health check of the registered <see cref="EosClient"/>. It fails if no node responds within five seconds
+    /// or the credentials are rejected. For an administrator, it is degraded while `eos health` reports a problem.
+    /// </summary>
+    /// <param name="builder">The application's health checks.</param>
+    /// <param name="name">The name of the check.</param>
+    /// <param name="failureStatus">The status of a failed check. The default is unhealthy.</param>
+    /// <param name="tags">Tags by which checks are selected.</param>
+    public static IHealthChecksBuilder AddEos(
+        this IHealthChecksBuilder builder,
+        string name = "eos",
+        HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.Add(
+            new HealthCheckRegistration(
+                name,
+                provider => new EosHealthCheck(provider.GetRequiredService<EosClient>()),
+                failureStatus,
+                tags
+            )
+        );
+    }
+
+    private static AkkaConfigurationBuilder Add(AkkaConfigurationBuilder builder, EosSetup setup)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.Setups.OfType<EosSetup>().Any()
+            ? throw new ConfigurationException(
+                "WithEos or WithEosProxy is called twice: an actor system has one of them"
+            )
+            : builder.WithClustering().AddSetup(setup);
     }
 }

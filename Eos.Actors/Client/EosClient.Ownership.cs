@@ -8,7 +8,7 @@ public sealed partial class EosClient
 {
     /// <summary>Sets the permission bits. A directory has inheritance enabled unless they include 04000.</summary>
     public Task ChangeModeAsync(string path, uint mode, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new ChangeMode(head, path, mode), cancel);
+        NotNull(path).AskAsync<Done>(head => new ChangeMode(head, path, mode), cancel);
 
     /// <summary>
     /// Changes the owner and group, given as names or ids known to the instance. An empty string keeps the current
@@ -20,7 +20,11 @@ public sealed partial class EosClient
         string group,
         bool ofLink = false,
         CancellationToken cancel = default
-    ) => AskAsync<Done>(head => new ChangeOwner(head, path, user, group, ofLink), cancel);
+    ) =>
+        NotNull(path)
+            .NotNull(user)
+            .NotNull(group)
+            .AskAsync<Done>(head => new ChangeOwner(head, path, user, group, ofLink), cancel);
 
     /// <summary>Edits one ACL rule in place, for example `u:ann=rwx`.</summary>
     /// <param name="ofUser">
@@ -32,7 +36,7 @@ public sealed partial class EosClient
         bool? ofUser = null,
         uint? position = null,
         CancellationToken cancel = default
-    ) => AskAsync<Done>(head => new EditAcl(head, path, edit, ofUser, position), cancel);
+    ) => NotNull(path).NotNull(edit).AskAsync<Done>(head => new EditAcl(head, path, edit, ofUser, position), cancel);
 
     /// <summary>
     /// Applies the change recursively to all directories of a tree, and to files where applicable. Failures are passed
@@ -43,7 +47,7 @@ public sealed partial class EosClient
         uint mode,
         Action<TreePart>? take = null,
         CancellationToken cancel = default
-    ) => ChangeAsync(head => new ChangeMode(head, path, mode) { Recursive = true }, take, cancel);
+    ) => NotNull(path).ChangeAsync(head => new ChangeMode(head, path, mode) { Recursive = true }, take, cancel);
 
     /// <inheritdoc cref="ChangeModeOfTreeAsync"/>
     public Task<TreeDone> ChangeOwnerOfTreeAsync(
@@ -53,7 +57,11 @@ public sealed partial class EosClient
         bool ofLinks = false,
         Action<TreePart>? take = null,
         CancellationToken cancel = default
-    ) => ChangeAsync(head => new ChangeOwner(head, path, user, group, ofLinks) { Recursive = true }, take, cancel);
+    ) =>
+        NotNull(path)
+            .NotNull(user)
+            .NotNull(group)
+            .ChangeAsync(head => new ChangeOwner(head, path, user, group, ofLinks) { Recursive = true }, take, cancel);
 
     /// <inheritdoc cref="ChangeModeOfTreeAsync"/>
     public Task<TreeDone> EditAclOfTreeAsync(
@@ -63,7 +71,10 @@ public sealed partial class EosClient
         uint? position = null,
         Action<TreePart>? take = null,
         CancellationToken cancel = default
-    ) => ChangeAsync(head => new EditAcl(head, path, edit, ofUser, position) { Recursive = true }, take, cancel);
+    ) =>
+        NotNull(path)
+            .NotNull(edit)
+            .ChangeAsync(head => new EditAcl(head, path, edit, ofUser, position) { Recursive = true }, take, cancel);
 
     /// <inheritdoc cref="ChangeModeOfTreeAsync"/>
     /// <param name="removed">The key to remove, or an empty string for none.</param>
@@ -75,30 +86,33 @@ public sealed partial class EosClient
         Action<TreePart>? take = null,
         CancellationToken cancel = default
     ) =>
-        ChangeAsync(
-            head => new ChangeAttributes(
-                head,
-                path,
-                ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, set),
-                removed,
-                onlyNew
-            )
-            {
-                Recursive = true,
-            },
-            take,
-            cancel
-        );
+        NotNull(path)
+            .NotNull(set)
+            .NotNull(removed)
+            .ChangeAsync(
+                head => new ChangeAttributes(
+                    head,
+                    path,
+                    ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, set),
+                    removed,
+                    onlyNew
+                )
+                {
+                    Recursive = true,
+                },
+                take,
+                cancel
+            );
 
     /// <summary>Gets the access control lists of a file or directory.</summary>
     public Task<AclListing> AclAsync(string path, CancellationToken cancel = default) =>
-        AskAsync<AclListing>(head => new ReadAcl(head, path), cancel);
+        NotNull(path).AskAsync<AclListing>(head => new ReadAcl(head, path), cancel);
 
     /// <summary>Gets the effective extended attributes that the caller is allowed to see.</summary>
     public async Task<ImmutableSortedDictionary<string, string>> AttributesAsync(
         string path,
         CancellationToken cancel = default
-    ) => (await AskAsync<AttributeList>(head => new ReadAttributes(head, path), cancel)).Attributes;
+    ) => (await NotNull(path).AskAsync<AttributeList>(head => new ReadAttributes(head, path), cancel)).Attributes;
 
     /// <summary>
     /// Sets extended attributes. If <paramref name="onlyNew"/> is true, an existing key causes EEXIST.
@@ -109,25 +123,29 @@ public sealed partial class EosClient
         bool onlyNew = false,
         CancellationToken cancel = default
     ) =>
-        AskAsync<Done>(
-            head => new ChangeAttributes(
-                head,
-                path,
-                ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, attributes),
-                "",
-                onlyNew
-            ),
-            cancel
-        );
+        NotNull(path)
+            .NotNull(attributes)
+            .AskAsync<Done>(
+                head => new ChangeAttributes(
+                    head,
+                    path,
+                    ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, attributes),
+                    "",
+                    onlyNew
+                ),
+                cancel
+            );
 
     /// <summary>Removes an extended attribute, or fails with ENODATA if it does not exist.</summary>
     public Task RemoveAttributeAsync(string path, string key, CancellationToken cancel = default) =>
-        AskAsync<Done>(
-            head => new ChangeAttributes(head, path, ImmutableSortedDictionary<string, string>.Empty, key, false),
-            cancel
-        );
+        NotNull(path)
+            .NotNull(key)
+            .AskAsync<Done>(
+                head => new ChangeAttributes(head, path, ImmutableSortedDictionary<string, string>.Empty, key, false),
+                cancel
+            );
 
     /// <summary>Removes the attributes of a directory that duplicate those of the directory it is linked to.</summary>
     public Task FoldAttributesAsync(string path, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new FoldAttributes(head, path), cancel);
+        NotNull(path).AskAsync<Done>(head => new FoldAttributes(head, path), cancel);
 }

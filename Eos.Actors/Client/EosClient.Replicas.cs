@@ -17,10 +17,11 @@ public sealed partial class EosClient
         CancellationToken cancel = default
     ) =>
         (
-            await AskAsync<Arranged>(
-                head => new AdjustReplicas(head, path, keepsAll) { Excluded = excluded ?? [] },
-                cancel
-            )
+            await NotNull(path)
+                .AskAsync<Arranged>(
+                    head => new AdjustReplicas(head, path, keepsAll) { Excluded = excluded ?? [] },
+                    cancel
+                )
         ).Work;
 
     /// <summary>Schedules a file to be read and repaired on one filesystem, or on all that hold it.</summary>
@@ -34,15 +35,16 @@ public sealed partial class EosClient
         CancellationToken cancel = default
     ) =>
         (
-            await AskAsync<Arranged>(
-                head => new VerifyReplicas(head, path, fs)
-                {
-                    Glance = glance,
-                    Corrects = corrects,
-                    Rate = rate,
-                },
-                cancel
-            )
+            await NotNull(path)
+                .AskAsync<Arranged>(
+                    head => new VerifyReplicas(head, path, fs)
+                    {
+                        Glance = glance,
+                        Corrects = corrects,
+                        Rate = rate,
+                    },
+                    cancel
+                )
         ).Work;
 
     /// <summary>
@@ -55,7 +57,10 @@ public sealed partial class EosClient
         FsId target,
         bool moves = false,
         CancellationToken cancel = default
-    ) => (await AskAsync<Arranged>(head => new CopyReplica(head, path, source, target, moves), cancel)).Work;
+    ) =>
+        (
+            await NotNull(path).AskAsync<Arranged>(head => new CopyReplica(head, path, source, target, moves), cancel)
+        ).Work;
 
     /// <summary>
     /// Changes the layout of a file without moving any data. A null argument keeps the current value.
@@ -66,7 +71,7 @@ public sealed partial class EosClient
         LayoutId? type = null,
         ChecksumType? checksum = null,
         CancellationToken cancel = default
-    ) => AskAsync<Done>(head => new ChangeLayout(head, path, stripes, type, checksum), cancel);
+    ) => NotNull(path).AskAsync<Done>(head => new ChangeLayout(head, path, stripes, type, checksum), cancel);
 
     /// <summary>
     /// Rewrites the contents of a file in another layout, keeping its id. The task completes when the conversion
@@ -76,89 +81,15 @@ public sealed partial class EosClient
         string path,
         LayoutId layout,
         CancellationToken cancel = default
-    ) => (await AskAsync<Arranged>(head => new ConvertFile(head, path, layout), cancel)).Work;
+    ) => (await NotNull(path).AskAsync<Arranged>(head => new ConvertFile(head, path, layout), cancel)).Work;
 
     /// <summary>Drops the replica of a file on the specified filesystem.</summary>
     public Task DropReplicaAsync(string path, FsId fs, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new DropReplica(head, path, fs), cancel);
+        NotNull(path).AskAsync<Done>(head => new DropReplica(head, path, fs), cancel);
 
     /// <summary>Queries the server of each replica for its state, without transferring file contents.</summary>
-    public async Task<ImmutableArray<ReplicaState>> CheckReplicasAsync(
+    public Task<ImmutableArray<ReplicaState>> CheckReplicasAsync(
         FileInformation file,
         CancellationToken cancel = default
-    )
-    {
-        var states = ImmutableArray.CreateBuilder<ReplicaState>();
-        var locations = file.File.Content.Locations;
-        if (file.File.Content.Layout.IsCoded)
-            return await CheckStripesAsync(file, cancel);
-        foreach (var fs in locations)
-        {
-            try
-            {
-                var redirect = await OpenReadAsync(
-                    file.Path,
-                    [.. locations.Where(other => other != fs)],
-                    cancel: cancel
-                );
-                var (size, sum, item) = await _transfer.Value.LookAsync(redirect, 0, cancel);
-                states.Add(new ReplicaState(fs, size, sum, null) { Item = item });
-            }
-            catch (TransferFault fault)
-            {
-                states.Add(new ReplicaState(fs, 0, Checksum.None, new Refusal(fault.Why, fault.Message)));
-            }
-            catch (EosException offline) when (offline.Why == Errno.NetworkUnreachable)
-            {
-                states.Add(NotSeen(fs, "the filesystem is offline"));
-            }
-        }
-        return states.ToImmutable();
-    }
-
-    /// <summary>One capability names all stripes that are online; each of their servers says what it has.</summary>
-    private async Task<ImmutableArray<ReplicaState>> CheckStripesAsync(FileInformation file, CancellationToken cancel)
-    {
-        var locations = file.File.Content.Locations;
-        try
-        {
-            var redirect = await OpenReadAsync(file.Path, cancel: cancel);
-            var places = SignedCapability.Peek(redirect.Capability)!.Places;
-            var states = new List<ReplicaState>();
-            foreach (var fs in locations)
-                states.Add(await CheckStripeAsync(redirect, places, fs, cancel));
-            return [.. states];
-        }
-        catch (EosException tooFew) when (tooFew.Why == Errno.NetworkUnreachable)
-        {
-            return [.. locations.Select(fs => NotSeen(fs, tooFew.Message))];
-        }
-    }
-
-    private async Task<ReplicaState> CheckStripeAsync(
-        Redirect redirect,
-        ImmutableArray<ReplicaPlace> places,
-        FsId fs,
-        CancellationToken cancel
-    )
-    {
-        var position = places.ToList().FindIndex(place => place.Fs == fs);
-        if (position < 0)
-            return NotSeen(fs, "the filesystem is offline");
-        var place = places[position];
-        var keys = place.IsEncrypted ? redirect.ServerKeys : default;
-        var there = redirect with { Host = place.Host, Port = place.Port, Locations = [fs], ServerKeys = keys };
-        try
-        {
-            var (size, _, item) = await _transfer.Value.LookAsync(there, position, cancel);
-            return new ReplicaState(fs, size, Checksum.None, null) { IsStripe = true, Item = item };
-        }
-        catch (TransferFault fault)
-        {
-            return new ReplicaState(fs, 0, Checksum.None, new Refusal(fault.Why, fault.Message));
-        }
-    }
-
-    private static ReplicaState NotSeen(FsId fs, string why) =>
-        new(fs, 0, Checksum.None, new Refusal(Errno.NetworkUnreachable, why));
+    ) => new ReplicaCheck(NotNull(file)).RunAsync(file, cancel);
 }

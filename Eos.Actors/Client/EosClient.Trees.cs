@@ -17,7 +17,11 @@ public sealed partial class EosClient
         FindQuery query,
         Func<TreePart, ValueTask> take,
         CancellationToken cancel = default
-    ) => WalkAsync((head, after) => new Find(head, path, after, query), "", take, cancel);
+    ) =>
+        NotNull(path)
+            .NotNull(query)
+            .NotNull(take)
+            .WalkAsync((head, after) => new Find(head, path, after, query), "", take, cancel);
 
     /// <summary>
     /// Removes <paramref name="path"/> and everything below it. An entry that cannot be removed remains, together with
@@ -30,11 +34,12 @@ public sealed partial class EosClient
         bool forced = false,
         CancellationToken cancel = default
     ) =>
-        await ChangeAsync(
-            head => new RemoveTree(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
-            take,
-            cancel
-        );
+        await NotNull(path)
+            .ChangeAsync(
+                head => new RemoveTree(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
+                take,
+                cancel
+            );
 
     /// <summary>The same for a client that can't see S3 versions, and so does not mean them.</summary>
     internal Task<TreeDone> RemoveVisibleTreeAsync(string path, Action<TreePart> take, CancellationToken cancel) =>
@@ -55,16 +60,18 @@ public sealed partial class EosClient
         Action<TreePart> take,
         CancellationToken cancel = default
     ) =>
-        WalkAsync(
-            (head, at) => new CheckNamespace(head) { After = at },
-            after,
-            part =>
-            {
-                take(part);
-                return ValueTask.CompletedTask;
-            },
-            cancel
-        );
+        NotNull(after)
+            .NotNull(take)
+            .WalkAsync(
+                (head, at) => new CheckNamespace(head) { After = at },
+                after,
+                part =>
+                {
+                    take(part);
+                    return ValueTask.CompletedTask;
+                },
+                cancel
+            );
 
     /// <summary>A walk that was cut off goes on after its last part.</summary>
     private async Task<TreeDone> WalkAsync(

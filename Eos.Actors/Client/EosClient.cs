@@ -21,16 +21,31 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     private readonly Lazy<Transfer> _transfer = new(() => new Transfer(link.Transfer));
     private readonly Lazy<Suspects> _suspects = new(() => new Suspects(link.Transfer.Avoid, SystemClock.Instance));
 
-    /// <summary>Shares the connections to data ports: nobody disposes a client that was made from another.</summary>
+    private readonly bool _ownsConnections = true;
+
+    /// <summary>Shares the connections of the origin, which closes them.</summary>
     private EosClient(EosClient origin, IGatewayLink link, Claim claim, TimeSpan? timeout)
         : this(link, claim, timeout)
     {
+        ArgumentNullException.ThrowIfNull(claim);
+        _ownsConnections = false;
         _transfer = origin._transfer;
         _suspects = origin._suspects;
         Operations = origin.Operations;
         Warned = origin.Warned;
         Prove = origin.Prove;
         Verify = origin.Verify;
+    }
+
+    /// <summary>
+    /// Creates a client of an instance in other processes. It connects in the background, and again after failures.
+    /// </summary>
+    /// <param name="options">The endpoints and credentials.</param>
+    /// <exception cref="ArgumentException">The options are incomplete or contradictory.</exception>
+    public static EosClient Connect(EosClientOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return options.Connect(notices: null);
     }
 
     /// <summary>Gets the identity that this client states in its requests.</summary>
@@ -63,16 +78,16 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     /// <summary>
     /// Creates a client that acts as another user over the same connection. This client still owns the connection, so
-    /// do not dispose the returned client.
+    /// disposing the returned client has no effect.
     /// </summary>
     public EosClient As(Claim other) => As(other, Prove);
 
     /// <summary>
-    /// Creates a client that acts as another user with credentials that expire. It shares this client's connection, so
-    /// do not dispose it.
+    /// Creates a client that acts as another user with credentials that expire. It shares this client's connection.
     /// </summary>
     /// <param name="prove">A function that adds credentials to the claim of each request.</param>
-    public EosClient As(Claim other, Func<Claim, Claim> prove) => new(this, link, other, timeout) { Prove = prove };
+    public EosClient As(Claim other, Func<Claim, Claim> prove) =>
+        new(NotNull(prove), link, other, timeout) { Prove = prove };
 
     /// <summary>The same with a credential that takes time, and that may be refused.</summary>
     internal EosClient AsVerified(Claim other, Func<Claim, CancellationToken, Task<Claim>> verify) =>
@@ -95,76 +110,50 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         bool parents = false,
         uint? mode = null,
         CancellationToken cancel = default
-    ) => AskAsync<Done>(head => new MakeDirectory(head, path, parents, mode), cancel);
-
-    /// <summary>Makes a directory and its missing parents, all with this mode. Null: as their parent's.</summary>
-    internal Task MakeDirectoriesAsync(string path, uint? mode, CancellationToken cancel) =>
-        AskAsync<Done>(head => new MakeDirectory(head, path, Parents: true, mode) { IsModeForParents = true }, cancel);
+    ) => NotNull(path).AskAsync<Done>(head => new MakeDirectory(head, path, parents, mode), cancel);
 
     /// <summary>
     /// Lists all entries of a directory in order, page by page. For a file, it lists the file itself.
     /// </summary>
-    public async IAsyncEnumerable<Entry> ListAsync(
-        string path,
-        bool detailed = false,
-        [EnumeratorCancellation] CancellationToken cancel = default
-    )
-    {
-        var after = "";
-        while (true)
-        {
-            var page = await AskAsync<Listing>(head => new List(head, path, after, detailed), cancel);
-            foreach (var entry in page.Entries)
-                yield return entry;
-            if (!page.More || page.Entries.Length == 0)
-                yield break;
-            after = page.Entries[^1].Name;
-        }
-    }
+    public IAsyncEnumerable<Entry> ListAsync(string path, bool detailed = false, CancellationToken cancel = default) =>
+        NotNull(path).ListPagesAsync(path, detailed, cancel);
 
     /// <summary>Gets the type, size and other basic metadata of the entry at a path.</summary>
     public async Task<Entry> StatAsync(string path, CancellationToken cancel = default) =>
-        (await AskAsync<Status>(head => new Stat(head, path), cancel)).Entry;
-
-    /// <summary>The same with the length that a reader gets: without what open writers have not committed.</summary>
-    internal async Task<Entry> StatStoredAsync(string path, CancellationToken cancel) =>
-        (await AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, cancel)).Entry;
+        (await NotNull(path).AskAsync<Status>(head => new Stat(head, path), cancel)).Entry;
 
     /// <summary>
     /// Gets the full metadata of an entry as a <see cref="FileInformation"/> or a <see cref="DirectoryInformation"/>.
     /// </summary>
     public Task<IFinal> InfoAsync(string path, CancellationToken cancel = default) =>
-        AskAsync<IFinal>(head => new Inform(head, path), cancel);
+        NotNull(path).AskAsync<IFinal>(head => new Inform(head, path), cancel);
 
     /// <summary>Removes a file.</summary>
     /// <param name="forced">Whether to bypass the recycle bin, which only root may do.</param>
     public Task RemoveAsync(string path, bool forced = false, CancellationToken cancel = default) =>
-        AskAsync<Done>(
-            head => new RemoveFile(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
-            cancel
-        );
+        NotNull(path)
+            .AskAsync<Done>(
+                head => new RemoveFile(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
+                cancel
+            );
 
     /// <summary>
     /// Removes a path only if it still refers to the specified file. If it refers to another file, the call fails with
     /// ESTALE.
     /// </summary>
     public Task RemoveAsync(string path, FileId only, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new RemoveFile(head, path) { Only = only }, cancel);
+        NotNull(path).AskAsync<Done>(head => new RemoveFile(head, path) { Only = only }, cancel);
 
     /// <summary>Removes an empty directory.</summary>
     public Task RemoveDirectoryAsync(string path, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new RemoveDirectory(head, path), cancel);
+        NotNull(path).AskAsync<Done>(head => new RemoveDirectory(head, path), cancel);
 
     /// <summary>
     /// Renames an entry within its directory or into another. If <paramref name="overwrite"/> is true, it acts like
     /// `mv`: it replaces an existing file, or moves the entry into an existing directory.
     /// </summary>
     public Task RenameAsync(string from, string to, bool overwrite = false, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new Rename(head, from, to, overwrite), cancel);
-
-    /// <summary>As rename(2): a file replaces a file, and a directory an empty directory.</summary>
-    internal Task RenameOverAsync(string from, string to, CancellationToken cancel) =>
-        AskAsync<Done>(head => new Rename(head, from, to, Overwrite: true) { IsExact = true }, cancel);
+        NotNull(from).NotNull(to).AskAsync<Done>(head => new Rename(head, from, to, overwrite), cancel);
 
     /// <summary>Gets the location from which to read a file, avoiding the excluded filesystems.</summary>
     /// <param name="options">EOS query parameters, such as `eos.excludefsid`.</param>
@@ -174,10 +163,11 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         ImmutableSortedDictionary<string, string>? options = null,
         CancellationToken cancel = default
     ) =>
-        AskAsync<Redirect>(
-            head => new OpenRead(head, path) { Excluded = excluded ?? [], Options = options ?? NoOptions },
-            cancel
-        );
+        NotNull(path)
+            .AskAsync<Redirect>(
+                head => new OpenRead(head, path) { Excluded = excluded ?? [], Options = options ?? NoOptions },
+                cancel
+            );
 
     /// <summary>Opens an upload and returns the location to write to, avoiding the excluded filesystems.</summary>
     public async Task<Redirect> OpenWriteAsync(
@@ -187,6 +177,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     )
     {
+        ArgumentNullException.ThrowIfNull(path);
+        ArgumentNullException.ThrowIfNull(options);
         // The gateway can't choose again: a directory gives the same places to the same operation.
         for (var opens = 1; ; opens++)
         {
@@ -201,18 +193,18 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     /// <summary>Opens an update of an existing file and returns the location to write to.</summary>
     public Task<Redirect> OpenUpdateAsync(string path, CancellationToken cancel = default) =>
-        OpenUpdateAsync(path, Opening.Transfer, cancel);
+        NotNull(path).OpenUpdateAsync(path, Opening.Transfer, cancel);
 
     internal Task<Redirect> OpenUpdateAsync(string path, Opening opening, CancellationToken cancel) =>
         AskAsync<Redirect>(head => new OpenUpdate(head, path) { Opening = opening }, cancel);
 
     /// <summary>Opens an existing file for reading and writing at any offset.</summary>
-    public OpenedFile Open(string path) => new(this, _transfer.Value, path, link.Transfer.Replay);
+    public OpenedFile Open(string path) => new(NotNull(path), _transfer.Value, path, link.Transfer.Replay);
 
     /// <summary>Opens or creates a file for reading and writing at any offset.</summary>
     public async Task<OpenedFile> OpenAsync(string path, OpenIntent intent, CancellationToken cancel = default)
     {
-        var file = Open(path);
+        var file = NotNull(intent).Open(path);
         await file.BeginAsync(intent, cancel);
         return file;
     }
@@ -230,10 +222,13 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     )
     {
+        ArgumentNullException.ThrowIfNull(path);
+        ArgumentNullException.ThrowIfNull(source);
         var wanted = options ?? new PutOptions();
         var again = new ReplayStream(source, wanted.Replay ?? link.Transfer.Replay, cancel);
-        if (wanted.Size is null && again.Left is { } left)
-            wanted = wanted with { Size = (ulong)left };
+        // A join sends the names of its parts, not the bytes that its size counts.
+        if (wanted.Opening != Opening.Join)
+            wanted = wanted with { Size = await again.ExpectAsync(wanted.Size) };
         return await new Upload(this, _transfer.Value, _suspects.Value, link.Transfer).RunAsync(
             path,
             again,
@@ -256,8 +251,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         ImmutableSortedDictionary<string, string>? options = null,
         CancellationToken cancel = default
     ) =>
-        DownloadBy(excluded => OpenReadAsync(path, excluded, options, cancel))
-            .RunAsync(path, target, range, progress, cancel);
+        NotNull(path)
+            .NotNull(target)
+            .DownloadBy(path, range, excluded => OpenReadAsync(path, excluded, options, cancel))
+            .RunAsync(target, progress, cancel);
 
     /// <summary>Lists the filesystems of the instance.</summary>
     public Task<Filesystems> FilesystemsAsync(CancellationToken cancel = default) =>
@@ -284,7 +281,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// role.
     /// </summary>
     public Task<MasterMoved> MoveMasterAsync(string node, CancellationToken cancel = default) =>
-        AskAsync<MasterMoved>(head => new MoveMaster(head, node), cancel);
+        NotNull(node).AskAsync<MasterMoved>(head => new MoveMaster(head, node), cancel);
 
     /// <summary>Sets whether standby nodes automatically take the master role when it is vacant.</summary>
     public Task SetMasterFailoverAsync(bool on, CancellationToken cancel = default) =>
@@ -311,6 +308,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     )
     {
+        ArgumentNullException.ThrowIfNull(noun);
+        ArgumentNullException.ThrowIfNull(verb);
+        ArgumentNullException.ThrowIfNull(arguments);
         var args = arguments.ToImmutableArray();
         var named = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, options ?? []);
         var whole = await AskAsync<Report>(head => new Administer(head, noun, verb, args, named), cancel);
@@ -328,17 +328,22 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         return whole;
     }
 
-    /// <summary>Releases the client's transfer resources and closes its connection.</summary>
+    /// <summary>Closes the connections, unless this client was made from another one.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (!_ownsConnections)
+            return;
         if (_transfer.IsValueCreated)
             _transfer.Value.Dispose();
         await link.DisposeAsync();
     }
 
     /// <param name="open">Asks where to read, but for these filesystems.</param>
-    internal Download DownloadBy(Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
-        new(open, _transfer.Value, _suspects.Value, link.Transfer);
+    internal Download DownloadBy(string path, ByteRange? range, Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
+        new(this, path, range, open);
+
+    internal EosClient NotNull(object argument, [CallerArgumentExpression(nameof(argument))] string name = "") =>
+        argument is null ? throw new ArgumentNullException(name) : this;
 
     private async ValueTask<Claim> ProveAsync(CancellationToken cancel) =>
         await link.ProveAsync(Verify is null ? Prove(claim) : await Verify(claim, cancel), cancel);
@@ -380,21 +385,3 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         }
     }
 }
-
-/// <summary>What a server says of its replica; the problem is null if it serves it.</summary>
-public sealed record ReplicaState(FsId Fs, ulong Size, Checksum Checksum, Refusal? Problem)
-{
-    /// <summary>
-    /// The bytes are one stripe of the file: the server has compared their number with what follows from the layout.
-    /// </summary>
-    public bool IsStripe { get; init; }
-
-    /// <summary>Of bytes in a pack: its path below the filesystem, `@`, and their offset. Else null.</summary>
-    public string? Item { get; init; }
-}
-
-/// <summary>Reports the file id, size and checksum of a committed upload.</summary>
-public sealed record Stored(FileId File, ulong Size, Checksum Checksum);
-
-/// <summary>Bytes from <paramref name="First"/> to <paramref name="Last"/>, both included; null: to the end.</summary>
-public readonly record struct ByteRange(long First, long? Last);

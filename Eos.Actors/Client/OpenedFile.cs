@@ -59,7 +59,7 @@ public sealed class OpenedFile : IAsyncDisposable
         var range = new ByteRange(offset, offset + into.Length - 1);
         try
         {
-            await _client.DownloadBy(OpenReadAsync).RunAsync(_path, target, range, null, cancel);
+            await _client.DownloadBy(_path, range, OpenReadAsync).RunAsync(target, null, cancel);
         }
         catch (EosException beyond) when (beyond.Why == Errno.Invalid && target.Length == 0)
         {

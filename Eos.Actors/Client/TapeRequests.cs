@@ -73,7 +73,10 @@ public static class TapeRequests
         bool atOnce,
         FsId? only,
         CancellationToken cancel
-    ) => client.PrepareAsync(path, atOnce || only is not null ? TapeStep.EvictNow : TapeStep.Evict, "", only, cancel);
+    ) =>
+        client
+            .NotNull(path)
+            .PrepareAsync(path, atOnce || only is not null ? TapeStep.EvictNow : TapeStep.Evict, "", only, cancel);
 
     /// <summary>Causes an event of a file, as `eos file workflow` does.</summary>
     /// <param name="detail">Of `archived` the version; of a failure the reason.</param>
@@ -84,7 +87,13 @@ public static class TapeRequests
         string name,
         string detail,
         CancellationToken cancel
-    ) => client.AskAsync<Done>(head => new WorkflowProtocol.CauseEvent(head, path, workflow, name, detail), cancel);
+    ) =>
+        client
+            .NotNull(path)
+            .NotNull(workflow)
+            .NotNull(name)
+            .NotNull(detail)
+            .AskAsync<Done>(head => new WorkflowProtocol.CauseEvent(head, path, workflow, name, detail), cancel);
 
     private static async Task<T[]> ForEachAsync<T>(IReadOnlyList<string> paths, Func<string, Task<T>> ask)
     {

@@ -7,6 +7,7 @@ using Eos.Kv;
 using Eos.Master;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Remoting;
 using Eos.Views;
 using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
@@ -121,7 +122,7 @@ internal sealed partial class RequestWorker : IOperationContext
         _mayHearMore = true;
         _survey = new NodeSurvey(nodes.Length, isEnough);
         foreach (var node in nodes)
-            Context.ActorSelection($"{node}/user/{actor}").Tell(message, Self);
+            Context.ActorSelection($"{node}/user/{Context.System.NameOf(actor)}").Tell(message, Self);
         Timers.StartSingleTimer(NodesTimer, new GatewaySignals.NodesTimeout(), timeout);
         return _survey.Replies.Task;
     }

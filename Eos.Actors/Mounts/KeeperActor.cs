@@ -78,7 +78,9 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
         {
             _sources.TryAdd(NameOf(node), null);
             var last = _sources[NameOf(node)];
-            Context.ActorSelection($"{node}/user/{Name}").Tell(new AskChanges(last?.Log ?? 0, last?.Count ?? 0, now));
+            Context
+                .ActorSelection($"{node}/user/{Self.Path.Name}")
+                .Tell(new AskChanges(last?.Log ?? 0, last?.Count ?? 0, now));
         }
     }
 

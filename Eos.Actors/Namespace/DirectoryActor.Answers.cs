@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Eos.Fst;
+using Eos.Remoting;
 using Eos.Views;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -60,7 +61,7 @@ public sealed partial class DirectoryActor
                 _ = TellHomeAsync(_parts, tell.Command, Self);
                 break;
             case TapeNotice notice:
-                Context.ActorSelection($"/user/{TapeNotice.Relay}").Tell(notice, Self);
+                Context.ActorSelection($"/user/{Context.System.NameOf(TapeNotice.Relay)}").Tell(notice, Self);
                 break;
             case Effect.FileArrived settled:
                 HandleArrived(settled.Handover);

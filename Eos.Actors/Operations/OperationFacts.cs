@@ -53,6 +53,8 @@ public sealed record OperationFacts(
     /// <summary>The format of the instance: every node knows what it allows.</summary>
     internal int Format => Roster()?.Format ?? Levels.OfThisBuild.Formats.Highest;
 
+    internal FileCensus Census { get; init; } = new();
+
     internal DeletionGate Deletion { get; init; } = new();
 
     internal DeletionPause DeletionPause => Deletion.PauseAt(Now);

@@ -6,6 +6,7 @@ using Eos.Admin;
 using Eos.Kernel;
 using Eos.Master;
 using Eos.Namespace;
+using Eos.Remoting;
 using static Eos.Admin.UpkeepProtocol;
 
 namespace Eos.Services;
@@ -92,7 +93,7 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
     }
 
     private static ActorSelection Directories(string id) =>
-        Context.ActorSelection($"/system/sharding/{DirectorySharding.TypeName}/*/{id}");
+        Context.ActorSelection($"/system/sharding/{Context.System.NameOf(DirectorySharding.TypeName)}/*/{id}");
 
     private void Pass(IToGateway message)
     {
@@ -186,7 +187,8 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
             asker.Tell(new Compacted(place, 0, 0, ""));
     }
 
-    private static ActorSelection At(Address node) => Context.ActorSelection(new RootActorPath(node) / "user" / Name);
+    private static ActorSelection At(Address node) =>
+        Context.ActorSelection(new RootActorPath(node) / "user" / Context.System.NameOf(Name));
 
     private sealed record Tick;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Eos.Kernel;
+using Eos.Remoting;
 
 namespace Eos.Traffic;
 
@@ -28,7 +29,7 @@ internal sealed record TrafficParts(
     {
         var settings = TrafficSettings.From(new Kernel.Settings(system.Settings.Config, "eos.io"));
         var parts = new TrafficParts(node, new TrafficMeter(clock), settings, instance, mediator, clock);
-        system.ActorOf(Props.Create(() => new TrafficActor(parts)).WithDispatcher(OwnThread), TrafficProtocol.Name);
+        system.StartActor(Props.Create(() => new TrafficActor(parts)).WithDispatcher(OwnThread), TrafficProtocol.Name);
         return parts.Meter;
     }
 }

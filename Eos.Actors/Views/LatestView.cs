@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Eos.Remoting;
 
 namespace Eos.Views;
 
@@ -12,7 +13,7 @@ internal sealed class LatestView
     public static LatestView Follow(ActorSystem system, IActorRef views)
     {
         var latest = new LatestView();
-        system.ActorOf(Props.Create(() => new Subscriber(latest, views)), "latest-view");
+        system.StartActor(Props.Create(() => new Subscriber(latest, views)), "latest-view");
         return latest;
     }
 

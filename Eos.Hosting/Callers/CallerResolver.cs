@@ -13,6 +13,14 @@ namespace Eos.Host.Callers;
 /// <param name="issuers">Null: no tokens of issuers count.</param>
 internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuers = null)
 {
+    /// <summary>The claim of the client that the ports share. Without a credential it is nobody's.</summary>
+    public static GatewayProtocol.Claim PortClaim { get; } =
+        GatewayProtocol.Claim.Nobody with
+        {
+            App = "http",
+            Door = "http",
+        };
+
     /// <summary>A client that acts for the caller over the link of the node's own.</summary>
     public EosClient ClientFor(EosClient node, CallerCredentials credentials)
     {

@@ -130,6 +130,9 @@ public sealed class HttpDoors : IAsyncDisposable
     internal Task WaitForRecoveryAsync(CancellationToken cancel) =>
         _handles?.WaitForRecoveryAsync(cancel) ?? Task.CompletedTask;
 
+    /// <summary>Ends the connections that would stay open, so that their clients go to another node.</summary>
+    internal void BeginStop() => _servers.ForEach(server => server.Lifetime.StopApplication());
+
     /// <summary>Closes the ports; transfers that run get a few seconds to end.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -223,7 +226,8 @@ public sealed class HttpDoors : IAsyncDisposable
                 ),
             }
         );
-        await StartAsync(server, cancel);
+        if (ports.All.Count > 0) // without any, Kestrel would open its default port
+            await StartAsync(server, cancel);
         TlsPort = ports.Secure?.Number ?? 0;
         DavPorts = (ports.Dav?.Number ?? 0, ports.SecureDav?.Number ?? 0);
         S3Ports = (ports.S3?.Number ?? 0, ports.SecureS3?.Number ?? 0);
@@ -233,7 +237,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 settings.Connections,
                 ForNames(RootLogOf(server), settings, root, logins.OfRoot!, client, callers, commands)
             );
-        return ports.Plain.Number;
+        return ports.Plain?.Number ?? 0;
     }
 
     private RootPort ForNames(

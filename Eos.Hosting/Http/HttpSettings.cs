@@ -46,6 +46,9 @@ public sealed record HttpSettings(
     /// <summary>Browsers on other machines log in to the console by TLS only.</summary>
     internal bool ConsoleNeedsTls { get; init; } = true;
 
+    /// <summary>Whether the namespace ports that redirect are open.</summary>
+    internal bool ServesHttp { get; init; } = true;
+
     /// <summary>Null: there are no ports of WebDAV.</summary>
     internal DavSettings? Dav { get; init; }
 

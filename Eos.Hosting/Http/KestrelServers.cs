@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
@@ -59,6 +60,7 @@ internal sealed class KestrelServers(
             sockets.CreateBoundListenSocket = place =>
                 (place as DefaultEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
         });
+        builder.Services.AddSingleton<IHostLifetime, WithoutSignals>();
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
         server.Use(HttpConnections.RefuseOrServeAsync);
@@ -97,5 +99,13 @@ internal sealed class KestrelServers(
         listen.Protocols = HttpProtocols.Http1;
         listen.Use(next => connection => HttpConnections.AdmitAsync(settings.Connections, connection, next));
         listen.Use(next => connection => stalled.RunAsync(connection, next));
+    }
+
+    /// <summary>The default lifetime would take SIGTERM and SIGINT, which belong to the program.</summary>
+    private sealed class WithoutSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -15,14 +15,14 @@ internal sealed class NamespacePorts
     {
         var address = IPAddress.Parse(settings.Bind);
         _dav = settings.Dav;
-        Plain = new HttpPort(new IPEndPoint(address, settings.MgmPort));
+        Plain = settings.ServesHttp ? new HttpPort(new IPEndPoint(address, settings.MgmPort)) : null;
         Dav = _dav is null ? null : new HttpPort(_dav.Place(address));
         S3 = settings.S3 is null ? null : new HttpPort(settings.S3.Place(address));
         if (settings.Tls is not { } tls)
             return;
 
         var options = HttpTls.CreateOptions(tls, users);
-        Secure = new HttpPort(new IPEndPoint(address, tls.Port), Encrypt);
+        Secure = settings.ServesHttp ? new HttpPort(new IPEndPoint(address, tls.Port), Encrypt) : null;
         SecureDav = _dav is null ? null : new HttpPort(_dav.SecurePlace(address), Encrypt);
         SecureS3 = settings.S3 is null ? null : new HttpPort(settings.S3.SecurePlace(address), Encrypt);
 
@@ -34,7 +34,7 @@ internal sealed class NamespacePorts
         }
     }
 
-    public HttpPort Plain { get; }
+    public HttpPort? Plain { get; }
 
     public HttpPort? Secure { get; }
 

@@ -1,3 +1,4 @@
+using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;

@@ -126,13 +126,17 @@ public sealed partial class DocumentTests
     }
 
     [Theory]
-    [InlineData("samples/letters/Program.cs", "WithEos")]
-    [InlineData("Eos.Tests/Cluster/EmbeddingExample.cs", "EosNode.Start(")]
-    public void Quoted_code_is_that_of_the_example(string file, string mark)
+    [InlineData("reference/embedding.md", "samples/letters/Program.cs", "WithEos")]
+    [InlineData("reference/embedding.md", "Eos.Tests/Cluster/Applications/GuestTests.cs", "EmbeddedNode.StartAsync(")]
+    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "AddEosClient")]
+    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "CommitAsync")]
+    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "UseStaticFiles")]
+    [InlineData("guides/embed-a-cluster.md", "samples/three-nodes/Program.cs", "UseRaft")]
+    public void Quoted_code_is_that_of_the_example(string page, string file, string mark)
     {
         var example = File.ReadAllLines(Path.Combine(SourceTree.Root, file)).Select(line => line.Trim()).ToHashSet();
         var quoted = QuotedCode()
-            .Matches(Pages["docs/reference/embedding.md"])
+            .Matches(Pages[$"docs/{page}"])
             .Select(code => code.Groups[1].Value)
             .First(code => code.Contains(mark, StringComparison.Ordinal));
         Assert.Empty(quoted.Split('\n').Select(line => line.Trim()).Except(example));

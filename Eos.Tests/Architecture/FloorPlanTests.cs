@@ -51,7 +51,6 @@ public class FloorPlanTests
         "Eos.Hosting/Http",
         "Eos.Hosting/Local",
         "Eos.Hosting/Resp",
-        "Eos.Hosting",
         // the command line
         "Eos.Cli/Session",
         "Eos.Cli/Render",
@@ -60,11 +59,16 @@ public class FloorPlanTests
         "Eos.Cli/Shell",
         "Eos.Cli",
         // the node, which also runs commands
-        "Eos.Host/Setup",
-        "Eos.Host/Members",
-        "Eos.Host/Joining",
-        "Eos.Host/Disks",
-        "Eos.Host/Backups",
+        "Eos.Hosting/Setup",
+        "Eos.Hosting/Members",
+        "Eos.Hosting/Joining",
+        "Eos.Hosting/Disks",
+        "Eos.Hosting/Backups",
+        "Eos.Hosting/Node",
+        // applications, and the node's own program
+        "Eos.Hosting/Clients",
+        "Eos.Hosting/Embedding",
+        "Eos.Hosting",
         "Eos.Host",
         // the mount
         "Eos.Mount/Fuse",

@@ -69,7 +69,7 @@ public class HouseTests
     [Fact]
     public void Every_actor_has_a_public_constructor() =>
         Assert.Empty(
-            new[] { typeof(EosNode), typeof(Host.HostSettings), typeof(Host.Node), typeof(HouseTests) }
+            new[] { typeof(EosNode), typeof(Host.HostSettings), typeof(Host.RestoreCommand), typeof(HouseTests) }
                 .SelectMany(t => t.Assembly.GetTypes())
                 .Where(t =>
                     !t.IsAbstract && t.IsSubclassOf(typeof(Akka.Actor.ActorBase)) && t.GetConstructors().Length == 0

@@ -18,15 +18,21 @@ internal static class Guide
     public const string UndoADeletion = Folder + "undo-a-deletion.md";
     public const string Upgrade = Folder + "upgrade.md";
 
-    /// <summary>Returns every line of the page's code blocks with its heading. Continued lines are joined.</summary>
+    /// <summary>
+    /// Returns every line of the page's code blocks with its heading. Continued lines are joined. C# is left out,
+    /// because it is quoted from the samples.
+    /// </summary>
     public static IEnumerable<(string Heading, string Line)> ExamplesOf(string page)
     {
         var heading = "";
         var isFenced = false;
+        var isCSharp = false;
         foreach (var line in File.ReadAllText(RepositoryFile.Path(page)).Replace("\\\n", "").Split('\n'))
         {
             if (line.TrimStart().StartsWith("```", StringComparison.Ordinal))
-                isFenced = !isFenced;
+                (isFenced, isCSharp) = (!isFenced, line == "```csharp");
+            else if (isCSharp)
+                continue;
             else if (isFenced || line.StartsWith("    ", StringComparison.Ordinal))
                 yield return (heading, line.Trim());
             else if (line.StartsWith('#'))

@@ -15,6 +15,9 @@ internal static class Program
                 return 0;
             case ["chaos", .. var rest]:
                 return await Chaos.ChaosCommand.RunAsync(rest);
+            case ["streams", var remoting, var keytab]:
+                await Chaos.StreamServer.RunAsync(remoting, keytab);
+                return 0;
             case ["state", var file]:
                 await StateFeeder.Run(file);
                 return 0;

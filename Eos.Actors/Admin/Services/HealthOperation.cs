@@ -22,7 +22,8 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
 
     protected override async Task<IFinal> RunAsync()
     {
-        var services = await ServiceRows.ReadServicesAsync(Context) ?? [];
+        var statuses = await ServiceRows.ReadServicesAsync(Context);
+        var services = statuses ?? [];
         var places = Facts.Places;
         var stored = Stored?.HoldsFor(places) == true ? Stored : await StoredFilesystems.ReadAsync(Context, places);
         var backups = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix));
@@ -37,10 +38,30 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             Roster = Facts.Roster(),
             Backups = [.. BackupNote.Read(rows.Values)],
         };
-        report = WithProblems(report with { Counts = report.Find(HealthReport.Service)?.Counts ?? report.Counts });
+        report = WithProblems(
+            statuses is null
+                ? await CountByWalkAsync(report, places)
+                : report with
+                {
+                    Counts = report.Find(HealthReport.Service)?.Counts ?? report.Counts,
+                }
+        );
         if (report.Level == HealthLevel.Ok && !services.IsEmpty)
             report = await ConfirmAsync(report, places.View);
         return report with { Tolerance = await ReadToleranceAsync(report) };
+    }
+
+    /// <summary>
+    /// Without indexes, only the configuration knows a filesystem that has not reported since the start.
+    /// </summary>
+    private async Task<HealthReport> CountByWalkAsync(HealthReport report, Places places)
+    {
+        var unheard = places.View.Configuration.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Away);
+        report = report with { HasRepair = false, Absent = [.. report.Absent.Union(unheard).Order()] };
+        if (report.Absent.IsEmpty)
+            return report;
+        var (counts, isComplete) = await Facts.Census.StepAsync(Context, Facts, report.Absent);
+        return report with { Counts = counts, IsCounting = !isComplete };
     }
 
     private HealthReport WithProblems(HealthReport report)

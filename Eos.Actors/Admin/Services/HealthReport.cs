@@ -58,6 +58,14 @@ internal sealed record HealthReport(
     /// <summary>Filesystems with bad copies that the master has not examined yet.</summary>
     public ImmutableArray<FsId> Unexamined { get; init; } = [];
 
+    /// <summary>
+    /// False: the instance has no Raft group, and so neither indexes nor the services that need them.
+    /// </summary>
+    public bool HasRepair { get; init; } = true;
+
+    /// <summary>The counts are those of a walk that has not ended.</summary>
+    public bool IsCounting { get; init; }
+
     /// <summary>How many more failures leave all files readable and the instance serving.</summary>
     public FaultTolerance Tolerance { get; init; }
 

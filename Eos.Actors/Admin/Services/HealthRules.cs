@@ -12,6 +12,8 @@ internal static class HealthRules
 {
     private const int MaxNamed = 5;
 
+    private const string NoRepair = "Bring the disks back: without a Raft group, nothing repairs files.";
+
     /// <summary>Of a group's capacity.</summary>
     private const double NearlyFull = 0.95;
 
@@ -34,7 +36,7 @@ internal static class HealthRules
         [
             .. OfFiles(report),
             .. OfUnchecked(report),
-            .. OfFilesystems(places, absent),
+            .. OfFilesystems(places, absent, report.HasRepair),
             .. OfDrains(places),
             .. OfGroups(places),
         ];
@@ -46,16 +48,25 @@ internal static class HealthRules
                 HealthLevel.Fail,
                 "files",
                 $"{Files(lost)} lost",
-                "List them with 'eos health files lost'. Bring their disks back, or upload them again."
+                report.HasRepair
+                    ? "List them with 'eos health files lost'. Bring their disks back, or upload them again."
+                    : NoRepair
             );
         if (report.FilesThatAre(FileState.Offline) is > 0 and var offline)
             yield return new(
                 HealthLevel.Fail,
                 "files",
                 $"{Files(offline)} unreadable until filesystems return",
-                "List them with 'eos health files offline'."
+                report.HasRepair ? "List them with 'eos health files offline'." : NoRepair
             );
 
+        if (report.IsCounting)
+            yield return new(
+                HealthLevel.Warning,
+                "files",
+                "files are still being counted",
+                "More of them may be affected."
+            );
         var repair = report.Find("repair");
         if (report.FilesThatAre(FileState.Degraded) is > 0 and var degraded)
         {
@@ -63,7 +74,7 @@ internal static class HealthRules
             {
                 { State: "running" } => "The repair is running: 'eos service ls'.",
                 { State: "idle", Failures: [.., var last] } => $"The last repair has failed: {last.Text}.",
-                _ => "List them with 'eos health files'.",
+                _ => report.HasRepair ? "List them with 'eos health files'." : NoRepair,
             };
             yield return new(HealthLevel.Warning, "files", $"{Files(degraded)} degraded", advice);
         }
@@ -98,7 +109,7 @@ internal static class HealthRules
             };
     }
 
-    private static IEnumerable<HealthProblem> OfFilesystems(Places places, ImmutableArray<FsId> absent)
+    private static IEnumerable<HealthProblem> OfFilesystems(Places places, ImmutableArray<FsId> absent, bool hasRepair)
     {
         var away = absent
             .Where(fs => places.PresenceOf(fs) == Presence.Away)
@@ -140,7 +151,7 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "nodes",
                 $"{Named("filesystem", away[false])} offline",
-                "Start the node; else the repair begins after the grace time."
+                hasRepair ? "Start the node; else the repair begins after the grace time." : NoRepair
             );
     }
 

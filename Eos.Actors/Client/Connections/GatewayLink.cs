@@ -20,6 +20,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     private readonly SilenceWatch _silence;
     private readonly Timer _timer;
     private bool _isTicking;
+    private volatile bool _isDisposed;
 
     internal GatewayLink(IGatewayTransport transport, ClientSettings settings)
     {
@@ -54,7 +55,9 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     public static GatewayLink To(IActorRefFactory home, IActorRef gateway, ClientSettings settings) =>
         new(ActorTransport.To(home, gateway), settings);
 
-    public ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel) => _transport.ProveAsync(claim, cancel);
+    /// <summary>A disposed link waits for no credential: its requests fail at once.</summary>
+    public ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel) =>
+        _isDisposed ? ValueTask.FromResult(claim) : _transport.ProveAsync(claim, cancel);
 
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -86,6 +89,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
 
     public async ValueTask DisposeAsync()
     {
+        _isDisposed = true;
         ((ITransportUser)this).HandleClosed();
         await _timer.DisposeAsync();
         await _transport.DisposeAsync();

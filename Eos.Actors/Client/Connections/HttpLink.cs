@@ -26,14 +26,29 @@ public static class HttpLink
     internal static GatewayLink WithTickets(IReadOnlyList<Uri> nodes, Func<string, byte[]?> tickets) =>
         To(nodes, timeout => new HttpDialer([], timeout) { Tickets = tickets }, null);
 
-    private static GatewayLink To(IReadOnlyList<Uri> nodes, Func<TimeSpan, HttpDialer> dial, Action<string>? notices)
+    /// <summary>A link that outlives a refusal by all nodes: requests fail only while it lasts.</summary>
+    internal static GatewayLink ForApplication(IReadOnlyList<Uri> nodes, bool usesKerberos, Action<string>? notices) =>
+        To(
+            nodes,
+            timeout => usesKerberos ? new HttpDialer([], timeout) : new HttpDialer([], timeout) { Tickets = _ => null },
+            notices,
+            outlivesRefusals: true
+        );
+
+    private static GatewayLink To(
+        IReadOnlyList<Uri> nodes,
+        Func<TimeSpan, HttpDialer> dial,
+        Action<string>? notices,
+        bool outlivesRefusals = false
+    )
     {
         ArgumentOutOfRangeException.ThrowIfZero(nodes.Count);
         var settings = ClientSettings.From(new Settings(Settings.Reference, "eos.client"));
         var dialer = dial(settings.Silence);
-        return new GatewayLink(new HttpTransport(nodes, dialer, settings.Silence, notices), settings)
+        var transport = new HttpTransport(nodes, dialer, settings.Silence, notices)
         {
-            Notices = notices,
+            OutlivesRefusals = outlivesRefusals,
         };
+        return new GatewayLink(transport, settings) { Notices = notices };
     }
 }

@@ -32,6 +32,9 @@ internal sealed class HttpTransport(
     private volatile TaskCompletionSource<Pass> _pass = NewPass();
     private volatile ChannelWriter<byte[]>? _outbox;
 
+    /// <summary>Whether it keeps trying after all nodes have refused the caller.</summary>
+    public bool OutlivesRefusals { get; init; }
+
     public void Start(ITransportUser user) => _ = Task.Run(() => RunAsync(user));
 
     public void Send(object message) => _outbox?.TryWrite(SocketFrames.Encode(message));
@@ -62,10 +65,15 @@ internal sealed class HttpTransport(
             var text = string.Join("; ", problems.Select(problem => problem.Message));
             if (problems.TrueForAll(problem => problem is EosException))
             {
-                _pass.SetException(new EosException(((EosException)problems[0]).Why, text));
-                user.HandleClosed();
-                return;
+                _pass.TrySetException(new EosException(((EosException)problems[0]).Why, text));
+                if (!OutlivesRefusals)
+                {
+                    user.HandleClosed();
+                    return;
+                }
             }
+            else if (_pass.Task.IsFaulted)
+                _pass = NewPass();
             if (text != told)
                 notices?.Invoke($"no gateway answers yet: {text}. Trying on.");
             told = text;
@@ -97,7 +105,7 @@ internal sealed class HttpTransport(
             problem = new IOException($"{node.Authority}: {e.GetBaseException().Message}");
         }
 
-        if (!_pass.Task.IsCompleted)
+        if (!_pass.Task.IsCompletedSuccessfully)
             return problem;
         _pass = NewPass();
         return null;

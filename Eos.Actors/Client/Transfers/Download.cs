@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Net;
 using Eos.Kernel;
@@ -5,156 +6,179 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>
-/// Fetches one file, or a part of it: where one replica breaks off, the next one goes on. A whole file must have its
-/// checksum in the end; if it has not, because the replica that broke off had given wrong bytes, it is fetched again,
-/// if
-/// the target can be set back.
-/// </summary>
-/// <param name="ask">Asks where to read, but for these filesystems.</param>
+/// <summary>Fetches one file, or a part of it. Where one replica breaks off, the next one continues.</summary>
+/// <param name="range">Null: the whole file, whose checksum is verified.</param>
+/// <param name="ask">Asks where to read, avoiding these filesystems.</param>
 internal sealed class Download(
-    Func<ImmutableArray<FsId>, Task<Redirect>> ask,
-    Transfer transfer,
-    Suspects suspects,
-    TransferSettings settings
-)
+    EosClient client,
+    string path,
+    ByteRange? range,
+    Func<ImmutableArray<FsId>, Task<Redirect>> ask
+) : IDisposable
 {
     private readonly HashSet<FsId> _bad = [];
     private readonly HashSet<FsId> _used = [];
-    private OpenId? _open;
-    private long _done;
+    private readonly Pause _pause = new(client.Link.Transfer);
+    private int _triesLeft = client.Link.Transfer.Tries - 1;
+    private TransferFault? _lastFault;
+    private Redirect? _first;
+    private ResponseBody? _body;
     private ChecksumStream? _sum;
     private Checksum _expected = Checksum.None;
 
-    public async Task<long> RunAsync(
-        string path,
-        Stream target,
-        ByteRange? range,
-        IProgress<long>? progress,
-        CancellationToken cancel
-    )
+    /// <summary>The only version to read; another one is ESTALE. Null: the one that the first byte is of.</summary>
+    public Redirect? Version { get; set; }
+
+    /// <summary>The number of bytes that were read.</summary>
+    public long Received { get; private set; }
+
+    /// <summary>
+    /// Writes all bytes to the target. If they have the wrong checksum, because a replica that broke off had sent wrong
+    /// bytes, they are fetched again, provided that the target can seek.
+    /// </summary>
+    public async Task<long> RunAsync(Stream target, IProgress<long>? progress, CancellationToken cancel)
     {
         var begin = target.CanSeek ? target.Position : 0;
-        var pause = new Pause(settings);
-        TransferFault? last = null;
-        try
+        using var buffer = MemoryPool<byte>.Shared.Rent(Transfer.BufferSize);
+        using var self = this;
+        while (true)
         {
-            for (var left = settings.Tries - 1; ; left--)
+            while (await ReadAsync(buffer.Memory, cancel) is var read and > 0)
             {
-                if (await OpenAsync(path, left, last) is not { } redirect)
-                {
-                    await pause.WaitAsync(cancel);
-                    continue;
-                }
+                await target.WriteAsync(buffer.Memory[..read], cancel);
+                progress?.Report(Received);
+            }
+            if (FindChecksumError() is not { } error)
+                return Received;
+            if (!target.CanSeek || _triesLeft-- == 0)
+                throw error.ForCaller();
+            _lastFault = error;
+            if (!_used.Overlaps(_bad))
+                _bad.UnionWith(_used); // else those that broke off are to blame
+            target.Position = begin;
+            target.SetLength(begin);
+            Restart();
+            progress?.Report(0);
+        }
+    }
 
-                try
-                {
-                    await FetchAsync(redirect, target, range, progress, cancel);
-                    if (range is not null || IsRight())
-                        return _done;
-                    last = new TransferFault(
-                        redirect.Locations.FirstOrDefault(),
-                        Errno.InputOutput,
-                        $"{path}: the bytes that came do not have checksum {_expected.Hex}"
-                    );
-                    if (!target.CanSeek || left == 0)
-                        throw last.ForCaller();
-                    if (!_used.Overlaps(_bad))
-                        _bad.UnionWith(_used); // else those that broke off are to blame
-                    Again(target, begin);
-                    progress?.Report(0);
-                }
-                catch (TransferFault fault)
-                {
-                    if (!fault.IsOfServer || left == 0)
-                        throw fault.ForCaller();
-                    last = fault;
-                    _bad.Add(fault.Fs);
-                    if (fault.Why is Errno.Communication or Errno.TimedOut)
-                        suspects.Add(fault.Fs);
-                    await pause.WaitAsync(cancel);
-                }
+    /// <summary>Reads the next bytes. Returns 0 at the end.</summary>
+    public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+    {
+        while (true)
+        {
+            try
+            {
+                _body ??= await ConnectAsync(cancel);
+                if (_body is null)
+                    return 0;
+                var read = await _body.ReadAsync(into, cancel);
+                _sum!.Append(into.Span[..read]);
+                Received += read;
+                return read;
+            }
+            catch (TransferFault fault)
+            {
+                Disconnect();
+                if (!fault.IsOfServer || _triesLeft-- == 0)
+                    throw fault.ForCaller();
+                _lastFault = fault;
+                _bad.Add(fault.Fs);
+                if (fault.Why is Errno.Communication or Errno.TimedOut)
+                    client.Suspects.Add(fault.Fs);
+                await _pause.WaitAsync(cancel);
             }
         }
-        finally
-        {
-            _sum?.Dispose();
-        }
     }
 
-    /// <summary>Null: nobody is left who was not avoided; those who were get another chance.</summary>
-    private async Task<Redirect?> OpenAsync(string path, int left, TransferFault? last)
+    /// <summary>Call it once, after the last byte. Null: the checksum is right, or not known.</summary>
+    public TransferFault? FindChecksumError() =>
+        _sum!.Type != _expected.Type || _expected.Hex.Length == 0 || _sum.FinishValue() == _expected
+            ? null
+            : new(
+                _used.First(),
+                Errno.InputOutput,
+                $"{path}: the bytes that came do not have checksum {_expected.Hex}"
+            );
+
+    public void Dispose()
     {
-        var avoided = suspects.Now;
-        try
-        {
-            var redirect = await ask([.. avoided.Union(_bad)]);
-            if (_open is { } open && open != redirect.Open && _done > 0)
-                throw new EosException(Errno.TryAgain, $"{path} was replaced while it was read");
-            if (_open is null)
-                _open = redirect.Open;
-            return redirect;
-        }
-        catch (EosException nowhere) when (nowhere.Why == Errno.NetworkUnreachable)
-        {
-            if (avoided.IsEmpty || left == 0)
-                throw last?.ForCaller() ?? nowhere;
-            suspects.Forget();
+        Disconnect();
+        _sum?.Dispose();
+    }
+
+    /// <summary>Null: all bytes came before the last connection broke.</summary>
+    private async Task<ResponseBody?> ConnectAsync(CancellationToken cancel)
+    {
+        var redirect = await OpenAsync(cancel);
+        if (range is null && Received > 0 && (ulong)Received == redirect.Size)
             return null;
+        var server = redirect.Locations.FirstOrDefault();
+        ByteRange? rest = Received == 0 ? range : new ByteRange((range?.First ?? 0) + Received, range?.Last);
+        var response = await client.DataPorts.OpenAsync(redirect, rest, cancel);
+        if ((Version ?? (Received > 0 ? _first : null)) is { } version && !Transfer.HasVersion(response, version))
+        {
+            response.Dispose();
+            throw Changed();
         }
-    }
-
-    private async Task FetchAsync(
-        Redirect redirect,
-        Stream target,
-        ByteRange? range,
-        IProgress<long>? progress,
-        CancellationToken cancel
-    )
-    {
-        if (range is null && _done > 0 && (ulong)_done == redirect.Size)
-            return;
-        ByteRange? rest = _done == 0 ? range : new ByteRange((range?.First ?? 0) + _done, range?.Last);
-        using var response = await transfer.OpenAsync(redirect, rest, cancel);
         if (rest is not null && response.StatusCode != HttpStatusCode.PartialContent)
+        {
+            response.Dispose();
             throw new TransferFault(
-                redirect.Locations.FirstOrDefault(),
+                server,
                 Errno.InputOutput,
                 $"{redirect.Host}:{redirect.Port} gave the whole file for a part"
             );
+        }
         if (_sum is null)
-            Expect(response);
-        _used.Add(redirect.Locations.FirstOrDefault());
-        await transfer.PumpAsync(
-            redirect,
-            response,
-            async piece =>
+        {
+            _expected = range is null ? Transfer.DigestOf(response) : Checksum.None;
+            _sum = ChecksumStream.Create(ChecksumStream.Knows(_expected.Type) ? _expected.Type : ChecksumType.None);
+        }
+        _used.Add(server);
+        var body = await response.Content.ReadAsStreamAsync(CancellationToken.None);
+        return new ResponseBody(redirect, response, body, client.Link.Transfer.Patience);
+    }
+
+    /// <summary>If only suspected filesystems are left, they get another chance.</summary>
+    private async Task<Redirect> OpenAsync(CancellationToken cancel)
+    {
+        while (true)
+        {
+            var avoided = client.Suspects.Now;
+            try
             {
-                await target.WriteAsync(piece, cancel);
-                _sum!.Append(piece.Span);
-                _done += piece.Length;
-                progress?.Report(_done);
-            },
-            cancel
-        );
+                var redirect = await ask([.. avoided.Union(_bad)]);
+                if (Received == 0)
+                    _first = redirect;
+                else if (redirect.Open != _first!.Open)
+                    throw Changed();
+                return redirect;
+            }
+            catch (EosException nowhere) when (nowhere.Why == Errno.NetworkUnreachable)
+            {
+                if (avoided.IsEmpty || _triesLeft-- == 0)
+                    throw _lastFault?.ForCaller() ?? nowhere;
+                client.Suspects.Forget();
+                await _pause.WaitAsync(cancel);
+            }
+        }
     }
 
-    private void Expect(HttpResponseMessage response)
+    private EosException Changed() =>
+        new(Version is null ? Errno.TryAgain : Errno.Stale, $"{path} was replaced while it was read");
+
+    private void Disconnect()
     {
-        _expected = Transfer.DigestOf(response);
-        _sum = ChecksumStream.Create(ChecksumStream.Knows(_expected.Type) ? _expected.Type : ChecksumType.None);
+        _body?.Dispose();
+        _body = null;
     }
 
-    private bool IsRight() =>
-        _sum!.Type != _expected.Type || _expected.Hex.Length == 0 || _sum.FinishValue() == _expected;
-
-    private void Again(Stream target, long begin)
+    private void Restart()
     {
-        target.Position = begin;
-        target.SetLength(begin);
-        _sum!.Dispose();
+        Dispose();
         _sum = null;
-        _done = 0;
+        Received = 0;
         _used.Clear();
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Eos.Kernel;
 
 namespace Eos.Client;
 
@@ -13,18 +14,34 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
     private MemoryStream? _taken = inner.CanSeek ? null : new MemoryStream();
     private long _replayed;
     private ExceptionDispatchInfo? _failure;
+    private ulong? _size;
+    private ulong _read;
 
     public bool CanRewind => inner.CanSeek || _taken is not null;
 
-    /// <summary>Bytes that are to come, if the source knows.</summary>
-    public long? Left => inner.CanSeek ? inner.Length - _begin : null;
+    /// <summary>
+    /// Holds the source to the announced size, or else to its own length. Returns that size, if known.
+    /// </summary>
+    public async ValueTask<ulong?> ExpectAsync(ulong? announced)
+    {
+        ulong? length = inner.CanSeek ? (ulong)Math.Max(0, inner.Length - _begin) : null;
+        _size = announced ?? length;
+        if (length is { } known && known != _size)
+            throw WrongSize($"{known}");
+        if (_size == 0) // the server commits an empty file without waiting for the source
+            await ReadSourceAsync(new byte[1], cancel);
+        return _size;
+    }
 
     public void ThrowIfFailed() => _failure?.Throw();
 
     public void Rewind()
     {
         if (inner.CanSeek)
+        {
             inner.Position = _begin;
+            _read = 0;
+        }
         _replayed = 0;
     }
 
@@ -70,14 +87,21 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
+    private EosException WrongSize(string actual) =>
+        new(Errno.Invalid, $"{_size} bytes were announced, but the source has {actual}");
+
     private async ValueTask<int> ReadSourceAsync(Memory<byte> buffer, CancellationToken attempt)
     {
         ThrowIfFailed();
         try
         {
             var read = await inner.ReadAsync(buffer, attempt);
+            _read += (ulong)read;
+            // The server commits at the last announced byte, so that one leaves only when the source has ended.
+            if (_read > _size || (read > 0 && _read == _size && await inner.ReadAsync(new byte[1], cancel) > 0))
+                throw WrongSize("more");
             cancel.ThrowIfCancellationRequested();
-            return read;
+            return read == 0 && !buffer.IsEmpty && _read < _size ? throw WrongSize($"{_read}") : read;
         }
         catch (Exception failure) when (failure is not OperationCanceledException || !attempt.IsCancellationRequested)
         {

@@ -15,7 +15,12 @@ namespace Eos.Client;
 /// </summary>
 internal sealed class Transfer(TransferSettings settings) : IDisposable
 {
-    private const int BufferSize = 1 << 20;
+    public const int BufferSize = 1 << 20;
+
+    /// <summary>
+    /// Header of a read: how often the bytes were changed in place. It is missing if they never were.
+    /// </summary>
+    public const string GenerationHeader = "X-Eos-Generation";
 
     private readonly HttpClient _http = DirectHttp.Client(settings.Patience);
 
@@ -50,7 +55,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         return response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
     }
 
-    /// <summary>The answer's header; the body is read by <see cref="PumpAsync"/>.</summary>
+    /// <summary>The response's header. <see cref="ResponseBody"/> reads the rest.</summary>
     public async Task<HttpResponseMessage> OpenAsync(
         GatewayProtocol.Redirect redirect,
         ByteRange? range,
@@ -79,50 +84,6 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         using var response = await AskAsync(redirect, request, cancel);
         var item = response.Headers.TryGetValues(FstProtocol.ItemHeader, out var items) ? items.First() : null;
         return ((ulong)(response.Content.Headers.ContentLength ?? 0), DigestOf(response), item);
-    }
-
-    /// <summary>Hands the body on piece by piece.</summary>
-    public async Task PumpAsync(
-        GatewayProtocol.Redirect redirect,
-        HttpResponseMessage response,
-        Func<ReadOnlyMemory<byte>, ValueTask> take,
-        CancellationToken cancel
-    )
-    {
-        await using var body = await response.Content.ReadAsStreamAsync(cancel);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var rented = MemoryPool<byte>.Shared.Rent(BufferSize);
-        var buffer = rented.Memory;
-        while (true)
-        {
-            int read;
-            try
-            {
-                limit.CancelAfter(settings.Patience);
-                read = await body.ReadAsync(buffer, limit.Token);
-                limit.CancelAfter(Timeout.InfiniteTimeSpan);
-            }
-            catch (Exception broken) when (broken is IOException or HttpRequestException)
-            {
-                throw new TransferFault(
-                    Server(redirect),
-                    Errno.InputOutput,
-                    $"the transfer broke off: {broken.Message}"
-                );
-            }
-            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-            {
-                throw new TransferFault(
-                    Server(redirect),
-                    Errno.TimedOut,
-                    $"{redirect.Host}:{redirect.Port} sent nothing for {settings.Patience.TotalSeconds:0} s"
-                );
-            }
-
-            if (read == 0)
-                return;
-            await take(buffer[..read]);
-        }
     }
 
     public void Dispose() => _http.Dispose();
@@ -215,6 +176,23 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
             _ => Errno.InputOutput,
         };
 
+    /// <summary>
+    /// Whether a response has the version that the redirect names. After a change in place, a server answers an earlier
+    /// capability with the new bytes.
+    /// </summary>
+    public static bool HasVersion(HttpResponseMessage response, GatewayProtocol.Redirect redirect)
+    {
+        var headers = response.Content.Headers;
+        if ((headers.ContentRange?.Length ?? headers.ContentLength) is { } length && (ulong)length != redirect.Size)
+            return false;
+        if (SignedCapability.Peek(redirect.Capability) is not { } opened)
+            return true;
+        var (sent, known) = (DigestOf(response), opened.Content.Checksum);
+        return sent.Type == known.Type && sent.Hex.Length > 0 && known.Hex.Length > 0
+            ? sent == known
+            : (Number(response, GenerationHeader) ?? 0) <= opened.Generation;
+    }
+
     /// <summary>The checksum that the data port says; <see cref="Checksum.None"/> when it says none.</summary>
     public static Checksum DigestOf(HttpResponseMessage response) =>
         response.Headers.TryGetValues("Digest", out var values) && DigestHeader.Read(values.First()) is [var sum, ..]
@@ -269,13 +247,7 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
         {
             try
             {
-                var read = await source.ReadAsync(buffer, cancel);
-
-                // the server commits at the last announced byte, so that leaves only when the source has ended well
-                var isLast = read > 0 && (ulong)(Sent + read) == size;
-                if (isLast && await source.ReadAsync(new byte[1], cancel) > 0)
-                    throw new EosException(Errno.Invalid, $"the source has more than the {size} bytes announced");
-                return read;
+                return await source.ReadAsync(buffer, cancel);
             }
             catch (Exception failure)
             {

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
+using Eos.Remoting;
 using static Eos.Fst.FstProtocol;
 
 namespace Eos.Fst;
@@ -41,7 +42,7 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
         Receive<Terminated>(gone => _last.Remove(gone.ActorRef));
         Receive<ClusterEvent.MemberUp>(up =>
         {
-            if (up.Member.HasRole("mgm") && up.Member.UniqueAddress != _cluster.SelfUniqueAddress)
+            if (Context.System.MayHaveGateway(up.Member) && up.Member.UniqueAddress != _cluster.SelfUniqueAddress)
                 Self.Tell(new Look(up.Member.Address, 1));
         });
         Receive<ClusterEvent.MemberRemoved>(removed => _views.Remove(removed.Member.Address));
@@ -86,7 +87,9 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
     {
         if (_views.ContainsKey(look.Node) || look.Number > MaxPolls)
             return;
-        Context.ActorSelection(new RootActorPath(look.Node) / "user" / "views").Tell(new Identify(null));
+        Context
+            .ActorSelection(new RootActorPath(look.Node) / "user" / Context.System.NameOf("views"))
+            .Tell(new Identify(null));
         ((IWithTimers)this).Timers.StartSingleTimer(look.Node, look with { Number = look.Number + 1 }, LookInterval);
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Eos.Kernel;
+using Eos.Remoting;
 using Eos.Traffic;
 
 namespace Eos.Services;
@@ -18,7 +19,7 @@ internal static class Auditing
         if (!settings.IsOn)
             return null;
         return files.Folder.Length > 0
-            ? system.ActorOf(
+            ? system.StartActor(
                 Props.Create(() => new AuditLog(settings, files, clock)).WithDispatcher(OwnThread),
                 AuditLog.Name
             )

@@ -33,7 +33,7 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
     public Task CopyToAsync(Stream target, ByteRange? range, CancellationToken cancel) =>
         Size == 0
             ? Task.CompletedTask
-            : Client.DownloadBy(excluded => OpenAsync(excluded, cancel)).RunAsync(Path, target, range, null, cancel);
+            : Client.DownloadBy(Path, range, excluded => OpenAsync(excluded, cancel)).RunAsync(target, null, cancel);
 
     protected bool IsOfFile(Redirect place) => place.File == File.Id && place.Open == File.Open;
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Xml.Linq;
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
 using Eos.Namespace;
 using Microsoft.AspNetCore.Http;

@@ -1,17 +1,12 @@
 using System.Diagnostics.Metrics;
-using System.Text;
-using System.Text.RegularExpressions;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
-using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 
 namespace Eos.Host.Http;
 
-/// <summary>`/metrics`: all meters named Eos… and Akka…, by OpenTelemetry's exporter for Prometheus.</summary>
-internal sealed partial class MetricsPage : IDisposable
+/// <summary>`/metrics`: all meters named Eos… and Akka…, as OpenTelemetry collects them.</summary>
+internal sealed class MetricsPage : IDisposable
 {
     /// <summary>Of one metric. The exporter takes the memory for all of them at once.</summary>
     private const int DefaultSeries = 40,
@@ -39,43 +34,28 @@ internal sealed partial class MetricsPage : IDisposable
     private static readonly string[] WithManySeries = ["eos_http_request", "eos_node_", "eos_space_"];
 
     private readonly MeterProvider _provider;
-    private readonly Lazy<RequestDelegate> _scrape;
+    private readonly PrometheusText _text = new();
+    private readonly BaseExportingMetricReader _reader;
 
     public MetricsPage()
     {
+        _reader = new BaseExportingMetricReader(_text);
         _provider = Sdk.CreateMeterProviderBuilder()
             .AddMeter(ProcessMeter.Meter.Name, "Eos*", "Akka*")
             .AddView(ViewOf)
-            .AddPrometheusExporter(options =>
-            {
-                options.ScopeInfoEnabled = false;
-                options.TargetInfoEnabled = false;
-                options.ScrapeResponseCacheDurationMilliseconds = 0;
-                options.TranslationStrategy = PrometheusAspNetCoreTranslationStrategy.UnderscoreEscapingWithoutSuffixes;
-            })
+            .AddReader(_reader)
             .Build();
-        _scrape = new(() =>
-            new ApplicationBuilder(new ServiceCollection().AddOptions().BuildServiceProvider())
-                .UseOpenTelemetryPrometheusScrapingEndpoint(_provider, _ => true, null, null, null)
-                .Build()
-        );
     }
 
     /// <summary>
-    /// Always in the text format 0.0.4, because OpenMetrics demands units in names. Scripts look for `name value`,
-    /// where the exporter writes `name{} value`.
+    /// Always in the text format 0.0.4, because OpenMetrics demands units in names.
     /// </summary>
-    public async Task AnswerAsync(HttpContext http)
+    public Task AnswerAsync(HttpContext http)
     {
-        using var page = new MemoryStream();
-        var scrape = new DefaultHttpContext { RequestAborted = http.RequestAborted, Response = { Body = page } };
-        await _scrape.Value(scrape);
-        await scrape.Response.CompleteAsync();
-
-        http.Response.StatusCode = scrape.Response.StatusCode;
         http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        var text = WithoutLabels().Replace(Encoding.UTF8.GetString(page.ToArray()), "$1");
-        await http.Response.WriteAsync(text, http.RequestAborted);
+        lock (_reader)
+            _reader.Collect();
+        return http.Response.WriteAsync(_text.Page, http.RequestAborted);
     }
 
     public void Dispose() => _provider.Dispose();
@@ -94,7 +74,4 @@ internal sealed partial class MetricsPage : IDisposable
         view.CardinalityLimit = hasMany ? ManySeries : DefaultSeries;
         return view;
     }
-
-    [GeneratedRegex(@"^(\w+)\{\}", RegexOptions.Multiline)]
-    private static partial Regex WithoutLabels();
 }

@@ -49,6 +49,10 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         FileHeaders.Write(response, record.File, record.Checksum, record.Modified);
         if (record.Stripe is { } stripe)
             response.Headers[FstProtocol.StripeHeader] = stripe.Index.ToString(CultureInfo.InvariantCulture);
+        if (record.Generation > 0)
+            response.Headers[Client.Transfer.GenerationHeader] = record.Generation.ToString(
+                CultureInfo.InvariantCulture
+            );
         response.Headers.AcceptRanges = "bytes";
         ContentTypes.WriteFromQuery(http);
         if (Preconditions.IsNotModified(http, new Representation(tag, record.Modified)))

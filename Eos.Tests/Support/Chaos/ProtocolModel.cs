@@ -10,6 +10,8 @@ internal static class ProtocolModel
     {
         using var script = StartScript.OfThisBuild();
         script["PYTHONDONTWRITEBYTECODE"] = "1";
+        script["EOS_TESTS"] = typeof(ProtocolModel).Assembly.Location;
+        script["EOS_DOTNET"] = StartScript.Dotnet;
         var model = RepositoryFile.Path("Eos.Tests/Support/Protocols/model.py");
         return await script.RunAsync(
             $"chmod 755 .; PATH=$PWD/artifacts/host:$PATH python3 '{model}' {firstSeed} {amount}"

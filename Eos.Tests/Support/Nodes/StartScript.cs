@@ -28,15 +28,19 @@ internal sealed class StartScript : IDisposable
         Directory.CreateDirectory(_folder.Of("tmp"));
     }
 
+    /// <summary>The real program; in the script's PATH, one that does nothing comes first.</summary>
+    public static string Dotnet =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':')
+            .Select(folder => Path.Combine(folder, "dotnet"))
+            .First(File.Exists);
+
     /// <summary>With the program of this build.</summary>
     public static StartScript OfThisBuild()
     {
         var script = new StartScript();
-        var dotnet = (Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split(':')
-            .Select(folder => Path.Combine(folder, "dotnet"))
-            .First(File.Exists);
-        script.Program("artifacts/host/eos", $"exec '{dotnet}' '{Child.PathOf("eos.dll")}' \"$@\"");
+
+        script.Program("artifacts/host/eos", $"exec '{Dotnet}' '{Child.PathOf("eos.dll")}' \"$@\"");
         return script;
     }
 

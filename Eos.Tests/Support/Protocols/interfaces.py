@@ -239,6 +239,33 @@ class Command:
         run("eos", "-r", user, user, "mv", path, to)
 
 
+class Streams:
+    """The streams of a .NET client, which the test assembly runs."""
+
+    users = USERS
+
+    def __init__(self, node):
+        program = os.environ["EOS_DOTNET"], os.environ["EOS_TESTS"], "streams", node.at["remoting"]
+        keytab = f"{node.folder}/data/node1/keytab"
+        self.server = subprocess.Popen([*program, keytab], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def call(self, verb, user, path, data=b""):
+        print(verb, user, path, data.hex(), file=self.server.stdin, flush=True)
+        outcome, rest = self.server.stdout.readline().rstrip("\n").split(" ", 1)
+        if outcome != "ok":
+            raise Refused(rest)
+        return bytes.fromhex(rest)
+
+    def read(self, user, path):
+        return self.call("read", user, path)
+
+    def write(self, user, path, data):
+        self.call("write", user, path, data)
+
+    def discard(self, user, path, data):
+        self.call("discard", user, path, data)
+
+
 class XRootD:
     users = [ANONYMOUS, BEARER]
 

@@ -13,6 +13,7 @@ KEYS = ["a", "b", "d/a", "d/b"]
 STEPS = 40
 ACTIONS = dict(write=8, write_parts=3, append=3, remove=3, rename=3, read=4, save=2, link=2, unlink=1, deny=1, share=1)
 ACTIONS |= dict(move_folder=1, prune=1, undo=0.4, replace_tree=0.5, guess=0.5, skip=0.5, ban=0.3, expire=0.2)
+ACTIONS |= dict(discard=0.7)
 
 
 class Fault(Exception):
@@ -162,6 +163,10 @@ class Run:
     def write_parts(self, by, user, key, other, data):
         if by == "s3" or not self.may(user) or self.may_change(user, by, key):  # refused chunks wait for a repeat
             self.write(by, user, key, other, data, "write_parts")
+
+    def discard(self, by, user, key, _, data):
+        """It changes nothing, whether or not it is allowed."""
+        attempt(self.by[by].discard, user, self.path(key), data)
 
     def append(self, by, user, key, _, data):
         file = self.files.get(key)
@@ -325,7 +330,7 @@ class Run:
             names = [folder[1:] + name for folder in ("/", "/d/") for name in one.names(OWNER, self.top + folder[:-1])]
             require(set(names) - {"d"} == set(self.files), f"{type(one).__name__} lists other names: {names}")
         for key, file in self.files.items():
-            for by in ["s3", "http", "dav", "a", "b", "root"] if key == step[3] else ["s3"]:
+            for by in ["s3", "http", "dav", "a", "b", "root", "streams"] if key == step[3] else ["s3"]:
                 data = attempt(self.by[by].read, BEARER if by == "root" else OWNER, self.path(key))
                 require(data == file.data, f"{by} reads other bytes: {data}")
             if file.is_denied:
@@ -393,7 +398,7 @@ def shrink(node, interfaces, features, fault, steps):
 
 def search(node, first, amount, goes_on):
     interfaces = dict(s3=S3(node), http=Http(node, "http"), dav=Http(node, "dav"), root=XRootD(node), eos=Command())
-    interfaces |= dict(a=Mount(node.mounts[0]), b=Mount(node.mounts[1]))
+    interfaces |= dict(a=Mount(node.mounts[0]), b=Mount(node.mounts[1]), streams=Streams(node))
     deadline = time.monotonic() + 60 * float(amount[:-1]) if amount.endswith("m") else None
     seed, faults = first, 0
     while time.monotonic() < deadline if deadline else seed < first + int(amount):

@@ -68,16 +68,10 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         }
 
         await Client
-            .DownloadBy(excluded =>
+            .DownloadBy(Path, part is { } some ? new ByteRange(some.First, some.Last) : null, excluded =>
                 known is not null && excluded.IsEmpty ? Task.FromResult(known) : OpenAsync(excluded, call.Cancel)
             )
-            .RunAsync(
-                Path,
-                call.Response.Body,
-                part is { } some ? new ByteRange(some.First, some.Last) : null,
-                null,
-                call.Cancel
-            );
+            .RunAsync(call.Response.Body, null, call.Cancel);
     }
 
     private static async Task<KeyProtocol.KeyFound> LookAsync(S3Call call, Bucket bucket, GrantQuery grant, bool opens)

@@ -1,0 +1,73 @@
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>Specifies how a client reaches an instance in other processes, and who it is there.</summary>
+public sealed class EosClientOptions
+{
+    internal static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(1);
+
+    private const string AppName = "dotnet";
+
+    /// <summary>
+    /// Gets or sets the addresses of one or more nodes. They are either HTTP ports, such as `https://host:8443`, or
+    /// remoting ports, such as `akka.tcp://host:2552`, which need a <see cref="Keytab"/>.
+    /// </summary>
+    public IList<Uri> Endpoints { get; set; } = [];
+
+    /// <summary>
+    /// Gets or sets a token from `eos token`. Without one, an HTTP client uses the Kerberos ticket of the process, or
+    /// is anonymous.
+    /// </summary>
+    public string? Token { get; set; }
+
+    /// <summary>Gets or sets the path of a copy of the instance's keytab. With it, the client acts as root.</summary>
+    public string? Keytab { get; set; }
+
+    /// <summary>
+    /// Gets or sets how long a request waits for a node. The default is one minute. It does not limit transfers.
+    /// </summary>
+    public TimeSpan Timeout { get; set; } = DefaultTimeout;
+
+    /// <exception cref="ArgumentException">The options are incomplete or contradictory.</exception>
+    internal void Validate()
+    {
+        if (FindError() is { } error)
+            throw new ArgumentException($"{nameof(EosClientOptions)}: {error}");
+    }
+
+    /// <param name="notices">Is told why no node responds.</param>
+    internal EosClient Connect(Action<string>? notices)
+    {
+        Validate();
+        var token = Token?.Trim() ?? "";
+        var (link, claim) = IsHttp(Endpoints[0])
+            ? (HttpLink.ForApplication([.. Endpoints], usesKerberos: token.Length == 0, notices), Claim.Nobody)
+            : (
+                ClusterLink.To(Endpoints.Select(node => $"{node.Host}:{node.Port}"), Keytab, notices),
+                new Claim(0, 0, "root", "localhost", "")
+            );
+        return new EosClient(link, claim with { App = AppName, Token = token }, Timeout);
+    }
+
+    private string? FindError()
+    {
+        if (Endpoints is not { Count: > 0 })
+            return $"{nameof(Endpoints)} needs at least one address, such as https://host:8443";
+        foreach (var endpoint in Endpoints.Where(endpoint => !IsHttp(endpoint) && !IsRemoting(endpoint)))
+            return $"'{endpoint}' is none of http://HOST:PORT, https://HOST:PORT and akka.tcp://HOST:PORT";
+        if (Timeout <= TimeSpan.Zero || Timeout > TimeSpan.FromDays(1))
+            return $"{nameof(Timeout)} must be positive, and at most a day";
+        if (string.IsNullOrEmpty(Keytab))
+            return Endpoints.All(IsHttp) ? null : $"akka.tcp:// endpoints need a {nameof(Keytab)}";
+        if (Endpoints.Any(IsHttp))
+            return $"a {nameof(Keytab)} needs akka.tcp:// endpoints; HTTP endpoints take a {nameof(Token)}";
+        return File.Exists(Keytab) ? null : $"the keytab {Keytab} does not exist, or cannot be reached";
+    }
+
+    private static bool IsHttp(Uri? endpoint) =>
+        endpoint is { IsAbsoluteUri: true, Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" };
+
+    private static bool IsRemoting(Uri? endpoint) => endpoint is { IsAbsoluteUri: true, Scheme: "akka.tcp", Port: > 0 };
+}

@@ -1,0 +1,42 @@
+using System.Runtime.CompilerServices;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>Internal requests about paths, as methods of a client.</summary>
+internal static class PathRequests
+{
+    /// <summary>Makes a directory and its missing parents, all with this mode. Null: as their parent's.</summary>
+    public static Task MakeDirectoriesAsync(this EosClient client, string path, uint? mode, CancellationToken cancel) =>
+        client.AskAsync<Done>(
+            head => new MakeDirectory(head, path, Parents: true, mode) { IsModeForParents = true },
+            cancel
+        );
+
+    /// <summary>Stat with the length that a reader gets: without what open writers have not committed.</summary>
+    public static async Task<Entry> StatStoredAsync(this EosClient client, string path, CancellationToken cancel) =>
+        (await client.AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, cancel)).Entry;
+
+    /// <summary>As rename(2): a file replaces a file, and a directory an empty directory.</summary>
+    public static Task RenameOverAsync(this EosClient client, string from, string to, CancellationToken cancel) =>
+        client.AskAsync<Done>(head => new Rename(head, from, to, Overwrite: true) { IsExact = true }, cancel);
+
+    public static async IAsyncEnumerable<Entry> ListPagesAsync(
+        this EosClient client,
+        string path,
+        bool detailed,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        var after = "";
+        while (true)
+        {
+            var page = await client.AskAsync<Listing>(head => new List(head, path, after, detailed), cancel);
+            foreach (var entry in page.Entries)
+                yield return entry;
+            if (!page.More || page.Entries.Length == 0)
+                yield break;
+            after = page.Entries[^1].Name;
+        }
+    }
+}

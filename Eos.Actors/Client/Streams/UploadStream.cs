@@ -1,0 +1,209 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.IO.Pipelines;
+using System.Runtime.ExceptionServices;
+using Eos.Kernel;
+
+namespace Eos.Client;
+
+/// <summary>
+/// Writes a new file from its first byte to its last. The file appears, or replaces its predecessor, only with
+/// <see cref="CommitAsync"/>; disposing the stream before that discards it. After a failure, all further calls fail.
+/// This class is not thread-safe.
+/// </summary>
+public sealed class UploadStream : Stream
+{
+    /// <summary>Bytes are handed to the upload in pieces of this size. A smaller file is sent at its commit.</summary>
+    private const int PieceSize = 1 << 20;
+
+    private readonly Pipe _pipe = new(
+        new PipeOptions(
+            pauseWriterThreshold: 4 * PieceSize,
+            resumeWriterThreshold: 2 * PieceSize,
+            minimumSegmentSize: PieceSize / 4,
+            useSynchronizationContext: false
+        )
+    );
+    private readonly CancellationTokenSource _discarded = new();
+    private readonly EosClient _client;
+    private readonly string _path;
+    private readonly PutOptions _options;
+    private Task<Stored>? _upload;
+    private ExceptionDispatchInfo? _failure;
+    private long _written;
+    private bool _isComplete;
+
+    internal UploadStream(EosClient client, string path, PutOptions options)
+    {
+        _client = client;
+        _path = path;
+        _options = options;
+    }
+
+    /// <inheritdoc/>
+    public override bool CanRead => false;
+
+    /// <inheritdoc/>
+    public override bool CanSeek => false;
+
+    /// <inheritdoc/>
+    public override bool CanWrite => !_isComplete;
+
+    /// <summary>Gets the number of bytes written.</summary>
+    public override long Length => _written;
+
+    /// <summary>Gets the number of bytes written. It cannot be set.</summary>
+    public override long Position
+    {
+        get => _written;
+        set => throw new NotSupportedException();
+    }
+
+    /// <summary>Stores the file. A second call returns the same result.</summary>
+    /// <param name="cancel">Ends the upload. The file is then either complete or not stored at all.</param>
+    /// <returns>The id, size and checksum of the file, which is durable and visible to all readers.</returns>
+    /// <exception cref="EosException">The file was rejected, or no server could store it.</exception>
+    public async Task<Stored> CommitAsync(CancellationToken cancel = default)
+    {
+        ThrowIfFailed();
+        try
+        {
+            cancel.ThrowIfCancellationRequested();
+            _isComplete = true;
+            await _pipe.Writer.CompleteAsync();
+            return await (_upload ??= UploadAsync(_options.Size ?? (ulong)_written)).WaitAsync(cancel);
+        }
+        catch (Exception failure)
+        {
+            Fail(failure);
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "These are the overloads of Stream.")]
+    public override async ValueTask WriteAsync(
+        ReadOnlyMemory<byte> buffer,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ThrowIfNotWritable();
+        try
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            while (!buffer.IsEmpty)
+            {
+                buffer = buffer[Append(buffer.Span)..];
+                if (_written % PieceSize == 0)
+                    await SendAsync(cancellationToken);
+            }
+        }
+        catch (Exception failure)
+        {
+            Fail(failure);
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken)
+    {
+        ValidateBufferArguments(buffer, offset, count);
+        return WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+    }
+
+    /// <inheritdoc/>
+    public override void Write(byte[] buffer, int offset, int count)
+    {
+        ValidateBufferArguments(buffer, offset, count);
+        ThrowIfNotWritable();
+        if (count < PieceSize - (_written % PieceSize))
+            Append(buffer.AsSpan(offset, count));
+        else
+            Blocking.Run(() => WriteAsync(buffer, offset, count, CancellationToken.None));
+    }
+
+    /// <summary>Does nothing, because only <see cref="CommitAsync"/> makes bytes durable.</summary>
+    public override void Flush() { }
+
+    /// <inheritdoc cref="Flush"/>
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Not supported.</summary>
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    /// <summary>Not supported.</summary>
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    /// <summary>Not supported.</summary>
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    /// <summary>Discards the file unless it was committed, and waits until its transfer has ended.</summary>
+    public override async ValueTask DisposeAsync()
+    {
+        Dispose();
+        if (_upload is Task upload)
+            await upload.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Discards the file unless it was committed.</summary>
+    protected override void Dispose(bool disposing)
+    {
+        Fail(new ObjectDisposedException(nameof(UploadStream)));
+        base.Dispose(disposing);
+    }
+
+    /// <summary>Buffers the bytes up to the end of the current piece, and returns their number.</summary>
+    private int Append(ReadOnlySpan<byte> bytes)
+    {
+        var count = (int)Math.Min(bytes.Length, PieceSize - (_written % PieceSize));
+        if ((ulong)(_written + count) > _options.Size)
+            Fail(new EosException(Errno.Invalid, $"{_options.Size} bytes were announced, but more were written"));
+        ThrowIfFailed();
+        _pipe.Writer.Write(bytes[..count]);
+        _written += count;
+        return count;
+    }
+
+    private async Task SendAsync(CancellationToken cancel)
+    {
+        _upload ??= UploadAsync(_options.Size);
+        if ((await _pipe.Writer.FlushAsync(cancel)).IsCompleted)
+            await _upload; // throws why it has ended
+    }
+
+    private async Task<Stored> UploadAsync(ulong? size)
+    {
+        try
+        {
+            var source = _pipe.Reader.AsStream(leaveOpen: true);
+            return await _client.PutAsync(_path, source, _options with { Size = size }, null, _discarded.Token);
+        }
+        finally
+        {
+            await _pipe.Reader.CompleteAsync();
+        }
+    }
+
+    /// <summary>
+    /// The upload is canceled before its source ends, so that it does not take that for the end of the file.
+    /// </summary>
+    private void Fail(Exception reason)
+    {
+        _failure ??= ExceptionDispatchInfo.Capture(reason);
+        _isComplete = true;
+        _discarded.Cancel();
+        _pipe.Writer.Complete(reason);
+        if (_upload is null)
+            _pipe.Reader.Complete();
+    }
+
+    private void ThrowIfFailed() => _failure?.Throw();
+
+    private void ThrowIfNotWritable()
+    {
+        ThrowIfFailed();
+        if (_isComplete)
+            throw new InvalidOperationException($"{_path} is already committed");
+    }
+}

@@ -1,0 +1,44 @@
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>The bytes that a data port sends. What goes wrong at its end is a <see cref="TransferFault"/>.</summary>
+/// <param name="timeout">How long one read waits. The time between reads does not count.</param>
+internal sealed class ResponseBody(Redirect from, HttpResponseMessage response, Stream body, TimeSpan timeout)
+    : IDisposable
+{
+    private readonly CancellationTokenSource _limit = new();
+
+    public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+    {
+        using var forwarded = cancel.UnsafeRegister(limit => ((CancellationTokenSource)limit!).Cancel(), _limit);
+        try
+        {
+            var reading = body.ReadAsync(into, _limit.Token);
+            if (reading.IsCompleted)
+                return await reading;
+            _limit.CancelAfter(timeout);
+            var read = await reading;
+            _limit.CancelAfter(Timeout.InfiniteTimeSpan);
+            return read;
+        }
+        catch (Exception broken) when (broken is IOException or HttpRequestException)
+        {
+            throw Fault(Errno.InputOutput, $"the transfer broke off: {broken.Message}");
+        }
+        catch (OperationCanceledException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            throw Fault(Errno.TimedOut, $"{from.Host}:{from.Port} sent nothing for {timeout.TotalSeconds:0} s");
+        }
+    }
+
+    public void Dispose()
+    {
+        response.Dispose();
+        _limit.Dispose();
+    }
+
+    private TransferFault Fault(Errno why, string text) => new(from.Locations.FirstOrDefault(), why, text);
+}

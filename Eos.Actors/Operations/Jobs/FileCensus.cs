@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Namespace;
+using Counts = System.Collections.Immutable.ImmutableSortedDictionary<string, long>;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Counts the files that absent filesystems affect in an instance without indexes, by walking the tree. Each health
+/// report takes one bounded step, and no directory is woken. Thread-safe.
+/// </summary>
+internal sealed class FileCensus
+{
+    private const int PagesPerStep = 200,
+        EntriesPerStep = 20_000;
+
+    /// <summary>The pause after a walk is this for each of its steps, but for the first.</summary>
+    private static readonly TimeSpan PausePerStep = TimeSpan.FromMinutes(1);
+
+    private Walk? _walk;
+
+    /// <summary>The files by state. They are those of the last complete walk, or else those seen so far.</summary>
+    public async Task<(Counts Counts, bool IsComplete)> StepAsync(
+        IOperationContext context,
+        OperationFacts facts,
+        ImmutableArray<FsId> absent
+    )
+    {
+        var before = Volatile.Read(ref _walk);
+        var walk = before is not null && before.Absent.SequenceEqual(absent) ? before : new Walk(absent);
+        if (walk.Pending.IsEmpty && facts.Now < walk.NextAt)
+            return (walk.Last!, true);
+        walk = await AdvanceAsync(walk.Pending.IsEmpty ? new Walk(absent) { Last = walk.Last } : walk, context, facts);
+        if (walk.Pending.IsEmpty)
+            walk = walk with { Last = walk.Seen, NextAt = facts.Now + (PausePerStep * (walk.Steps - 1)) };
+        Interlocked.CompareExchange(ref _walk, walk, before);
+        return (walk.Last ?? walk.Seen, walk.Last is not null);
+    }
+
+    private static async Task<Walk> AdvanceAsync(Walk walk, IOperationContext context, OperationFacts facts)
+    {
+        var (pending, counts, places) = (walk.Pending, walk.Seen.ToBuilder(), facts.Places);
+        for (
+            var (pages, entries) = (0, 0);
+            !pending.IsEmpty && pages < PagesPerStep && entries < EntriesPerStep;
+            pages++
+        )
+        {
+            pending = pending.Pop(out var at);
+            var peek = new DirectoryProtocol.Peek(at.Directory, facts.NewOp(), at.Name, EntryPages.MaxEntries);
+            if (await context.AskDirectoryAsync(peek) is not DirectoryProtocol.Page page)
+                continue;
+            entries += page.Entries.Length;
+            if (page.More)
+                pending = pending.Push(at with { Name = page.Entries[^1].Name });
+            foreach (var child in page.Entries.OfType<ChildEntry>())
+                pending = pending.Push(new(child.Id, ""));
+            foreach (var file in page.Entries.OfType<FileEntry>())
+                if (DegradedFiles.Judge(null, new SourceItem(file.File.Id, at.Directory, file), places) is { } health)
+                    counts[DegradedFiles.StateName(health.State)] =
+                        counts.GetValueOrDefault(DegradedFiles.StateName(health.State)) + 1;
+        }
+        return walk with { Pending = pending, Seen = counts.ToImmutable(), Steps = walk.Steps + 1 };
+    }
+
+    /// <param name="Absent">The filesystems that were absent when the walk began.</param>
+    private sealed record Walk(ImmutableArray<FsId> Absent)
+    {
+        public ImmutableStack<NamespaceIndex.Spot> Pending { get; init; } = [new(DirectoryId.Root, "")];
+        public Counts Seen { get; init; } = Counts.Empty;
+        public int Steps { get; init; }
+
+        /// <summary>The counts of the last complete walk; null: there was none.</summary>
+        public Counts? Last { get; init; }
+        public Instant NextAt { get; init; }
+    }
+}

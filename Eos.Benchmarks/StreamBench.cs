@@ -1,0 +1,100 @@
+using System.Diagnostics;
+using System.Globalization;
+using Eos.Client;
+
+namespace Eos.Benchmarks;
+
+/// <summary>
+/// A large file through the client's streams, beside PutAsync and GetAsync, which take turns with them.
+/// </summary>
+public sealed class StreamBench : IBenchmark
+{
+    private const string Remote = "/eos/dev/large";
+
+    private static readonly string[] AnyPorts =
+    [
+        .. "http.mgm-port http.fst-port root.port root.fst-port dav.port s3.port resp.port"
+            .Split(' ')
+            .Select(key => $"eos.{key}=0"),
+    ];
+
+    public string Name => "streams";
+
+    public string Purpose =>
+        "a large file through the client's streams, beside PutAsync and GetAsync: [MiB, default 1024]";
+
+    public async Task Run(string[] args)
+    {
+        var mebibytes = args is [var size] ? int.Parse(size, CultureInfo.InvariantCulture) : 1024;
+        var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
+        try
+        {
+            var local = Path.Combine(folder, "source");
+            await FileBench.WriteSourceAsync(local, mebibytes);
+            await using var node = await HostNodes.StartAsync(folder, 1, "qdb,mgm,fst", _ => AnyPorts);
+            await using var client = node.Connect();
+            await ServerProcess.UntilAsync(
+                async () => (await client.FilesystemsAsync()).Rows.Any(fs => fs.Serves),
+                "the disk"
+            );
+            await CompareAsync("write", mebibytes, () => PutAsync(client, local), () => WriteAsync(client, local));
+            await CompareAsync("read", mebibytes, () => client.GetAsync(Remote, Stream.Null), () => ReadAsync(client));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static async Task CompareAsync(string name, int mebibytes, Func<Task> call, Func<Task> stream)
+    {
+        await call();
+        await stream();
+        List<double> calls = [],
+            streams = [];
+        var memory = 0L;
+        for (var round = 0; round < Report.Rounds; round++)
+        {
+            calls.Add(await RateAsync(call));
+            using var peak = new PeakMemory();
+            streams.Add(await RateAsync(stream));
+            memory = Math.Max(memory, peak.Grown);
+        }
+        var (ofCall, ofStream) = (
+            calls.Order().ElementAt(Report.Rounds / 2),
+            streams.Order().ElementAt(Report.Rounds / 2)
+        );
+        Console.WriteLine(
+            $"{name, -6} call {ofCall, 6:N0} MiB/s  stream {ofStream, 6:N0} MiB/s"
+                + $"  ratio {ofStream / ofCall:f2}  heap +{memory >> 20} MiB"
+        );
+
+        async Task<double> RateAsync(Func<Task> run)
+        {
+            var began = Stopwatch.GetTimestamp();
+            await run();
+            return mebibytes / Stopwatch.GetElapsedTime(began).TotalSeconds;
+        }
+    }
+
+    private static async Task PutAsync(EosClient client, string local)
+    {
+        await using var source = File.OpenRead(local);
+        await client.PutAsync(Remote, source);
+    }
+
+    private static async Task WriteAsync(EosClient client, string local)
+    {
+        await using var source = File.OpenRead(local);
+        await using var output = await client.CreateAsync(Remote);
+        await source.CopyToAsync(output);
+        await output.CommitAsync();
+    }
+
+    private static async Task ReadAsync(EosClient client)
+    {
+        await using var input = await client.OpenReadAsync(Remote, CancellationToken.None);
+        var buffer = new byte[128 << 10];
+        while (await input.ReadAsync(buffer) > 0) { }
+    }
+}

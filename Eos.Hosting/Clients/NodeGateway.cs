@@ -1,0 +1,97 @@
+using Akka.Actor;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Hosting;
+
+/// <summary>The gateway of the node in this process. It comes late, and is another one after each restart.</summary>
+/// <param name="start">Starts the node, unless it has been started.</param>
+internal sealed class NodeGateway(Action start)
+{
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile Running? _running;
+    private volatile string? _closedBecause;
+
+    /// <summary>Ends when the gateway serves for the first time, or never will.</summary>
+    public Task Opened => _opened.Task;
+
+    public ActorSystem? System => _running?.System;
+
+    public bool IsOpen => _running is not null && _closedBecause is null;
+
+    public void Open(ActorSystem system, IActorRef gateway)
+    {
+        _running = new Running(system, gateway);
+        _opened.TrySetResult();
+    }
+
+    /// <summary>Requests fail with this text from now on.</summary>
+    public void Close(string reason)
+    {
+        _closedBecause ??= reason;
+        _opened.TrySetResult();
+    }
+
+    public IGatewayTransport Connect() => new Transport(this);
+
+    /// <summary>A hosted service may need Eos before Akka.Hosting has started its actors.</summary>
+    private async ValueTask WaitAsync(CancellationToken cancel)
+    {
+        start();
+        await Opened.WaitAsync(cancel);
+        if (_closedBecause is { } reason)
+            throw new EosException(Errno.NoNetwork, reason);
+    }
+
+    private sealed record Running(ActorSystem System, IActorRef Gateway);
+
+    /// <summary>What is sent during a restart is lost, and the link repeats it. One thread at a time sends.</summary>
+    private sealed class Transport(NodeGateway node) : IGatewayTransport, ITransportUser
+    {
+        private ITransportUser _user = null!;
+        private Running? _attached;
+        private ActorTransport? _inner;
+
+        public void Start(ITransportUser user) => _user = user;
+
+        public void Send(object message)
+        {
+            if (node._running is { } running && !ReferenceEquals(running, _attached))
+                Attach(running);
+            _inner?.Send(message);
+        }
+
+        public async ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel)
+        {
+            await node.WaitAsync(cancel);
+            return claim;
+        }
+
+        public ValueTask<LinkProblem?> DiagnoseAsync(CancellationToken cancel) =>
+            ValueTask.FromResult(node._closedBecause is { } reason ? new LinkProblem(reason, IsFinal: true) : null);
+
+        public ValueTask DisposeAsync() => _inner?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+        public void HandleReply(IReply reply) => _user.HandleReply(reply);
+
+        public void HandleNewGateway() => _user.HandleNewGateway();
+
+        /// <summary>Only one incarnation has ended.</summary>
+        public void HandleClosed() { }
+
+        private void Attach(Running running)
+        {
+            _attached = running;
+            try
+            {
+                _inner = ActorTransport.To(running.System, running.Gateway);
+                _inner.Start(this);
+            }
+            catch (InvalidOperationException)
+            {
+                _inner = null; // that incarnation is ending
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Hosting;
+
+/// <summary>
+/// Sends the messages of a client to the <see cref="ProxyRelay"/> of one member with the role, and to another when that
+/// one is unreachable or silent. Replies go to its parent.
+/// </summary>
+internal sealed class ProxySender : ReceiveActor
+{
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(2);
+
+    private readonly string _role;
+    private ProxyChunks _chunks = new();
+    private Address? _member;
+    private Instant _heard;
+    private uint _turn = (uint)Cluster.Get(Context.System).SelfUniqueAddress.Uid;
+
+    public ProxySender(string role)
+    {
+        _role = role;
+        Receive<Outgoing>(Send);
+        Receive<byte[]>(chunk =>
+        {
+            if (Sender.Path.Address != _member)
+                return;
+            _heard = BootClock.Instance.Now;
+            if (_chunks.Add(chunk) is IReply reply)
+                Context.Parent.Tell(reply);
+        });
+    }
+
+    public static IGatewayTransport Connect(ActorSystem system, string role) =>
+        new ActorTransport(
+            system,
+            context => context.ActorOf(Props.Create(() => new ProxySender(role))).Tell,
+            () => ValueTask.CompletedTask,
+            _ =>
+                ValueTask.FromResult(
+                    Reachable(system, role).Count > 0
+                        ? null
+                        : new LinkProblem($"no member with the role '{role}' is up")
+                )
+        );
+
+    private static List<Address> Reachable(ActorSystem system, string role) =>
+        [
+            .. Membership
+                .WithRole(system, role)
+                .Except(Cluster.Get(system).State.Unreachable)
+                .Select(member => member.Address),
+        ];
+
+    private void Send(Outgoing outgoing)
+    {
+        var members = Reachable(Context.System, _role);
+        if (members.Count == 0)
+            return;
+        var now = BootClock.Instance.Now;
+        if (_member is null || !members.Contains(_member) || (outgoing.IsRepeated && now - _heard > MaxSilence))
+            (_member, _heard, _chunks) = (members[(int)(_turn++ % members.Count)], now, new ProxyChunks());
+        var relay = Context.ActorSelection(new RootActorPath(_member) / "system" / ProxyRelay.Name);
+        foreach (var chunk in ProxyChunks.Split(outgoing.Message))
+            relay.Tell(chunk, Self);
+    }
+}

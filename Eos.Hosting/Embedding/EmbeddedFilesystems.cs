@@ -1,0 +1,128 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Eos.Api;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Host;
+using Eos.Kernel;
+using Eos.Remoting;
+
+namespace Eos.Hosting;
+
+/// <summary>
+/// The filesystems of an embedded node. All nodes of an application run the same code, so the instance gives a new disk
+/// its id, unless `eos.node.filesystem` does.
+/// </summary>
+internal sealed class EmbeddedFilesystems(
+    ActorSystem system,
+    EosClient root,
+    HostSettings settings,
+    FilesystemSettings fst,
+    DataFolder folder,
+    FstProtocol.FsIdentity template
+)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    private bool IsNumberedByInstance => settings.Filesystem == 0;
+
+    /// <summary>Returns the paths of the filesystems in the data folder, and creates those that are missing.</summary>
+    /// <exception cref="ConfigurationException">Another node has the id of one of them.</exception>
+    public async Task<Dictionary<FsId, string>> PlanAsync(string node, CancellationToken cancel)
+    {
+        var wanted = settings.FilesystemsOf(node, fst.Filesystems);
+        var paths = IsNumberedByInstance ? NodeFilesystems.Find(folder, wanted) : NodeFilesystems.Plan(folder, wanted);
+        await HearOtherNodesAsync(cancel);
+        RefuseTakenIds(paths, await ListAsync(cancel));
+        while (paths.Count < wanted.Length)
+        {
+            var id = await NumberNewDiskAsync(cancel);
+            paths[id] = folder.Filesystem(id.Value);
+        }
+
+        return paths;
+    }
+
+    /// <summary>Until they have reported, their files can't be read, and not all of their ids are known.</summary>
+    private async Task HearOtherNodesAsync(CancellationToken cancel)
+    {
+        var cluster = Cluster.Get(system);
+
+        var older = cluster.State.Members.Count(member =>
+            member.Status == MemberStatus.Up && member.IsOlderThan(cluster.SelfMember) && system.MayHaveGateway(member)
+        );
+        var deadline = BootClock.Instance.Now + (2 * fst.ReportInterval);
+        using var timer = new PeriodicTimer(PollInterval);
+        while (BootClock.Instance.Now < deadline && await CountNodesAsync() < older)
+            await timer.WaitForNextTickAsync(cancel);
+
+        async Task<int> CountNodesAsync() =>
+            (await ListAsync(cancel))
+                .Where(fs => fs.Active == Activity.Online)
+                .DistinctBy(fs => fs.Report.Identity.Node)
+                .Count();
+    }
+
+    private void RefuseTakenIds(Dictionary<FsId, string> paths, IEnumerable<FsView> known)
+    {
+        foreach (var fs in known.Where(fs => paths.ContainsKey(fs.Id)))
+        {
+            var other = fs.Report.Identity;
+            var path = paths[fs.Id];
+            var isThisDisk = StoreCheck.LabelOf(path) is var (_, uuid)
+                ? uuid == other.Uuid
+                : Directory.Exists(path) || (other.Host, other.Path) == (template.Host, path);
+            if (!isThisDisk && (fs.Active == Activity.Online || IsRegistered(fs)))
+                throw new ConfigurationException(
+                    $"{path} is filesystem {fs.Id}, but that id is taken by {other.Node}:{other.Path}: each node "
+                        + "needs an eos.node.filesystem of its own, or none and a new data folder"
+                );
+        }
+    }
+
+    /// <summary>The uuid is stored first, so that a start after a crash gets the same id.</summary>
+    private async Task<FsId> NumberNewDiskAsync(CancellationToken cancel)
+    {
+        var parent = NodeFilesystems.ParentIn(folder);
+        var path = Path.Combine(parent, "new");
+        StableStorage.CreateFolder(path);
+        var uuid = new FolderDisk(path).ReadLabel().Uuid ?? Guid.NewGuid().ToString("d");
+        StableStorage.WriteFile(Path.Combine(path, FolderLabel.UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
+
+        var id = await NumberAsync(uuid, parent, [], cancel);
+        Directory.Move(path, folder.Filesystem(id.Value));
+        StableStorage.FlushFolder(parent);
+        return id;
+    }
+
+    /// <summary>A disk of an earlier release keeps its id, which no new disk gets from now on.</summary>
+    public async Task RegisterAsync(CancellationToken cancel)
+    {
+        if (!IsNumberedByInstance)
+            return;
+        foreach (var fs in await ListAsync(cancel))
+            if (fs.Report.Identity is var own && own.Node == template.Node && !IsRegistered(fs))
+                await NumberAsync(own.Uuid, own.Path, [new("m", $"{own.Id}")], cancel);
+    }
+
+    private async Task<FsId> NumberAsync(
+        string uuid,
+        string path,
+        KeyValuePair<string, string>[] options,
+        CancellationToken cancel
+    )
+    {
+        var report = await StoreCheck.RetryAsync(
+            () => root.AdministerAsync("fs", "number", [uuid, template.Node, path, template.Group], options, cancel),
+            cancel
+        );
+        return new FsId(uint.Parse(report.Records.Single().Pairs.Single(pair => pair.Key == "id").Value));
+    }
+
+    private async Task<IEnumerable<FsView>> ListAsync(CancellationToken cancel) =>
+        (await StoreCheck.RetryAsync(() => root.FilesystemsAsync(cancel), cancel)).Rows;
+
+    private static bool IsRegistered(FsView fs) => fs.Configured[FsConfiguration.UuidKey].Length > 0;
+}

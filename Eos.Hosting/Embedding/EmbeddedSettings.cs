@@ -1,0 +1,126 @@
+using System.Net;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Eos.Host;
+using Eos.Host.Http;
+using Eos.Journal;
+using Eos.Remoting;
+
+namespace Eos.Hosting;
+
+/// <summary>Turns <see cref="EosOptions"/> into settings of the application's actor system and of the node.</summary>
+internal static class EmbeddedSettings
+{
+    /// <summary>What the application's configuration falls back to.</summary>
+    public static Config ForApplication(EosOptions options)
+    {
+        options.Validate();
+        var remoting = Parse("""akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }""");
+        return remoting.WithFallback(
+            options.Voters is null
+                ? StopBetween("before-cluster-shutdown", "cluster-sharding-shutdown-region")
+                    .WithFallback(ForJournal(options))
+                : StopBetween("before-actor-system-terminate", "actor-system-terminate")
+        );
+    }
+
+    /// <summary>
+    /// The options come first, then `eos` in the application's configuration, then an embedded node's defaults.
+    /// </summary>
+    public static HostOptions ForNode(ActorSystem system, EosOptions options)
+    {
+        var own = system.Settings.Config.GetConfig("eos") is { IsEmpty: false } eos
+            ? eos.Root.AtKey("eos")
+            : Config.Empty;
+        var host = own.GetString(NodeConfig.HostKey) ?? Cluster.Get(system).SelfAddress.Host!;
+        var ports = PortsOf(options).Where(port => port.Number is not null).ToList();
+        string[] overrides =
+        [
+            .. ports.Select(port => $"{port.Key}={port.Number}"),
+            .. options.SocketPath is { } socket
+                ? [$"eos.socket.path={Path.GetFullPath(socket)}"]
+                : Array.Empty<string>(),
+            .. options.Voters is { } voters ? [$"eos.qdb.voters={voters}"] : Array.Empty<string>(),
+        ];
+        string[] roles = options.Voters is null ? [EosNode.Mgm, EosNode.Fst] : [EosNode.Qdb, EosNode.Mgm, EosNode.Fst];
+        var data = DiskPaths.Normalize(options.DataFolder);
+        return new HostOptions(data, Path.GetFileName(data), roles, [], null, overrides)
+        {
+            Host = options.Voters is null ? null : host,
+            Disks = [.. options.Disks.Select(DiskPaths.Normalize)],
+            Protocols = ports.Aggregate(NodeProtocols.None, (all, port) => all | port.Protocol),
+            Embedded = own.WithFallback(DefaultsOf(options, host)),
+        };
+    }
+
+    private static (NodeProtocols Protocol, string Key, int? Number)[] PortsOf(EosOptions options) =>
+        [
+            (NodeProtocols.Http, "eos.http.mgm-port", options.HttpPort),
+            (NodeProtocols.WebDav, "eos.dav.port", options.WebDavPort),
+            (NodeProtocols.S3, "eos.s3.port", options.S3Port),
+            (NodeProtocols.Root, "eos.root.port", options.RootPort),
+        ];
+
+    /// <summary>The node is reached wherever the application's actor system is.</summary>
+    private static Config DefaultsOf(EosOptions options, string host)
+    {
+        var bind =
+            !HostSettings.IsLoopback(host) ? "0.0.0.0"
+            : IPAddress.TryParse(host, out _) ? host
+            : "127.0.0.1";
+        return Parse(
+            $$"""
+            akka {
+              loggers = []
+              stdout-loglevel = OFF
+              coordinated-shutdown.run-by-clr-shutdown-hook = off
+            }
+            {{NodeSetup.PortKey}} = {{options.RaftPort}}
+            eos {
+              node.host = {{SettingsFile.Quote(host)}}
+              http { bind = "{{bind}}", fst-port = 0 }
+              root.fst-port = 0
+              socket.path = {{(options.Voters is null ? "off" : "data")}}
+            }
+            """
+        );
+    }
+
+    private static Config ForJournal(EosOptions options)
+    {
+        var isShared = options.Shared is not null;
+        var own = Parse(
+            $$"""
+            akka.remote.dot-netty.tcp.maximum-frame-size = 4194304b
+            eos.persistence {
+              journal-plugin = {{SettingsFile.Quote(options.Shared?.JournalPlugin ?? OwnJournal.JournalId)}}
+              snapshot-plugin = {{SettingsFile.Quote(options.Shared?.SnapshotPlugin ?? OwnJournal.SnapshotsId)}}
+              filesystem-journal-plugin = {{OwnJournal.JournalId}}
+              filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
+            }
+            eos.namespace.role = {{SettingsFile.Quote(options.Role)}}
+            eos.gateway {
+              replicas = {{(isShared ? "2" : "auto")}}
+              one-replica-alone = {{(isShared ? "on" : "off")}}
+              reachable = {{(PortsOf(options).Any(port => port.Number is not null) ? "on" : "off")}}
+            }
+            """
+        );
+        return EosSerializer
+            .Bindings.WithFallback(own)
+            .WithFallback(OwnJournal.At(DataFolder.JournalOf(options.DataFolder)));
+    }
+
+    private static Config StopBetween(string before, string after) =>
+        Parse(
+            $$"""
+            akka.coordinated-shutdown.phases {
+              {{Embedding.StopPhase}} { depends-on = [{{before}}], timeout = 60s }
+              {{after}}.depends-on = [{{before}}, {{Embedding.StopPhase}}]
+            }
+            """
+        );
+
+    private static Config Parse(string hocon) => ConfigurationFactory.ParseString(hocon);
+}

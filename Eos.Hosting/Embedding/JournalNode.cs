@@ -1,0 +1,90 @@
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Host;
+using Eos.Host.Callers;
+using Eos.Host.Http;
+using Eos.Identity;
+using Eos.Remoting;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Hosting;
+
+/// <summary>A node in the application's actor system, with its metadata in an Akka.Persistence journal.</summary>
+internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmbeddedBackend
+{
+    private readonly HostOptions _host = EmbeddedSettings.ForNode(system, options);
+    private Config _config = Config.Empty;
+    private DataFolder? _folder;
+    private NodeRuntime? _runtime;
+    private CapabilityKey? _key;
+    private volatile string _state = "starting";
+
+    public NodePorts Ports => _runtime!.Ports;
+
+    private HostSettings NodeSettings => HostSettings.From(new Settings(_config, "eos.node"));
+
+    public async Task PrepareAsync()
+    {
+        Embedding.Begin(system, hasPeers: options.Shared is not null);
+        Embedding.CheckNames(system);
+        _folder = DataFolder.Take(options.DataFolder);
+        system.RegisterOnTermination(_folder.Dispose); // its journal is open until then
+        if (RaftNode.HasRunIn(_folder))
+            throw new ConfigurationException($"the node in {_folder.Path} has a Raft group: call EosOptions.UseRaft");
+        await new NodeSetup(_host, _folder).RunAsync(CancellationToken.None);
+        _config = NodeConfig.Remembered(_host);
+        _key = KeyOf(options.Shared?.Secret ?? Keytab.ClientKeyOf(_folder.Keytab));
+        var keys = new CapabilityKeys(_key, null);
+        _runtime = new NodeRuntime(system, _config, _host, NodeSettings, _folder, () => keys);
+        await _runtime.OpenEndpointsAsync(() => new Health(_host.Name, _host.Roles, _state, _runtime.DescribeHealth()));
+    }
+
+    public async Task RunAsync(NodeGateway gateway, CancellationToken stop)
+    {
+        var runtime = _runtime!;
+        await Membership.WaitUntilUpAsync(system, stop);
+        RefuseOtherStores();
+        Embedding.CheckNames(system);
+        var store = await EmbeddedStore.CheckAsync(system, _folder!, stop);
+        runtime.StartActors(group: null, TicketKeys.Of(() => SignedTicket.KeyOf(_key!)));
+        var opened = await store.OpenAsync(runtime.Root, stop);
+        var fst = FilesystemSettings.From(new Settings(_config, "eos.fst"));
+        var filesystems = new EmbeddedFilesystems(system, runtime.Root, NodeSettings, fst, _folder!, runtime.Template);
+        await runtime.StartDisksAsync(opened, await filesystems.PlanAsync(_host.Name, stop), stop);
+        await runtime.WaitUntilServingAsync(stop);
+        await filesystems.RegisterAsync(stop);
+        _state = "up";
+        gateway.Open(system, runtime.Handles.Gateway!);
+        await Task.Delay(Timeout.Infinite, stop);
+    }
+
+    public async Task CloseAsync()
+    {
+        if (_runtime is not null)
+            await _runtime.DisposeAsync();
+    }
+
+    /// <summary>
+    /// A directory may live on any node that has Eos: its events must not lie in the data folder of one.
+    /// </summary>
+    private void RefuseOtherStores()
+    {
+        var self = Cluster.Get(system).SelfMember;
+        var older = Membership
+            .WithRole(system, options.Role)
+            .FirstOrDefault(member => !member.Equals(self) && member.IsOlderThan(self));
+        if (options.Shared is null && older is not null)
+            throw new ConfigurationException(
+                $"{older.Address} may have Eos as well: call EosOptions.UseRaft, name the stores that all nodes reach "
+                    + "(EosOptions.Shared), or the role of the only node that has Eos (EosOptions.Role)"
+            );
+    }
+
+    private static CapabilityKey KeyOf(string secret) =>
+        new(1, [.. HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), "eos capabilities"u8)]);
+}

@@ -1,0 +1,96 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Host;
+
+/// <summary>The new node's side of a join.</summary>
+internal static class JoinClient
+{
+    private const int Tries = 20,
+        LongestAnswer = 1 << 20;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10),
+        Pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The address that this machine has towards the node of the token.</summary>
+    /// <exception cref="EosException">That node can't be reached.</exception>
+    public static async Task<string> OwnAddressAsync(JoinToken token, CancellationToken cancel)
+    {
+        var url = UrlOf(token);
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(url.IdnHost, url.Port, cancel).AsTask().WaitAsync(Timeout, cancel);
+        }
+        catch (Exception e) when (e is SocketException or TimeoutException)
+        {
+            throw Unreachable(token, e);
+        }
+        var address = ((IPEndPoint)socket.LocalEndPoint!).Address;
+        return (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
+    }
+
+    /// <summary>Repeats for some seconds while the outcome is unknown.</summary>
+    /// <exception cref="EosException">It is refused, or not answered.</exception>
+    public static async Task<JoinGrant> AskAsync(JoinToken token, JoinRequest request, CancellationToken cancel)
+    {
+        using var http = DirectHttp.Client(Timeout);
+        http.Timeout = Timeout;
+        http.MaxResponseContentBufferSize = LongestAnswer;
+        for (var tried = 1; ; tried++)
+        {
+            try
+            {
+                var sealedRequest = token.Key.Seal(request);
+                var grant = await (
+                    token.Relay?.Invoke(sealedRequest, cancel) ?? PostAsync(http, token, sealedRequest, cancel)
+                );
+                return token.Key.Open<JoinGrant>(grant) ?? throw Foreign(token);
+            }
+            catch (EosException e) when (e.Why == Errno.TryAgain && tried < Tries)
+            {
+                await Task.Delay(Pause, cancel);
+            }
+        }
+    }
+
+    private static async Task<byte[]> PostAsync(
+        HttpClient http,
+        JoinToken token,
+        byte[] request,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            using var body = new ByteArrayContent(request);
+            using var answer = await http.PostAsync(UrlOf(token), body, cancel);
+            if (answer.IsSuccessStatusCode)
+                return await answer.Content.ReadAsByteArrayAsync(cancel);
+            if (
+                !answer.Headers.TryGetValues(FstProtocol.ErrnoHeader, out var values)
+                || !int.TryParse(values.First(), CultureInfo.InvariantCulture, out var errno)
+            )
+                throw Foreign(token);
+            throw new EosException(
+                (Errno)errno,
+                PlainText.OneLine((await answer.Content.ReadAsStringAsync(cancel)).Trim())
+            );
+        }
+        catch (Exception e) when (e is HttpRequestException or TaskCanceledException && !cancel.IsCancellationRequested)
+        {
+            throw Unreachable(token, e);
+        }
+    }
+
+    private static EosException Foreign(JoinToken token) =>
+        new(Errno.BadMessage, $"what answers at {token.Place} did not make this token");
+
+    private static Uri UrlOf(JoinToken token) => new($"http://{token.Place}/join");
+
+    private static EosException Unreachable(JoinToken token, Exception cause) =>
+        new(Errno.NoNetwork, $"the node of the join token does not answer at {token.Place}: {cause.Message}");
+}

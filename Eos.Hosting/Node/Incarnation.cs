@@ -1,0 +1,285 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Host.Callers;
+using Eos.Host.Http;
+using Eos.Host.Resp;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Raft;
+using Eos.Roster;
+using Eos.Uplinks;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>
+/// Manages one run of a node's actor system and ends with it. It starts, in order: the endpoints, which initially
+/// reject requests; the Raft member; the session and cluster, or the uplink; the keys, directories and gateway; and the
+/// filesystems.
+/// </summary>
+internal sealed class Incarnation
+{
+    private const string Down = "down",
+        Trouble = "trouble",
+        WaitingForGroup = "waiting-for-group";
+    private static readonly TimeSpan Watch = TimeSpan.FromMilliseconds(500),
+        Timeout = TimeSpan.FromSeconds(5);
+    private readonly ActorSystem _system;
+    private readonly HostOptions _options;
+    private readonly HostSettings _settings;
+    private readonly DataFolder _folder;
+    private readonly Action _changed;
+    private readonly KvGroup _group;
+    private readonly ActorMeter _actors;
+    private readonly CancellationTokenSource _ended = new();
+    private readonly object _becoming = new();
+    private RespDoor? _redis;
+    private QdbMember.Started? _started;
+    private volatile NodeAdmin? _admin;
+    private volatile NodeRoster? _roster;
+    private volatile Uplink? _uplink;
+    private volatile RaftNodeProtocol.MemberStatus? _member;
+    private string _step = "starting";
+    private volatile bool _isServing;
+
+    public Incarnation(
+        ActorSystem system,
+        HostOptions options,
+        HostSettings settings,
+        DataFolder folder,
+        Action changed
+    )
+    {
+        _system = system;
+        _options = options;
+        _settings = settings;
+        _folder = folder;
+        _changed = changed;
+        _group = KvGroup.Get(system);
+        _actors = new ActorMeter((ExtendedActorSystem)system);
+        Runtime = new NodeRuntime(system, system.Settings.Config, options, settings, folder, () =>
+            _roster?.Signing.Keys
+        );
+    }
+
+    public NodeRuntime Runtime { get; }
+
+    /// <summary>Null until the node serves.</summary>
+    public NodeAdmin? Admin => _isServing ? _admin : null;
+
+    public NodePorts Ports { get; private set; } = new(0, 0, 0, 0);
+
+    /// <summary>`up` while it serves; else what it waits for.</summary>
+    public string State { get; private set; } = "starting";
+
+    /// <summary>
+    /// While the member applies its log again: the entry that it has come to and the last, "12000/50000"; else empty.
+    /// </summary>
+    public string Applied { get; private set; } = "";
+
+    /// <summary>Returns when the node serves; closes the endpoints when the actor system has ended.</summary>
+    public async Task BringUpAsync()
+    {
+        _ = _system.WhenTerminated.ContinueWith(_ => _ended.CancelAsync(), TaskScheduler.Default).Unwrap();
+        try
+        {
+            var store = new NodeStore(_system, _folder);
+            if (_options.Roles.Contains(EosNode.Qdb))
+                store.CheckMember();
+            if (_options.Roles.Contains(EosNode.Fst))
+                OwnJournal.WarmUp(_system);
+            await OpenEndpointsAsync();
+            var group = await StartMemberAsync();
+            _ = WatchAsync(group.Member);
+            await store.CheckGroupAsync(_ended.Token);
+            group = await NodeEntry.EnterAsync(_system, _options, group, _ended.Token);
+            _uplink = group.Uplink;
+            Reach("starting");
+            _roster = await NodeMembership.JoinAsync(
+                _system,
+                _options.Name,
+                _settings,
+                _folder,
+                Runtime.Endpoints,
+                hasRedis: _redis is not null,
+                _uplink,
+                _ended.Token
+            );
+            _roster.Member = () => _member;
+            group = group with { Roster = _roster };
+            var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
+            NodeAdmin.Listen(_system, _roster.Self.Place, admin.Task);
+            Runtime.StartActors(group, TicketKeys.Of(_roster.Signing));
+            if (_options.Roles.Contains(EosNode.Mgm))
+                DrainedStop.AnswerFirst(_system, Runtime.PortClient, () => _roster.IsDrained);
+            if (_options.Roles.Contains(EosNode.Fst))
+                await StartDisksAsync(await store.OpenAsync(_roster, Runtime.Root, _ended.Token));
+            await Runtime.WaitUntilServingAsync(_ended.Token);
+            await StartAdminAsync();
+            admin.SetResult(_admin!);
+            _ended.Token.ThrowIfCancellationRequested();
+            _isServing = true;
+            Become(Standing);
+        }
+        catch (Exception e)
+            when (_ended.IsCancellationRequested || CoordinatedShutdown.Get(_system).ShutdownReason is not null)
+        {
+            _system.Log.Info("this incarnation ends while it comes up: {0}", e.Message);
+        }
+    }
+
+    public async Task CloseAsync()
+    {
+        Become(Down);
+        _actors.Dispose();
+        await Runtime.DisposeAsync();
+        if (_redis is not null)
+            await _redis.DisposeAsync();
+    }
+
+    public Health Health()
+    {
+        var parts = _uplink is { } uplink ? HealthParts.Of(uplink) : HealthParts.Of(Cluster.Get(_system), Holds);
+        if (_member is { } member)
+            parts.Add(new("qdb", HealthParts.Of(member)));
+        parts.AddRange(Runtime.DescribeHealth());
+        return new Health(
+            _options.Name,
+            _options.Roles,
+            State == "up" && _roster!.IsDrained ? "drained" : State,
+            parts
+        );
+    }
+
+    /// <summary>Whether the instance counts this node as alive.</summary>
+    private bool Holds => _uplink?.Now.Holds ?? (_group.HasSession && _group.Session.Holds);
+
+    private async Task OpenEndpointsAsync()
+    {
+        if (_options.Roles.Contains(EosNode.Qdb) && _options.Protocols.HasFlag(NodeProtocols.Redis))
+            _redis = await RespDoor.OpenAsync(_system);
+        await Runtime.OpenEndpointsAsync(Health);
+        Runtime.Endpoints.Join = http => JoinPage.AnswerAsync(http, _admin?.Invitations);
+        Ports = Runtime.Ports with { Redis = _redis?.Port ?? 0 };
+        Reach(WaitingForGroup);
+    }
+
+    private async Task<EosGroup> StartMemberAsync()
+    {
+        var members = QdbSettings.From(new Settings(_system.Settings.Config, "eos.qdb")).Members;
+        var isolation = NodeConfig.Isolation(_settings, members.Select(m => m.Value));
+        if (isolation is not null)
+            _system.Log.Warning("{0}", isolation);
+        if (!_options.Roles.Contains(EosNode.Qdb))
+        {
+            _group.Serve(null, members.Union(NodeRecord.Read(_folder.Path).Members.Select(m => new MemberId(m))));
+            return new EosGroup(ActorRefs.Nobody, [.. members.Select(m => m.Value)]);
+        }
+        var info = new RaftNodeProtocol.PeerCard(
+            new RaftNodeProtocol.MemberEndpoints(Place(Ports.Redis), Place(Ports.Mgm)),
+            NodeVersion.Server
+        );
+        var started = _started = await new MemberStart(_system, _folder, info).RunAsync(_ended.Token);
+        _redis?.Serve(started.Member, started.Machine, started.Folder);
+        return new EosGroup(started.Member, started.Members) { Compact = started.Compact };
+    }
+
+    private string Place(int port) => port == 0 ? "" : $"{_settings.Host}:{port}";
+
+    private Task StartDisksAsync(MetadataStore store)
+    {
+        var count = FilesystemSettings.From(new Settings(_system.Settings.Config, "eos.fst")).Filesystems;
+        var inFolder = NodeFilesystems.Plan(_folder, _settings.FilesystemsOf(_options.Name, count));
+        return Runtime.StartDisksAsync(store, inFolder, _ended.Token);
+    }
+
+    private async Task StartAdminAsync()
+    {
+        var admin = new NodeAdmin(
+            new(_system, _folder, _roster!, $"{_settings.Host}:{Ports.Mgm}", _started, Runtime.Root, Runtime.Disks),
+            _ended.Token
+        );
+        admin.Start();
+        _admin = admin;
+        if (_options.PrintsToken && Ports.Mgm != 0)
+            Console.WriteLine($"the next node joins with:  eos server --data DIR --join {await admin.InviteAsync()}");
+    }
+
+    /// <summary>Looks at session and member, also while the node comes up: without space it may never be up.</summary>
+    private async Task WatchAsync(IActorRef member)
+    {
+        using var meter = new NodeMeter(_system.Settings.Config, () => _member);
+        using var timer = new PeriodicTimer(Watch);
+        do
+        {
+            try
+            {
+                if (_started is not null)
+                    _member = await member.Ask<RaftNodeProtocol.MemberStatus>(
+                        new RaftNodeProtocol.DescribeMember(),
+                        Timeout
+                    );
+            }
+            catch (AskTimeoutException)
+            {
+                // it is busy, or ending
+            }
+            if (_ended.IsCancellationRequested)
+                return;
+            if (_isServing || HasTrouble || State == Trouble)
+                Become(Standing);
+            TellApplied();
+        } while (await timer.WaitForNextTickAsync());
+    }
+
+    private void TellApplied()
+    {
+        var applied = "";
+        if (!_isServing && _member is { Log: var log } && log.Applied.Next < log.LogSize)
+            applied = $"{log.Applied}/{log.LogSize.Value - 1}";
+        lock (_becoming)
+        {
+            if (applied == Applied || State == Down)
+                return;
+            Applied = applied;
+            _changed();
+        }
+    }
+
+    private bool HasTrouble => _member?.Health is { } health && health.Trouble.Length + health.Stopped.Length > 0;
+
+    /// <summary>
+    /// A node whose session does not hold answers for no directory; one whose member's disk refuses, or that has
+    /// stopped, needs help, which is more to say.
+    /// </summary>
+    private string Standing =>
+        HasTrouble ? Trouble
+        : !_isServing ? _step
+        : Holds ? "up"
+        : WaitingForGroup;
+
+    private void Reach(string step)
+    {
+        _step = step;
+        Become(Standing);
+    }
+
+    /// <summary>
+    /// Whoever ends it and whoever watches it say so on different threads; after the end nothing else is said.
+    /// </summary>
+    private void Become(string state)
+    {
+        lock (_becoming)
+        {
+            if (state == State || State == Down)
+                return;
+            State = state;
+            if (state == Down)
+                Applied = "";
+            _changed();
+        }
+    }
+}

@@ -1,0 +1,178 @@
+using System.ComponentModel;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>
+/// Runs a node by starting successive incarnations of its actor system on the same ports, and reports its status.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class Node(HostOptions options, DataFolder folder)
+{
+    private readonly Config _config = NodeConfig.Build(options, folder);
+    private readonly HostSettings _settings = HostSettings.From(
+        new Settings(NodeConfig.Build(options, folder), "eos.node")
+    );
+    private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly object _saying = new();
+    private Task _closing = Task.CompletedTask;
+    private bool _cameUp;
+    private long _said;
+    private NodePorts _ports = new(0, 0, 0, 0);
+
+    /// <summary>Fails when the first incarnation could not come up, or metadata are damaged beyond repair.</summary>
+    public Task Failed => _failed.Task;
+
+    /// <summary>Ends when the endpoints of the last incarnation are closed.</summary>
+    public Task Closed => _closing;
+
+    public TimeSpan RestartPause => _settings.RestartPause;
+
+    public TimeSpan TrimAfter => _settings.TrimAfter;
+
+    internal TraceSettings Traces => TraceSettings.From(new Settings(_config, "eos.traces"));
+
+    /// <summary>
+    /// Waits until the port by which others know this node is free. Once, before the first incarnation.
+    /// </summary>
+    public async Task TakePortAsync() =>
+        _ports = _ports with { Remoting = await RemotingPort.TakeAsync(_config, folder, _settings.PortPatience) };
+
+    /// <summary>Is told of each actor system before anything runs in it.</summary>
+    internal Action<ActorSystem>? Created { get; init; }
+
+    /// <summary>Is told of each incarnation that has come up.</summary>
+    internal Action<ActorSystem, Incarnation>? Started { get; init; }
+
+    /// <summary>Runs incarnations until it is asked to stop, or <see cref="Failed"/>.</summary>
+    /// <param name="report">Is told why a further incarnation could not start.</param>
+    internal async Task RunAsync(Action<string> report, CancellationToken stop)
+    {
+        await TakePortAsync();
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var loop = new NodeLoop(Start, RestartPause, e =>
+            report($"the next incarnation could not start, will try again: {e.Message}")
+        );
+        var running = loop.Run(ended.Token);
+        var first = await Task.WhenAny(running, Failed);
+        await ended.CancelAsync();
+        await running;
+        await Closed;
+        await first;
+    }
+
+    /// <summary>Starts the next incarnation; it goes on coming up after this returns.</summary>
+    public ActorSystem Start()
+    {
+        var system = ActorSystem.Create("eos", Pinned().WithFallback(_config));
+        Created?.Invoke(system);
+        _ = BringUpAsync(system);
+        return system;
+    }
+
+    /// <summary>The ports of the incarnation before: others know this node by them.</summary>
+    private Config Pinned() =>
+        ConfigurationFactory.ParseString(
+            string.Join(
+                '\n',
+                new[]
+                {
+                    ("akka.remote.dot-netty.tcp.port", _ports.Remoting),
+                    ("eos.http.mgm-port", _ports.Mgm),
+                    ("eos.http.fst-port", _ports.Fst),
+                    ("eos.resp.port", _ports.Redis),
+                    ("eos.root.port", _ports.Root),
+                    ("eos.root.fst-port", _ports.RootFst),
+                    ("eos.dav.port", _ports.Dav),
+                    ("eos.dav.ssl-port", _ports.SecureDav),
+                    ("eos.s3.port", _ports.S3),
+                    ("eos.s3.ssl-port", _ports.SecureS3),
+                }
+                    .Where(port => port.Item2 != 0)
+                    .Select(port => $"{port.Item1} = {port.Item2}")
+            )
+        );
+
+    private async Task BringUpAsync(ActorSystem system)
+    {
+        try
+        {
+            await _closing;
+            Incarnation? incarnation = null;
+            incarnation = new Incarnation(system, options, _settings, folder, () => Say(system, incarnation!));
+            _closing = CloseAsync(system, incarnation);
+            await incarnation.BringUpAsync();
+            _cameUp = true;
+            if (incarnation.Admin is not null)
+                Started?.Invoke(system, incarnation);
+        }
+        catch (Exception e)
+        {
+            if (e is Kernel.EosException)
+                system.Log.Error("the node did not come up: {0}", e.Message);
+            else
+                system.Log.Error(e, "the node did not come up");
+            if (!_cameUp || e is Kv.StateRefused { IsDamage: true } or Raft.RaftLogRefused { IsDamage: true })
+                _failed.TrySetException(e);
+            await system.Terminate();
+        }
+    }
+
+    private static async Task CloseAsync(ActorSystem system, Incarnation incarnation)
+    {
+        await system.WhenTerminated;
+        await incarnation.CloseAsync();
+    }
+
+    /// <summary>
+    /// One at a time, so that the last that is said is what the file says. A disk without room keeps nobody from
+    /// serving: what could not be written is written later.
+    /// </summary>
+    /// <param name="late">What was said last when this could not be written: said only if nothing newer has been;
+    ///     null: this is new.</param>
+    private void Say(ActorSystem system, Incarnation incarnation, long? late = null)
+    {
+        lock (_saying)
+        {
+            if (late is { } last && last != _said)
+                return;
+            var turn = ++_said;
+            var host = _settings.Host;
+            var ports = incarnation.Ports;
+            // the port that remoting binds is the one that was taken; others may know this node by another
+            // (public-port)
+            if (ports.Remoting != 0)
+                _ports = ports with { Remoting = _ports.Remoting };
+            try
+            {
+                folder.WriteStatus(
+                    $"{options.Name} roles={string.Join(',', options.Roles)} state={incarnation.State} "
+                        + $"remoting={Place(ports.Remoting)} "
+                        + $"http={Place(ports.Mgm)} fst={Place(ports.Fst)} redis={Place(ports.Redis)} "
+                        + $"root={Place(ports.Root)} rootfst={Place(ports.RootFst)} "
+                        + (ports.HasRootTls ? "roots=on" : "roots=off")
+                        + $" dav={Place(ports.Dav)} davs={Place(ports.SecureDav)}"
+                        + $" s3={Place(ports.S3)} s3s={Place(ports.SecureS3)}"
+                        + (incarnation.Applied.Length > 0 ? $" applied={incarnation.Applied}" : "")
+                );
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                system.Log.Warning("the status of the node can not be written yet: {0}", e.Message);
+                _ = SayLaterAsync(turn, system, incarnation);
+            }
+
+            string Place(int port) => port == 0 ? "-" : $"{host}:{port}";
+        }
+    }
+
+    /// <summary>Also when the actor system has ended; but not when there is something newer to say.</summary>
+    private async Task SayLaterAsync(long turn, ActorSystem system, Incarnation incarnation)
+    {
+        await Task.Delay(RestartPause);
+        Say(system, incarnation, turn);
+    }
+}

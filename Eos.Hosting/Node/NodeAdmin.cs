@@ -1,0 +1,216 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Eos.Api;
+using Eos.Client;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Raft;
+using Eos.Roster;
+using static Eos.Admin.NodeAdminProtocol;
+using static Eos.Gateway.GatewayProtocol;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>What the administration of a node works with.</summary>
+/// <param name="HttpPlace">`host:port` of its HTTP port, which is 0 if it has none.</param>
+/// <param name="Member">Its member of the group; null: it has none.</param>
+/// <param name="Root">Reaches a gateway as root.</param>
+/// <param name="Disks">Null: it has not the role fst.</param>
+internal sealed record NodeAdminParts(
+    ActorSystem System,
+    DataFolder Folder,
+    NodeRoster Roster,
+    string HttpPlace,
+    QdbMember.Started? Member,
+    EosClient Root,
+    NodeDisks? Disks
+);
+
+/// <summary>
+/// Carries out the commands for this node's disks, member, tokens and backups, and does what of that is due by itself.
+/// </summary>
+internal sealed class NodeAdmin
+{
+    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
+
+    private readonly NodeAdminParts _parts;
+    private readonly MachineSettings _settings;
+    private readonly NodeNames _names;
+    private readonly GroupRows _rows;
+    private readonly GroupMembers _members;
+    private readonly MemberOrders _memberOrders;
+    private readonly Backups? _backups;
+    private readonly BackupReceiver? _backupReceiver;
+    private readonly CancellationToken _ended;
+    private string[] _membersKnown = [];
+
+    public NodeAdmin(NodeAdminParts parts, CancellationToken ended)
+    {
+        var config = parts.System.Settings.Config;
+        var clock = SystemClock.Instance;
+        _parts = parts;
+        _ended = ended;
+        _settings = MachineSettings.From(new Settings(config, "eos"));
+        _names = new NodeNames(parts.Roster);
+        _rows = new GroupRows(KvGroup.Get(parts.System).Client);
+        _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters);
+        _memberOrders = new MemberOrders(_names, _members);
+        Invitations = new Invitations(parts.HttpPlace, _rows, _members, config, parts.Folder.Keytab, clock);
+        var state = StateSettings.From(new Settings(config, "eos.qdb.state"));
+        if (parts.Disks is { } disks)
+            _backupReceiver = new BackupReceiver(Self.Place, disks, state);
+        if (parts.Member is { Machine: KvEngine engine } member)
+        {
+            var onDisks = new DiskBackupWriter(parts.System, parts.Roster, engine, member.Folder, state, parts.Disks);
+            _backups = new Backups(Self, _settings.Backup, state, engine, onDisks, _rows, clock, parts.System.Log);
+        }
+    }
+
+    public Invitations Invitations { get; }
+
+    private NodeInfo Self => _names.Self;
+
+    /// <summary>Takes orders before the node's gateway serves; they wait for the rest of the start.</summary>
+    public static void Listen(ActorSystem system, string place, Task<NodeAdmin> admin) =>
+        system.ActorOf(Props.Create(() => new Receiver(place, admin)), Name);
+
+    public void Start()
+    {
+        _ = RepeatAsync(_members.AdvanceAsync);
+        if (_parts.Member is null || NodeRecord.Read(_parts.Folder.Path).HasJoined)
+            _ = RepeatAsync(FollowMembersAsync);
+        if (_backups is null)
+            return;
+        _ = RepeatAsync(_backups.KeepScheduleAsync);
+        _ = RepeatAsync(_backups.KeepDiskScheduleAsync);
+    }
+
+    public Task<JoinToken> InviteAsync() => Invitations.InviteAsync(_settings.TokenLife);
+
+    /// <summary>A node must find the group also when all members that it was told of at first are gone.</summary>
+    private Task FollowMembersAsync()
+    {
+        string[] members = [.. _parts.Roster.Last.Members.Remove(Self.Place)];
+        if (members.Length == 0 || members.SequenceEqual(_membersKnown))
+            return Task.CompletedTask;
+        if (_parts.Member is null)
+            KvGroup.Get(_parts.System).Serve(null, members.Select(member => new MemberId(member)));
+        NodeRecord.Change(_parts.Folder.Path, record => record with { Members = [.. members] });
+        _membersKnown = members;
+        return Task.CompletedTask;
+    }
+
+    private async Task RepeatAsync(Func<Task> work)
+    {
+        using var timer = new PeriodicTimer(Look);
+        do
+        {
+            try
+            {
+                await work();
+            }
+            catch (Exception e)
+                when (e is EosException or IOException or UnauthorizedAccessException or ConfigurationException)
+            {
+                _parts.System.Log.Debug("the administration of the node tries again: {0}", e.Message);
+            }
+        } while (await timer.WaitForNextTickAsync() && !_ended.IsCancellationRequested);
+    }
+
+    private async Task<INodeReply> AnswerAsync(Order order)
+    {
+        try
+        {
+            return await RunAsync(order) ?? (INodeReply)new NotMine(Self.Place);
+        }
+        catch (EosException refusal)
+        {
+            return new Admin.NodeAdminProtocol.Failed(Self.Place, refusal.Why, refusal.Message);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)
+        {
+            var why = e is UnauthorizedAccessException ? Errno.AccessDenied : Errno.InputOutput;
+            return new Admin.NodeAdminProtocol.Failed(Self.Place, why, e.Message);
+        }
+    }
+
+    private async Task<Answer?> RunAsync(Order order) =>
+        (order.Noun, order.Verb) switch
+        {
+            ("qdb", _) => await _memberOrders.RunAsync(order),
+            ("fs", "add") when _parts.Disks is { } disks && await _names.IsSelfAsync(order.Argument(0)) =>
+                await AddAsync(disks, DiskPaths.Normalize(order.Argument(1))),
+            ("node", "token") when order.IsFirst => await TokenAsync([]),
+            ("node", "replace") when order.IsFirst => await TokenAsync(await GiveUpAsync(order.Argument(0))),
+            ("backup", BackupReceiver.Verb) => await Task.Run(() => _backupReceiver?.Receive(order)),
+            ("backup", _) when _backups is not null && await IsForBackupAsync(order) => await _backups.RunAsync(order),
+            _ => null,
+        };
+
+    /// <summary>The node that is named, else the one that was asked, else the leader.</summary>
+    private async Task<bool> IsForBackupAsync(Order order) =>
+        order.Option("node") is { Length: > 0 } node
+            ? await _names.IsSelfAsync(node)
+            : order.IsFirst || await _members.DescribeAsync() is { Leadership.Serves: true };
+
+    private async Task<Answer> AddAsync(NodeDisks disks, string path)
+    {
+        var id = await disks.AddAsync(path, _ended);
+        return new Answer(
+            Self.Place,
+            [AdminRecord.Empty.Add("id", id.Value).Add("node", Self.Name).Add("path", path)],
+            [$"success: {path} on {Self.Name} is filesystem {id}"]
+        );
+    }
+
+    private async Task<Answer> TokenAsync(IEnumerable<string> before)
+    {
+        var token = $"{await InviteAsync()}";
+        var record = AdminRecord.Empty.Add("token", token).Add("life", (ulong)_settings.TokenLife.TotalSeconds);
+        return new Answer(Self.Place, [record], [.. before, token]);
+    }
+
+    /// <summary>Takes a lost node out of the instance. Each step can be repeated.</summary>
+    private async Task<List<string>> GiveUpAsync(string arg)
+    {
+        var root = _parts.Root;
+        var node = NodeNames.Find(await _names.ReadAsync(), arg)
+            ?? throw new EosException(Errno.NoEntry, $"there is no node '{arg}'");
+        if (await _names.KeepsRunningAsync(node))
+            throw new EosException(Errno.Busy, $"{node.Name} runs: only a node that is stopped or lost is replaced");
+
+        var lines = new List<string>();
+        await _members.WithdrawAsync(node.Place);
+        if ((await _members.ReadAsync()).Contains(node.Place))
+            lines.AddRange((await root.AdministerAsync("qdb", "rm", [node.Place], null, _ended)).Lines);
+        var filesystems = (await root.FilesystemsAsync(_ended)).Rows;
+        foreach (var fs in filesystems.Where(fs => fs.Report.Identity.Node == node.DataPlace))
+            lines.AddRange((await root.AdministerAsync("fs", "retire", [$"{fs.Id}"], [new("dead", "")], _ended)).Lines);
+        await Backups.ForgetAsync(_rows, node);
+        await root.AdministerAsync("node", "forget", [node.Place], null, _ended);
+        lines.Add($"success: {node.Name} is given up. Its successor joins by 'eos server --join' with this token:");
+        return lines;
+    }
+
+    private sealed class Receiver : ReceiveActor
+    {
+        /// <summary>Less than the gateway waits for an answer.</summary>
+        private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
+
+        public Receiver(string place, Task<NodeAdmin> admin) =>
+            Receive<Order>(order => AnswerAsync(place, admin, order).PipeTo(Sender));
+
+        private static async Task<INodeReply> AnswerAsync(string place, Task<NodeAdmin> starting, Order order)
+        {
+            await ((Task)starting.WaitAsync(Timeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (starting.IsCompletedSuccessfully)
+                return await (await starting).AnswerAsync(order);
+            return order.IsFirst
+                ? new Admin.NodeAdminProtocol.Failed(place, Errno.TryAgain, "the node is starting")
+                : new NotMine(place);
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using System.ComponentModel;
+using Akka.Configuration;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Remoting;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>
+/// The settings of a node, the strongest first: --set, --config, what its folder remembers, what follows from folder
+/// and roles, the keys, what Eos ships.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class NodeConfig
+{
+    internal const string HostKey = "eos.node.host";
+
+    /// <summary>A node that has a name for others listens for them.</summary>
+    private static readonly Config Open = ConfigurationFactory.ParseString(
+        "eos { http.bind = \"0.0.0.0\", resp.bind = \"0.0.0.0\" }"
+    );
+
+    private static readonly Config Reachable = ConfigurationFactory.ParseString("eos.gateway.reachable = on");
+
+    public static Config Build(HostOptions options, DataFolder folder)
+    {
+        var given = Remembered(options);
+        var settings = HostSettings.From(new Settings(given.SafeWithFallback(Settings.Reference), "eos.node"));
+        var bind = new Settings(given.SafeWithFallback(Settings.Reference), "eos.http").Text("bind");
+        var own = given
+            .SafeWithFallback(given.HasPath(HostKey) || !HostSettings.IsLoopback(bind) ? Reachable : Config.Empty)
+            .SafeWithFallback(Derived(options, settings, folder))
+            .SafeWithFallback(given.HasPath(HostKey) ? Open : Config.Empty);
+        var all = own.SafeWithFallback(NodeKeytab.OpenOrCreate(folder, own))
+            .SafeWithFallback(EosNode.GroupConfiguration);
+        return Levels(all).WithFallback(all);
+    }
+
+    /// <summary>The engine's level can't change while it runs: see <see cref="Logs.NodeLogger"/>.</summary>
+    private static Config Levels(Config all) =>
+        ConfigurationFactory.ParseString(
+            $"akka.loglevel = DEBUG\neos.log.level = \"{all.GetString("akka.loglevel", "INFO")}\""
+        );
+
+    /// <summary>What stands on the command line and in the file that it names.</summary>
+    public static Config Given(HostOptions options)
+    {
+        var pairs = options.Host is { } host ? options.Overrides.Prepend($"{HostKey}={host}") : options.Overrides;
+        var given = pairs.Aggregate(Config.Empty, (all, pair) => all.SafeWithFallback(Pair(pair)));
+        if (options.ConfigFile is { } file)
+            given = given.SafeWithFallback(SettingsFile.Read(file, Environment.GetEnvironmentVariable));
+        return given.SafeWithFallback(options.Embedded);
+    }
+
+    /// <summary>The same with what the data folder remembers behind it.</summary>
+    internal static Config Remembered(HostOptions options) =>
+        Given(options).SafeWithFallback(NodeRecord.Read(options.Data).ToConfig());
+
+    /// <summary>
+    /// Says that members of the group can't reach this node, and which setting opens it; null: they can.
+    /// </summary>
+    public static string? Isolation(HostSettings settings, IEnumerable<string> members)
+    {
+        if (!HostSettings.IsLoopback(settings.Host))
+            return null;
+        var elsewhere = members.FirstOrDefault(member =>
+            !HostSettings.IsLoopback(member[..Math.Max(0, member.LastIndexOf(':'))])
+        );
+        if (elsewhere is null)
+            return null;
+        return $"other machines can't reach this node, which listens as {settings.Host}, and {elsewhere} is a "
+            + "member of "
+            + $"its group: set {HostKey} to the name by which they reach it";
+    }
+
+    /// <summary>
+    /// Before anything in the data folder is touched, which nodes of the earlier version must find as they left it.
+    /// </summary>
+    /// <exception cref="EosException">A member of the group runs one.</exception>
+    public static async Task RefuseEarlierVersionsAsync(HostOptions options)
+    {
+        var given = Remembered(options);
+        var members = options.Members.Concat(new Settings(given, "eos.qdb").Texts("members")).Distinct();
+        var keys = given.SafeWithFallback(NodeKeytab.ReadIfUsable(options.Data));
+        var earlier = await EarlierVersion.FindAsync(keys, members);
+        if (earlier.Length == 0)
+            return;
+        throw new EosException(
+            Errno.NotSupported,
+            $"an earlier version of Eos runs at {string.Join(", ", earlier)}, which this version can not work with: stop all nodes, then start them with one version. Nothing was changed"
+        );
+    }
+
+    /// <summary>A list is written as in a file, or as words with commas between.</summary>
+    internal static Config Pair(string pair)
+    {
+        var (key, value) = (pair[..pair.IndexOf('=')].Trim(), pair[(pair.IndexOf('=') + 1)..]);
+        var items = value
+            .Trim()
+            .Trim('[', ']')
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var text = SettingKeys.IsList(key)
+            ? $"[{string.Join(", ", items.Select(item => Quoted(item.Trim('"'))))}]"
+            : Quoted(value);
+        // A renamed setting gets both names, so that it overrides the file whichever name the file uses.
+        var alias = RenamedSettings.FormerName(key) is { } former ? $"\n{former} = {text}" : "";
+        return key.Split('.').All(part => part.Length > 0 && part.All(c => char.IsLetterOrDigit(c) || c is '-' or '_'))
+            ? ConfigurationFactory.ParseString($"{key} = {text}{alias}")
+            : throw new ConfigurationException($"--set: '{key}' is no key");
+    }
+
+    private static string Quoted(string text) => SettingsFile.Quote(text);
+
+    private static Config Derived(HostOptions options, HostSettings settings, DataFolder folder)
+    {
+        var journal = $"connection-string = {Quoted($"Data Source={folder.Journal}")}, provider-name = SQLite.MS";
+        return ConfigurationFactory.ParseString(
+            $$"""
+            akka {
+              actor.provider = "Eos.Remoting.NodeRefProvider, Eos.Actors"
+              actor.default-dispatcher.executor = "Eos.Host.WorkQueueExecutor, Eos.Hosting"
+              cluster.sharding.use-dispatcher = akka.actor.default-dispatcher
+              cluster.roles = [{{string.Join(", ", options.Roles.Select(r => $"\"{r}\""))}}]
+              remote.dot-netty.tcp { hostname = "{{settings.Host}}", port = 2552 }
+              persistence {
+                journal.sql { {{journal}} }
+                snapshot-store.sql { {{journal}} }
+              }
+            }
+            eos.io.folder = {{Quoted(Path.Combine(folder.Path, "io"))}}
+            eos.persistence {
+              journal.file.file = {{Quoted(folder.Journal)}}
+              snapshot-store.file.file = {{Quoted(folder.Journal)}}
+              journal.raft.plugin-dispatcher = akka.actor.default-dispatcher
+              filesystem-journal-plugin = {{OwnJournal.JournalId}}
+              filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
+            }
+            {{(
+                options.Members.Count > 0
+                    ? $"eos.qdb.members = [{string.Join(", ", options.Members.Select(m => $"\"{m}\""))}]"
+                    : ""
+            )}}
+            """
+        );
+    }
+}

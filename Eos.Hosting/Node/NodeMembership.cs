@@ -1,0 +1,68 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Eos.Api;
+using Eos.Host.Http;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Remoting;
+using Eos.Roster;
+using Eos.Uplinks;
+
+namespace Eos.Host;
+
+/// <summary>Enters a node of the program `eos` in the roster of its instance.</summary>
+internal static class NodeMembership
+{
+    /// <summary>Returns when the node has the keys and the format of the instance, which it then follows.</summary>
+    /// <exception cref="EosException">ENOTSUP: this build does not know the format of the instance.</exception>
+    public static async Task<NodeRoster> JoinAsync(
+        ActorSystem system,
+        string name,
+        HostSettings settings,
+        DataFolder folder,
+        HttpDoors endpoints,
+        bool hasRedis,
+        Uplink? uplink,
+        CancellationToken ended
+    )
+    {
+        var cluster = Cluster.Get(system);
+        var node = Master.Incarnation.FromAddress(cluster.SelfUniqueAddress);
+        var info = new NodeInfo(node, name, NodeVersion.Server, Levels.OfThisBuild)
+        {
+            DataPlace = endpoints.FstPort == 0 ? "" : $"{settings.Host}:{endpoints.FstPort}",
+            ConsoleUrl = ConsoleUrlOf(settings.Host, endpoints),
+            RootAddresses = RootAddressesOf(system, settings.Host, endpoints.RootPort),
+            IsRedisOpen = hasRedis && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
+            IsFolderOpen = !folder.IsPrivate,
+            HasUplink = uplink is not null,
+        };
+        var roster = new NodeRoster(
+            KvGroup.Get(system).Client,
+            info,
+            KeyRing.Find(system)!,
+            new FormatFile(folder.Path),
+            Logging.GetLogger(system, "roster")
+        )
+        {
+            Given = uplink is null ? null : () => uplink.Roster,
+        };
+        await roster.JoinAsync(ended);
+        KvGroup.Get(system).Format = () => roster.Format;
+        _ = roster.KeepAsync(settings.KeysInterval, ended);
+        return roster;
+    }
+
+    private static string ConsoleUrlOf(string host, HttpDoors endpoints)
+    {
+        var (scheme, port) = endpoints.TlsPort == 0 ? ("http", endpoints.MgmPort) : ("https", endpoints.TlsPort);
+        return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleEndpoint.Path}/").Uri.AbsoluteUri;
+    }
+
+    private static string RootAddressesOf(ActorSystem system, string host, int port)
+    {
+        string[] names = [host, system.Settings.Config.GetString("eos.root.alias", "")];
+        return port == 0 ? "" : string.Join(',', names.Where(name => name.Length > 0).Select(name => $"{name}:{port}"));
+    }
+}

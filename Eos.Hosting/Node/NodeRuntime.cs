@@ -1,0 +1,213 @@
+using System.Collections.Frozen;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Akka.Event;
+using Eos.Api;
+using Eos.Cli;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Host.Authentication;
+using Eos.Host.Callers;
+using Eos.Host.Http;
+using Eos.Host.Local;
+using Eos.Host.XRootD;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Remoting;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>
+/// What every node runs, wherever its metadata are stored: endpoints, gateway, socket and disks. The steps are called
+/// in the order in which they stand here.
+/// </summary>
+/// <param name="config">The settings of the endpoints.</param>
+/// <param name="keys">The keys that sign capabilities. Null while the node does not have them.</param>
+internal sealed class NodeRuntime(
+    ActorSystem system,
+    Config config,
+    HostOptions options,
+    HostSettings settings,
+    DataFolder folder,
+    Func<CapabilityKeys?> keys
+) : IAsyncDisposable
+{
+    private readonly HttpSettings _http = HttpSettings.From(new Settings(config, "eos.http"));
+    private HttpDoors? _endpoints;
+    private EosGroup? _group;
+    private volatile EosHandles? _eos;
+    private volatile SocketDoor? _socket;
+    private volatile NodeDisks? _disks;
+    private volatile EosClient? _portClient;
+    private volatile EosClient? _root;
+    private volatile bool _mayCommit;
+
+    public HttpDoors Endpoints => _endpoints ?? throw Starting();
+
+    public NodePorts Ports { get; private set; } = new(0, 0, 0, 0);
+
+    public EosHandles Handles => _eos ?? throw Starting();
+
+    /// <summary>The client of the endpoints, for a node with a gateway.</summary>
+    public EosClient PortClient => _portClient ?? throw Starting();
+
+    /// <summary>Reaches a gateway as root.</summary>
+    public EosClient Root => _root ?? throw Starting();
+
+    /// <summary>Null: the node has no disks, or has not started them.</summary>
+    public NodeDisks? Disks => _disks;
+
+    /// <summary>What all filesystems of the node have in common.</summary>
+    public FstProtocol.FsIdentity Template => NodeFilesystems.TemplateOf(settings, Ports.Fst, Ports.RootFst);
+
+    private CapabilityKeys Keys => keys() ?? throw Starting();
+
+    /// <summary>Until the filesystems are there, a capability for them would look like one for another node.</summary>
+    private CapabilityKeys DataKeys => Filesystems.Count > 0 ? Keys : throw Starting();
+
+    private IReadOnlyDictionary<FsId, EosFilesystem> Filesystems =>
+        _disks?.Running ?? FrozenDictionary<FsId, EosFilesystem>.Empty;
+
+    /// <summary>Opens the ports, which reject requests until the node has started.</summary>
+    public async Task OpenEndpointsAsync(Func<Health> health)
+    {
+        var data = options.Roles.Contains(EosNode.Fst)
+            ? new DataParts(id => Filesystems.GetValueOrDefault(id)?.Gate, () => DataKeys, SystemClock.Instance)
+            {
+                Filesystems = () => _mayCommit ? Filesystems.Values.Select(filesystem => filesystem.Gate) : [],
+                Gateway = () => Root,
+                Ring = KeyRing.Find(system),
+                Carried = Transfers.CarriedFiles.Of(system),
+            }
+            : null;
+        var root = RootSettings.From(Section("eos.root")) with
+        {
+            Host = HostSettings.IsLoopback(settings.Host) ? null : settings.Host,
+        };
+        var servesNames = options.Roles.Contains(EosNode.Mgm) && options.Protocols != NodeProtocols.None;
+        var endpoints = _endpoints = await HttpDoors.StartAsync(
+            WithProtocols(_http),
+            servesNames ? () => PortClient : null,
+            data,
+            health,
+            new PortLog(system),
+            CancellationToken.None,
+            () => SignedTicket.KeyOf(Keys.Current),
+            options.Protocols.HasFlag(NodeProtocols.Root) ? root : null,
+            // A lambda, so that the assembly of the commands is loaded only when one runs.
+            (caller, args, endpoint, output, errors, cancel) =>
+                CommandService.RunAsync(caller, args, endpoint, output, errors, cancel)
+        );
+        if (endpoints.TlsPort != 0)
+            system.Log.Info("the namespace is served by HTTPS at port {0}", endpoints.TlsPort);
+        Ports = new NodePorts(Cluster.Get(system).SelfAddress.Port ?? 0, endpoints.MgmPort, endpoints.FstPort, 0)
+        {
+            Root = endpoints.RootPort,
+            RootFst = endpoints.RootFstPort,
+            Dav = endpoints.DavPorts.Plain,
+            SecureDav = endpoints.DavPorts.Secure,
+            S3 = endpoints.S3Ports.Plain,
+            SecureS3 = endpoints.S3Ports.Secure,
+            HasRootTls = _http.Tls is not null,
+        };
+        WarnIfMoved(root.Port, Ports.Root);
+        WarnIfMoved(root.FstPort, Ports.RootFst);
+        var phase = system.IsEmbedded() ? Embedding.StopPhase : CoordinatedShutdown.PhaseBeforeServiceUnbind;
+        CoordinatedShutdown
+            .Get(system)
+            .AddTask(phase, "eos: clients go to other nodes", () =>
+            {
+                endpoints.BeginStop();
+                return Task.FromResult(Akka.Done.Instance);
+            });
+    }
+
+    /// <summary>Starts the directories, the gateway and the socket.</summary>
+    /// <param name="group">Null: the metadata are in an Akka.Persistence journal.</param>
+    public void StartActors(EosGroup? group, TicketKeys tickets)
+    {
+        _group = group;
+        var eos = _eos = EosNode.Start(system, [.. options.Roles], () => Keys.Current, null, group, options.Name);
+        if (eos.Gateway is { } gateway)
+        {
+            _portClient = EosNode.Connect(system, eos, CallerResolver.PortClaim, _http.GatewayTimeout);
+            var socket = SocketSettings.From(Section("eos.socket"));
+            Endpoints.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
+            _socket = SocketDoor.Open(system, Endpoints.Clients, socket, folder.Socket);
+        }
+        _root = DataServerLink.Connect(system, eos, _http.GatewayTimeout, group?.Uplink);
+    }
+
+    /// <param name="inFolder">The paths of the filesystems in the data folder.</param>
+    public Task StartDisksAsync(MetadataStore store, Dictionary<FsId, string> inFolder, CancellationToken cancel)
+    {
+        _disks = new NodeDisks(system, Handles with { Store = store }, folder, Template, Root, inFolder);
+        return _disks.StartAsync(cancel);
+    }
+
+    /// <summary>Returns when the namespace answers, the disks are known, and open files are recovered.</summary>
+    public async Task WaitUntilServingAsync(CancellationToken cancel)
+    {
+        if (Handles.Gateway is not null)
+        {
+            await NodeFilesystems.ServingAsync(system, Handles, Filesystems, cancel);
+            if (_group?.Roster is { } roster)
+                await NodeEntry.HearUplinksAsync(system, roster, cancel);
+        }
+        _mayCommit = true;
+        if (Filesystems.Count > 0)
+            await Endpoints.WaitForRecoveryAsync(cancel);
+    }
+
+    /// <summary>What `/health` says of the gateway and the disks.</summary>
+    public List<KeyValuePair<string, string>> DescribeHealth()
+    {
+        var filesystems = Filesystems
+            .OrderBy(fs => fs.Key)
+            .Select(fs => KeyValuePair.Create($"filesystem {fs.Key}", fs.Value.Gate.Meter.State));
+        return _eos is { Gateway: not null } eos
+            ?
+            [
+                new("master", eos.IsMaster() ? "here" : "elsewhere"),
+                .. filesystems,
+                .. eos.Clocks.Now,
+                new("instance", eos.Health()),
+            ]
+            : [.. filesystems];
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_socket is not null)
+            await _socket.DisposeAsync();
+        if (_endpoints is not null)
+            await _endpoints.DisposeAsync();
+    }
+
+    private HttpSettings WithProtocols(HttpSettings http) =>
+        http with
+        {
+            ServesHttp = options.Protocols.HasFlag(NodeProtocols.Http),
+            Dav = options.Protocols.HasFlag(NodeProtocols.WebDav) ? DavSettings.From(Section("eos.dav")) : null,
+            S3 = options.Protocols.HasFlag(NodeProtocols.S3)
+                ? S3Settings.From(Section("eos.s3")) with
+                {
+                    Instance = Section("eos").Text("instance"),
+                }
+                : null,
+            Grid = GridSettings.From(Section("eos.grid")),
+            Copies = CopySettings.From(Section("eos.grid.copy")),
+        };
+
+    private void WarnIfMoved(int wanted, int port)
+    {
+        if (wanted != 0 && port != 0 && port != wanted)
+            system.Log.Warning("another process has port {0}: root:// is served at port {1}", wanted, port);
+    }
+
+    private Settings Section(string path) => new(config, path);
+
+    private static EosException Starting() => new(Errno.TryAgain, "the node is starting");
+}

@@ -1,0 +1,133 @@
+using Akka.Configuration;
+using Eos.Client;
+using Eos.Fst;
+using Eos.Host.Authentication;
+using Eos.Host.Http;
+using Eos.Host.Local;
+using Eos.Host.Resp;
+using Eos.Host.XRootD;
+using Eos.Instance;
+using Eos.Journal;
+using Eos.Kv;
+using Eos.Logs;
+using Eos.Master;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Raft;
+using Eos.Services;
+using Eos.Traffic;
+using Eos.Uplinks;
+using Eos.Views;
+using Eos.Workflows;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>
+/// Finds the mistakes in a node's settings before it starts, also in sections that its roles do not read.
+/// </summary>
+internal static class SettingsCheck
+{
+    /// <summary>A sentence for each mistake.</summary>
+    public static IReadOnlyList<string> Mistakes(HostOptions options)
+    {
+        try
+        {
+            var file = options.ConfigFile is { } path
+                ? SettingsFile.Read(path, Environment.GetEnvironmentVariable)
+                : Config.Empty;
+            List<string> ofKeys =
+            [
+                .. options
+                    .Overrides.Select(NodeConfig.Pair)
+                    .Append(file)
+                    .Append(options.Embedded)
+                    .SelectMany(SettingKeys.Mistakes),
+            ];
+            return ofKeys.Count > 0 ? ofKeys : [.. OfValues(NodeConfig.Remembered(options), null)];
+        }
+        catch (ConfigurationException e)
+        {
+            return [e.Message];
+        }
+    }
+
+    /// <summary>Reads every section as the node does.</summary>
+    /// <param name="reads">Gets the name of each key that is read.</param>
+    public static IEnumerable<string> OfValues(Config given, ICollection<string>? reads)
+    {
+        var config = given.SafeWithFallback(EosNode.GroupConfiguration);
+        return Readers(config, path => new Settings(config, path, reads))
+            .Select(reader => Try(reader.Section, () => reader.Read(new Settings(config, reader.Section, reads))))
+            .OfType<string>()
+            .Distinct();
+    }
+
+    private static (string Section, Func<Settings, object> Read)[] Readers(
+        Config config,
+        Func<string, Settings> other
+    ) =>
+        [
+            ("eos", MachineSettings.From),
+            ("eos.namespace", DirectorySettings.From),
+            ("eos.namespace", WakeSettings.From),
+            ("eos.namespace.memory", MemorySettings.From),
+            ("eos.dav", DavSettings.From),
+            ("eos.s3", S3Settings.From),
+            ("eos.views", ViewSettings.From),
+            ("eos.services", ServiceSettings.From),
+            ("eos.upkeep", UpkeepSettings.From),
+            ("eos.routes", RouteSettings.From),
+            ("eos.log", LogSettings.From),
+            ("eos.io", TrafficSettings.From),
+            ("eos.traces", TraceSettings.From),
+            ("eos.audit", AuditSettings.From),
+            ("eos.workflow", WorkflowSettings.From),
+            ("eos.configuration", InstanceSettings.From),
+            ("eos.gateway", s =>
+                GatewaySettings.From(s, other("eos").Text("instance"), other("eos.views").Duration("offline-after"))
+            ),
+            ("eos.client", ClientSettings.From),
+            ("eos.client", s => s.Text("system")),
+            ("eos.fst", FilesystemSettings.From),
+            ("eos.fst.restore", RestoreSettings.From),
+            ("eos.http", HttpSettings.From),
+            ("eos.root", RootSettings.From),
+            ("eos.grid", GridSettings.From),
+            ("eos.grid.copy", CopySettings.From),
+            ("eos.raft", s => RaftSettings.From(s)),
+            ("eos.raft", s =>
+                Array.ConvertAll(["default", "relaxed", "tight"], (string preset) => RaftSettings.From(s, preset))
+            ),
+            ("eos.raft.log", RaftLogSettings.From),
+            ("eos.formation", s => FormationSettings.From(s, other("eos.namespace"))),
+            ("eos.uplink", s => UplinkSettings.From(s, other("eos.formation"))),
+            ("eos.master", s => MasterSettings.From(s, other("eos.raft"))),
+            ("eos.qdb", QdbSettings.From),
+            ("eos.qdb.state", StateSettings.From),
+            ("eos.journal", JournalSettings.From),
+            ("eos.journal.client", KvClientSettings.From),
+            ("eos.journal.session", s => SessionSettings.From(s, other("eos.raft").Real("clock-drift"))),
+            ("eos.persistence", s => PersistencePlugins.From(s, config)),
+            ("eos.resp", RespSettings.From),
+            ("eos.node", HostSettings.From),
+            ("eos.socket", SocketSettings.From),
+        ];
+
+    private static string? Try(string section, Action read)
+    {
+        try
+        {
+            read();
+            return null;
+        }
+        catch (ConfigurationException e)
+        {
+            return e.Message;
+        }
+        catch (Exception e) when (e is ArgumentException or FormatException or IOException or Kernel.EosException)
+        {
+            return $"{section}: {e.Message.ReplaceLineEndings(" ")}";
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Akka.Configuration;
+using Eos.Kernel;
+using Settings = Eos.Kernel.Settings;
+
+namespace Eos.Host;
+
+/// <summary>`eos.traces`.</summary>
+/// <param name="Endpoint">Null: nothing is traced.</param>
+/// <param name="Ratio">Of the requests that do not say themselves whether they are traced.</param>
+internal sealed record TraceSettings(Uri? Endpoint, double Ratio)
+{
+    public static TraceSettings From(Settings s)
+    {
+        var text = s.Text("endpoint");
+        var ratio = s.Real("ratio");
+        if (ratio is not (>= 0 and <= 1))
+            throw new ConfigurationException($"eos.traces.ratio is {ratio}: 0 .. 1");
+        if (text.Length == 0)
+            return new(null, ratio);
+        return Uri.TryCreate(text, UriKind.Absolute, out var endpoint) && endpoint.Scheme is "http" or "https"
+            ? new(endpoint, ratio)
+            : throw new ConfigurationException($"eos.traces.endpoint is '{text}': a URL with http:// or https://");
+    }
+}

@@ -1,0 +1,94 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Eos.Client;
+using Eos.Host;
+
+namespace Eos.Hosting;
+
+/// <summary>
+/// A complete instance of one node in this process, for an application's tests. It uses a temporary folder and free
+/// ports on the loopback interface, so several can run at once.
+/// </summary>
+public sealed class TemporaryInstance : IAsyncDisposable
+{
+    private readonly string _folder;
+    private readonly ActorSystem _system;
+    private EmbeddedNode? _node;
+
+    private TemporaryInstance(string folder, ActorSystem system)
+    {
+        _folder = folder;
+        _system = system;
+    }
+
+    /// <summary>Gets a client that acts as root. The instance's directory is `/eos/dev`.</summary>
+    public EosClient Client => _node!.Client;
+
+    /// <summary>Gets the HTTP endpoint, for <see cref="EosClientOptions.Endpoints"/>.</summary>
+    public Uri Endpoint => new($"http://127.0.0.1:{Ports.Mgm}");
+
+    /// <summary>
+    /// Gets a token for <see cref="EosClientOptions.Token"/>. It acts as root in `/eos/dev`, for a day.
+    /// </summary>
+    public string Token { get; private set; } = "";
+
+    internal NodePorts Ports => _node!.Ports;
+
+    /// <summary>Starts an instance, and returns when it serves.</summary>
+    /// <param name="configure">Changes the node's options, for example to open an S3 port.</param>
+    public static async Task<TemporaryInstance> StartAsync(Action<EosOptions>? configure = null)
+    {
+        var options = new EosOptions(Path.Combine(Path.GetTempPath(), $"eos-{Guid.NewGuid():n}")) { HttpPort = 0 };
+        options.UseRaft(voters: 1);
+        configure?.Invoke(options);
+        var quiet = ConfigurationFactory.ParseString("akka { loglevel = ERROR, stdout-loglevel = ERROR }");
+        var system = ActorSystem.Create("temporary", quiet.WithFallback(EmbeddedNode.Configuration(options)));
+        var instance = new TemporaryInstance(options.DataFolder, system);
+        try
+        {
+            instance._node = await EmbeddedNode.StartAsync(system, options);
+            instance.Token = await CreateTokenAsync(instance.Client);
+            return instance;
+        }
+        catch
+        {
+            await instance.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Stops the instance and deletes its files.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _system.Terminate();
+        if (_node is not null)
+            await _node.Client.DisposeAsync();
+        if (Directory.Exists(_folder))
+            Directory.Delete(_folder, recursive: true);
+    }
+
+    private static async Task<string> CreateTokenAsync(EosClient root)
+    {
+        var expires = DateTimeOffset.UtcNow.AddDays(1).ToUnixTimeSeconds();
+        string[] command =
+        [
+            "token",
+            "--path",
+            "/eos/dev/",
+            "--tree",
+            "--permission",
+            "rwx",
+            "--owner",
+            "root",
+            "--group",
+            "root",
+            "--expires",
+            $"{expires}",
+        ];
+        using var output = new StringWriter();
+        var errno = await Cli.CommandService.RunAsync(root, command, "", output, output, CancellationToken.None);
+        return errno == 0
+            ? output.ToString().Trim()
+            : throw new Kernel.EosException((Kernel.Errno)errno, output.ToString());
+    }
+}

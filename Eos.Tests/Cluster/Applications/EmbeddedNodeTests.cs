@@ -1,0 +1,191 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Amazon.S3;
+using Eos.Client;
+using Eos.Hosting;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Tests.Support.Application;
+
+namespace Eos.Tests.Cluster;
+
+/// <summary>An embedded node is a whole node.</summary>
+[Collection(ClustersCollection.Name)]
+public sealed class EmbeddedNodeTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task With_options_it_has_several_disks_every_protocol_the_console_and_a_socket(bool raft)
+    {
+        var options = new EosOptions(_folder.Of("data"))
+        {
+            Disks = [_folder.Of("disk1"), _folder.Of("disk2")],
+            HttpPort = 0,
+            S3Port = 0,
+            WebDavPort = 0,
+            RootPort = 0,
+            SocketPath = _folder.Of("socket"),
+        };
+        if (raft)
+            options.UseRaft(voters: 1);
+        using var system = ActorSystem.Create(
+            "application",
+            EmbeddedNode.Configuration(options).WithFallback("akka.loglevel = WARNING")
+        );
+        var node = await EmbeddedNode.StartAsync(system, options);
+        using var http = DirectHttp.Client(Eventually.Timeout);
+
+        await using var command = new EosClient(
+            SocketLink.To(options.SocketPath),
+            node.Client.Claim,
+            Eventually.Timeout
+        );
+        var disks = (await command.FilesystemsAsync()).Rows.Select(fs => fs.Report.Identity.Path);
+        Assert.Equal(options.Disks, disks.Order());
+
+        var key = Regex.Matches(await RunAsync(command, "s3 key add"), @"AWS_\w+=(\S+)");
+        var endpoint = new AmazonS3Config { ServiceURL = $"http://127.0.0.1:{node.Ports.S3}", ForcePathStyle = true };
+        using var s3 = new AmazonS3Client(key[0].Groups[1].Value, key[1].Groups[1].Value, endpoint);
+        await s3.PutBucketAsync("bucket");
+        await s3.PutObjectAsync(
+            new()
+            {
+                BucketName = "bucket",
+                Key = "key",
+                ContentBody = "by S3",
+            }
+        );
+        Assert.Equal("by S3", await ReadTextAsync(node.Client, "/eos/dev/s3/bucket/key"));
+
+        await WriteTextAsync(node.Client, "/eos/dev/file", "hello");
+        Assert.Equal("hello", await http.GetStringAsync($"http://127.0.0.1:{node.Ports.Dav}/eos/dev/file"));
+        using var anonymous = await http.PutAsync(
+            $"http://127.0.0.1:{node.Ports.Dav}/eos/dev/other",
+            new StringContent("x")
+        );
+        Assert.False(anonymous.IsSuccessStatusCode);
+        Assert.Contains("<html", await http.GetStringAsync($"http://127.0.0.1:{node.Ports.Mgm}/console/"));
+
+        using var root = new TcpClient();
+        await root.ConnectAsync(IPAddress.Loopback, node.Ports.Root);
+        await root.GetStream().WriteAsync(Convert.FromHexString("00000000000000000000000000000004000007dc"));
+        var handshake = new byte[16];
+        await root.GetStream().ReadExactlyAsync(handshake);
+        Assert.Equal(8, handshake[7]);
+        await system.Terminate();
+    }
+
+    [Fact]
+    public async Task It_opens_no_port_that_it_was_not_asked_for_and_keeps_its_kind_of_store()
+    {
+        var options = new EosOptions(_folder.Of("raft"));
+        options.UseRaft(voters: 1);
+        using (var system = ActorSystem.Create("application", EmbeddedNode.Configuration(options)))
+        {
+            var ports = (await EmbeddedNode.StartAsync(system, options)).Ports;
+            Assert.Equal(new Host.NodePorts(ports.Remoting, 0, ports.Fst, 0), ports);
+            await system.Terminate();
+        }
+        await (await StartAsync(akka => akka.WithEos(_folder.Of("journal")))).DisposeAsync();
+
+        Assert.Contains("has a Raft group", await RefusalAsync(akka => akka.WithEos(_folder.Of("raft"))));
+        Assert.Contains(
+            "has run without",
+            await RefusalAsync(akka => akka.WithEos(_folder.Of("journal"), eos => eos.UseRaft(1)))
+        );
+        Assert.Contains("lacks the role", await RefusalAsync(akka => akka.WithEos(_folder.Of("new"), eos =>
+                {
+                    eos.Role = "storage";
+                    eos.UseRaft(1);
+                })));
+        Assert.Contains(
+            "there is no setting eos.s3.prot",
+            await RefusalAsync(akka =>
+                akka.AddHocon("eos.s3.prot = 1", HoconAddMode.Prepend).WithEos(_folder.Of("new"), eos => eos.UseRaft(1))
+            )
+        );
+    }
+
+    [Fact]
+    public async Task Three_nodes_form_one_instance_that_a_proxy_and_a_cluster_client_use_while_one_is_away()
+    {
+        await using var one = await StartAsync(akka =>
+            Storage(akka.WithClustering(new ClusterOptions { Roles = ["storage"] }), "one")
+        );
+        await using var proxy = await StartAsync(akka => Join(akka, one).WithEosProxy("storage"));
+        await using var two = await StartAsync(akka => Storage(Join(akka, one, "storage"), "two"));
+        await Eventually.True(() => Membership.WithRole(one.System, "storage").Count == 2, "two members are up");
+        await Eventually.Stays(
+            () => !Directory.Exists(_folder.Of("one/qdb")),
+            TimeSpan.FromSeconds(1),
+            "two of three found"
+        );
+        await using var three = await StartAsync(akka => Storage(Join(akka, one, "storage"), "three"));
+
+        await WriteTextAsync(proxy.Files.WithoutTimeout(), "/eos/dev/file", "hello").WaitAsync(3 * Eventually.Timeout);
+        Assert.Equal(2u, (await proxy.Files.StatAsync("/eos/dev/file")).Replicas);
+        Assert.Equal(2, Regex.Count(await RunAsync(proxy.Files, "qdb ls -m"), "role=voter"));
+
+        // a response that is larger than the application's frames
+        await proxy.Files.MakeDirectoryAsync("/eos/dev/many");
+        var names = Enumerable.Range(0, 600).Select(n => $"{n:d3}{new string('x', 250)}").ToList();
+        await Parallel.ForEachAsync(names, async (name, cancel) =>
+            await three.Files.TouchAsync($"/eos/dev/many/{name}", cancel: cancel)
+        );
+        Assert.Equal(names, await proxy.Files.ListAsync("/eos/dev/many").Select(entry => entry.Name).ToListAsync());
+        foreach (var system in new[] { proxy.System, one.System })
+        {
+            Assert.False(system.Settings.Config.HasPath("akka.actor.serializers.eos"));
+            Assert.Equal(128_000, system.Settings.Config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size"));
+        }
+
+        await one.DisposeAsync();
+        var remoting = new Uri($"akka.tcp://{Host.StatusLine.Read(_folder.Of("two"))!["remoting"]}");
+        await using var outside = EosClient.Connect(
+            new EosClientOptions { Endpoints = [remoting], Keytab = _folder.Of("two/keytab") }
+        );
+        await WriteTextAsync(outside, "/eos/dev/later", "later");
+        Assert.Equal("hello", await ReadTextAsync(proxy.Files, "/eos/dev/file"));
+        Assert.Equal("later", await ReadTextAsync(proxy.Files, "/eos/dev/later"));
+
+        // a node with a new folder joins, although the others are too few to found an instance
+        await using var four = await StartAsync(akka => Storage(Join(akka, two, "storage"), "four"));
+        Assert.Equal(
+            "hello",
+            await ReadTextAsync(four.Files.WithoutTimeout(), "/eos/dev/file").WaitAsync(3 * Eventually.Timeout)
+        );
+    }
+
+    [Fact]
+    public async Task The_application_and_its_client_outlive_a_restart_of_the_node()
+    {
+        var options = new EosOptions(_folder.Of("data"));
+        options.UseRaft(voters: 1);
+        using var system = ActorSystem.Create("application", EmbeddedNode.Configuration(options));
+        var node = await EmbeddedNode.StartAsync(system, options);
+        await WriteTextAsync(node.Client, "/eos/dev/file", "hello");
+        var own = node.NodeSystem!;
+
+        await CoordinatedShutdown.Get(own).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
+
+        Assert.Equal("hello", await ReadTextAsync(node.Client, "/eos/dev/file"));
+        Assert.NotSame(own, node.NodeSystem);
+        Assert.Null(CoordinatedShutdown.Get(system).ShutdownReason);
+        await system.Terminate();
+    }
+
+    private void Storage(AkkaConfigurationBuilder akka, string name) => akka.WithEos(_folder.Of(name), eos =>
+        {
+            eos.Role = "storage";
+            eos.UseRaft(voters: 3);
+        });
+}

@@ -1,0 +1,95 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Eos.Client;
+using Eos.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Eos.Tests.Support;
+
+/// <summary>An application with Akka.Hosting and an Eos client, in this process.</summary>
+internal sealed class Application(IHost host) : IAsyncDisposable
+{
+    /// <summary>Timeouts that nodes keep on a busy machine.</summary>
+    private const string Settings = """
+        akka.loglevel = WARNING
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 30s
+        eos { raft.timeouts = relaxed, journal.session.duration = 15s, formation.isolation = 40s, master.lease = 30s }
+        """;
+
+    private bool _isStopped;
+
+    public IServiceProvider Services => host.Services;
+
+    public ActorSystem System => Services.GetRequiredService<ActorSystem>();
+
+    public EosClient Files => Services.GetRequiredService<EosClient>();
+
+    /// <param name="first">Registers services before Akka's.</param>
+    public static async Task<Application> StartAsync(
+        Action<AkkaConfigurationBuilder> compose,
+        Action<IServiceCollection>? first = null
+    )
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        first?.Invoke(builder.Services);
+        builder.Services.AddAkka("application", akka => compose(akka.AddHocon(Settings, HoconAddMode.Prepend)));
+        builder.Services.AddEosClient();
+        var host = builder.Build();
+        try
+        {
+            await host.StartAsync();
+            return new Application(host);
+        }
+        catch
+        {
+            host.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The error with which an application fails to start, or to reach Eos.</summary>
+    public static async Task<string> RefusalAsync(Action<AkkaConfigurationBuilder> compose) =>
+        (
+            await Assert.ThrowsAnyAsync<Exception>(async () =>
+            {
+                await using var application = await StartAsync(compose);
+                await application.Files.StatAsync("/eos");
+            })
+        ).ToString();
+
+    public static AkkaConfigurationBuilder Join(AkkaConfigurationBuilder akka, Application other, params string[] roles)
+    {
+        var seed = Akka.Cluster.Cluster.Get(other.System).SelfAddress;
+        return akka.WithClustering(new ClusterOptions { SeedNodes = [seed.ToString()], Roles = roles });
+    }
+
+    public static Task<Stored> WriteTextAsync(EosClient files, string path, string text) =>
+        files.PutAsync(path, new MemoryStream(Encoding.UTF8.GetBytes(text)));
+
+    public static async Task<string> ReadTextAsync(EosClient files, string path)
+    {
+        using var reader = new StreamReader(await files.OpenReadAsync(path, CancellationToken.None));
+        return await reader.ReadToEndAsync();
+    }
+
+    /// <summary>Runs a command of `eos`, which must succeed, and returns its output.</summary>
+    public static async Task<string> RunAsync(EosClient files, string command)
+    {
+        using var output = new StringWriter();
+        var errno = await Cli.CommandService.RunAsync(files, command.Split(' '), "", output, output, default);
+        Assert.True(errno == 0, $"{command}: {output}");
+        return output.ToString().Trim();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_isStopped)
+            return;
+        _isStopped = true;
+        await host.StopAsync();
+        host.Dispose();
+    }
+}
