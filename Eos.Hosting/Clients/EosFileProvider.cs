@@ -11,7 +11,7 @@ namespace Eos.Hosting;
 /// <summary>
 /// Provides the files below a directory, for example to ASP.NET Core's static file middleware. Versions, unfinished
 /// uploads, files that the client may not see and symbolic links that leave the directory do not exist for it. Its
-/// methods block until a node responds, and throw <see cref="EosException"/> if none does.
+/// methods block until a node responds, and throw <see cref="EosException"/> if none does or the directory is refused.
 /// </summary>
 public sealed class EosFileProvider : IFileProvider
 {
@@ -59,6 +59,9 @@ public sealed class EosFileProvider : IFileProvider
         }
         catch (EosException error) when (IsMissing(error))
         {
+            // If the directory itself is refused, the credentials are wrong, which must not look like a missing file.
+            if (error.Why != Errno.NoEntry)
+                await StatAsync($"{_root}/");
             return null;
         }
     }

@@ -102,6 +102,11 @@ public sealed class EmbeddedNode
             _options.FoundsCluster && cluster.Settings.SeedNodes.IsEmpty && cluster.Settings.MinNrOfMembers <= 1;
         try
         {
+            // With a shared database, such a member only offers its disks.
+            if (_options is { Role.Length: > 0, Shared: null } && !cluster.SelfRoles.Contains(_options.Role))
+                throw new ConfigurationException(
+                    $"this member lacks the role '{_options.Role}' of EosOptions.Role: add it, or call WithEosProxy"
+                );
             await _backend.PrepareAsync();
             StopWithSystem();
             ((ExtendedActorSystem)_system).SystemActorOf(Props.Create(() => new ProxyRelay(_gateway)), ProxyRelay.Name);

@@ -48,6 +48,8 @@ internal static class EmbeddedSettings
         return new HostOptions(data, Path.GetFileName(data), roles, [], null, overrides)
         {
             Host = options.Voters is null ? null : host,
+            // Every node has the metadata, so that it can take the vote of one that is given up.
+            HasRoles = options.Voters is not null,
             Disks = [.. options.Disks.Select(DiskPaths.Normalize)],
             Protocols = ports.Aggregate(NodeProtocols.None, (all, port) => all | port.Protocol),
             Embedded = own.WithFallback(DefaultsOf(options, host)),

@@ -88,7 +88,8 @@ internal sealed class EmbeddedStore
     private static EosException Refusal(DataFolder folder, string reason) =>
         new(
             Errno.NoDevice,
-            $"{reason}, and the disks in {folder.Path} have been used: restore {folder.Journal}, or the database of "
-                + "EosOptions.Shared, from its backup. A new instance needs an empty data folder"
+            $"{reason}, and these disks have been used: {string.Join(", ", StoreCheck.Labelled(DisksOf(folder)))}. "
+                + $"Restore {folder.Journal}, or the database of EosOptions.Shared, from its backup. A new instance needs "
+                + "an empty data folder and empty disks"
         );
 }

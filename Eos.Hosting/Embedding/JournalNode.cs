@@ -3,12 +3,14 @@ using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
+using Eos.Admin;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Host;
 using Eos.Host.Callers;
 using Eos.Host.Http;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
 
@@ -52,6 +54,7 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
         Embedding.CheckNames(system);
         var store = await EmbeddedStore.CheckAsync(system, _folder!, stop);
         runtime.StartActors(group: null, TicketKeys.Of(() => SignedTicket.KeyOf(_key!)));
+        system.StartActor(Props.Create(() => new WithoutGroup(_host.Name)), NodeAdminProtocol.Name);
         var opened = await store.OpenAsync(runtime.Root, stop);
         var fst = FilesystemSettings.From(new Settings(_config, "eos.fst"));
         var filesystems = new EmbeddedFilesystems(system, runtime.Root, NodeSettings, fst, _folder!, runtime.Template);
@@ -87,4 +90,15 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
 
     private static CapabilityKey KeyOf(string secret) =>
         new(1, [.. HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), "eos capabilities"u8)]);
+
+    /// <summary>Answers the commands for members, backups and new disks, which would otherwise time out.</summary>
+    private sealed class WithoutGroup : ReceiveActor
+    {
+        public WithoutGroup(string node) =>
+            Receive<NodeAdminProtocol.Order>(_ =>
+                Sender.Tell(
+                    new NodeAdminProtocol.Failed(node, Errno.NotSupported, "this embedded instance has no Raft group")
+                )
+            );
+    }
 }

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
 using Eos.Api;
@@ -30,10 +29,6 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
 
     public Task PrepareAsync()
     {
-        if (options.Role.Length > 0 && !Cluster.Get(application).SelfRoles.Contains(options.Role))
-            throw new ConfigurationException(
-                $"this member lacks the role '{options.Role}' of EosOptions.Role: add it, or call WithEosProxy"
-            );
         if (SettingsCheck.Mistakes(_host) is [_, ..] mistakes)
             throw new ConfigurationException(string.Join("; ", mistakes));
         _folder = DataFolder.Take(options.DataFolder);

@@ -78,6 +78,8 @@ public sealed class SocketDoor : IAsyncDisposable
         var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
+            if (new FileInfo(path) is { Exists: true, Length: > 0 })
+                throw new IOException("a file that is not a socket has this name");
             File.Delete(path); // of the life before; the data folder's lock keeps out a second node
             listener.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, Everybody);

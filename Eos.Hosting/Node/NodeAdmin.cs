@@ -73,6 +73,9 @@ internal sealed class NodeAdmin
 
     private NodeInfo Self => _names.Self;
 
+    /// <summary>An embedded node may have no HTTP port. Its peers join through the application's cluster.</summary>
+    private bool TakesJoins => !_parts.HttpPlace.EndsWith(":0", StringComparison.Ordinal);
+
     /// <summary>Takes orders before the node's gateway serves; they wait for the rest of the start.</summary>
     public static void Listen(ActorSystem system, string place, Task<NodeAdmin> admin) =>
         system.ActorOf(Props.Create(() => new Receiver(place, admin)), Name);
@@ -143,8 +146,10 @@ internal sealed class NodeAdmin
             ("qdb", _) => await _memberOrders.RunAsync(order),
             ("fs", "add") when _parts.Disks is { } disks && await _names.IsSelfAsync(order.Argument(0)) =>
                 await AddAsync(disks, DiskPaths.Normalize(order.Argument(1))),
-            ("node", "token") when order.IsFirst => await TokenAsync([]),
-            ("node", "replace") when order.IsFirst => await TokenAsync(await GiveUpAsync(order.Argument(0))),
+            ("node", "token") when order.IsFirst => TakesJoins
+                ? await TokenAsync([])
+                : throw new EosException(Errno.NotSupported, "a token needs a node with an HTTP port"),
+            ("node", "replace") when order.IsFirst => await ReplaceAsync(order.Argument(0)),
             ("backup", BackupReceiver.Verb) => await Task.Run(() => _backupReceiver?.Receive(order)),
             ("backup", _) when _backups is not null && await IsForBackupAsync(order) => await _backups.RunAsync(order),
             _ => null,
@@ -174,7 +179,7 @@ internal sealed class NodeAdmin
     }
 
     /// <summary>Takes a lost node out of the instance. Each step can be repeated.</summary>
-    private async Task<List<string>> GiveUpAsync(string arg)
+    private async Task<Answer> ReplaceAsync(string arg)
     {
         var root = _parts.Root;
         var node = NodeNames.Find(await _names.ReadAsync(), arg)
@@ -191,8 +196,10 @@ internal sealed class NodeAdmin
             lines.AddRange((await root.AdministerAsync("fs", "retire", [$"{fs.Id}"], [new("dead", "")], _ended)).Lines);
         await Backups.ForgetAsync(_rows, node);
         await root.AdministerAsync("node", "forget", [node.Place], null, _ended);
-        lines.Add($"success: {node.Name} is given up. Its successor joins by 'eos server --join' with this token:");
-        return lines;
+        var done = $"success: {node.Name} is given up.";
+        return TakesJoins
+            ? await TokenAsync([.. lines, $"{done} Its successor joins by 'eos server --join' with this token:"])
+            : new Answer(Self.Place, [], [.. lines, done]);
     }
 
     private sealed class Receiver : ReceiveActor

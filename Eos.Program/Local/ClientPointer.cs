@@ -8,7 +8,7 @@ internal static class ClientPointer
     /// <returns>What to say when a command connects: that the instance is stopped, and how to start it.</returns>
     public static Func<GlobalOptions, string?>? Point(Home home)
     {
-        if (Home.Variable("EOS_MGM_URL") is not null)
+        if ((Home.Variable("EOS_MGM_URL") ?? Home.Variable("EOS_SOCKET")) is not null)
             return null;
         var data = home.CurrentData;
         var nodes = LocalNode.In(data);
@@ -31,7 +31,7 @@ internal static class ClientPointer
         if (Home.Variable("EOS_KEYTAB") is null)
         {
             // when all of these nodes die, the key is used
-            if (Home.Variable("EOS_SOCKET") is null && sockets.Count > 0)
+            if (sockets.Count > 0)
                 Environment.SetEnvironmentVariable("EOS_SOCKET", string.Join(',', sockets));
             if (File.Exists(nodes[0].Of("keytab")))
                 Environment.SetEnvironmentVariable("EOS_KEYTAB", nodes[0].Of("keytab"));

@@ -9,6 +9,7 @@ using Eos.Hosting;
 
 // One of three members of a cluster on this machine. Each has albums of its own, and an Eos node.
 var builder = WebApplication.CreateBuilder(args);
+builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.MaxRequestBodySize = 1L << 30);
 var node = builder.Configuration.GetValue("Node", 1);
 var firstPort = builder.Configuration.GetValue("FirstPort", 4051);
 var folder = Directory.CreateDirectory(builder.Configuration["Folder"] ?? "data").FullName;

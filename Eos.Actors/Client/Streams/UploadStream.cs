@@ -16,6 +16,11 @@ public sealed class UploadStream : Stream
     /// <summary>Bytes are handed to the upload in pieces of this size. A smaller file is sent at its commit.</summary>
     private const int PieceSize = 1 << 20;
 
+    /// <summary>
+    /// Once the transfer runs, a slow writer's bytes are sent this often, so that its server sees progress.
+    /// </summary>
+    private static readonly TimeSpan SendInterval = TimeSpan.FromSeconds(1);
+
     private readonly Pipe _pipe = new(
         new PipeOptions(
             pauseWriterThreshold: 4 * PieceSize,
@@ -31,6 +36,7 @@ public sealed class UploadStream : Stream
     private Task<Stored>? _upload;
     private ExceptionDispatchInfo? _failure;
     private long _written;
+    private Instant _sentAt;
     private bool _isComplete;
 
     internal UploadStream(EosClient client, string path, PutOptions options)
@@ -58,6 +64,8 @@ public sealed class UploadStream : Stream
         get => _written;
         set => throw new NotSupportedException();
     }
+
+    private bool IsSendDue => _upload is not null && BootClock.Instance.Now - _sentAt >= SendInterval;
 
     /// <summary>Stores the file. A second call returns the same result.</summary>
     /// <param name="cancel">Ends the upload. The file is then either complete or not stored at all.</param>
@@ -94,7 +102,7 @@ public sealed class UploadStream : Stream
             while (!buffer.IsEmpty)
             {
                 buffer = buffer[Append(buffer.Span)..];
-                if (_written % PieceSize == 0)
+                if (_written % PieceSize == 0 || IsSendDue)
                     await SendAsync(cancellationToken);
             }
         }
@@ -117,7 +125,7 @@ public sealed class UploadStream : Stream
     {
         ValidateBufferArguments(buffer, offset, count);
         ThrowIfNotWritable();
-        if (count < PieceSize - (_written % PieceSize))
+        if (count < PieceSize - (_written % PieceSize) && !IsSendDue)
             Append(buffer.AsSpan(offset, count));
         else
             Blocking.Run(() => WriteAsync(buffer, offset, count, CancellationToken.None));
@@ -168,6 +176,7 @@ public sealed class UploadStream : Stream
     private async Task SendAsync(CancellationToken cancel)
     {
         _upload ??= UploadAsync(_options.Size);
+        _sentAt = BootClock.Instance.Now;
         if ((await _pipe.Writer.FlushAsync(cancel)).IsCompleted)
             await _upload; // throws why it has ended
     }

@@ -33,6 +33,9 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
         return _size;
     }
 
+    /// <summary>The longest time that a read has waited for the source, since the last rewind.</summary>
+    public TimeSpan LongestWait { get; private set; }
+
     public void ThrowIfFailed() => _failure?.Throw();
 
     public void Rewind()
@@ -43,6 +46,7 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
             _read = 0;
         }
         _replayed = 0;
+        LongestWait = TimeSpan.Zero;
     }
 
     public override bool CanRead => true;
@@ -93,6 +97,7 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
     private async ValueTask<int> ReadSourceAsync(Memory<byte> buffer, CancellationToken attempt)
     {
         ThrowIfFailed();
+        var began = BootClock.Instance.Now;
         try
         {
             var read = await inner.ReadAsync(buffer, attempt);
@@ -107,6 +112,11 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
         {
             _failure = ExceptionDispatchInfo.Capture(failure);
             throw;
+        }
+        finally
+        {
+            if (BootClock.Instance.Now - began is var waited && waited > LongestWait)
+                LongestWait = waited;
         }
     }
 }

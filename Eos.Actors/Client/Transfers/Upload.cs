@@ -56,11 +56,19 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
                 source.ThrowIfFailed();
                 if (fault.IsOfServer && await EarlierAsync(path, cancel) is { } stored)
                     return stored; // only the answer was lost
+                // Servers give up a client that sends nothing.
+                var hasStalled = fault.IsOfServer && source.LongestWait > settings.Patience;
+                if (hasStalled && (left == 0 || !source.CanRewind))
+                    throw new EosException(
+                        Errno.TimedOut,
+                        $"{path}: the upload was given up, because its source had no bytes for {source.LongestWait.TotalSeconds:0} s"
+                    );
                 if (!fault.IsOfServer || left == 0)
                     throw fault.ForCaller();
                 if (!source.CanRewind)
                     throw fault.ForCaller("; the source can't be read again, so it was not tried elsewhere");
-                suspects.Add(fault.Fs);
+                if (!hasStalled)
+                    suspects.Add(fault.Fs);
                 source.Rewind();
                 progress?.Report(0);
                 await pause.WaitAsync(cancel);

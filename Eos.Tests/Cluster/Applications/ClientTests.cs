@@ -55,6 +55,8 @@ public sealed class ClientTests(SharedInstance instance)
         Assert.All(results, result => Assert.Equal(HealthStatus.Unhealthy, result.Status));
         Assert.Contains("token", results[0].Description);
         Assert.Equal("no Eos node responds", results[1].Description);
+        var provider = new EosFileProvider(forged.Services.GetRequiredService<EosClient>(), "/eos/dev");
+        Assert.Throws<EosException>(() => provider.GetFileInfo("file"));
     }
 
     [Theory]

@@ -56,6 +56,13 @@ public sealed class EmbeddedNodeTests : IDisposable
         var endpoint = new AmazonS3Config { ServiceURL = $"http://127.0.0.1:{node.Ports.S3}", ForcePathStyle = true };
         using var s3 = new AmazonS3Client(key[0].Groups[1].Value, key[1].Groups[1].Value, endpoint);
         await s3.PutBucketAsync("bucket");
+        await s3.PutBucketVersioningAsync(
+            new()
+            {
+                BucketName = "bucket",
+                VersioningConfig = new() { Status = VersionStatus.Enabled },
+            }
+        );
         await s3.PutObjectAsync(
             new()
             {
@@ -65,6 +72,13 @@ public sealed class EmbeddedNodeTests : IDisposable
             }
         );
         Assert.Equal("by S3", await ReadTextAsync(node.Client, "/eos/dev/s3/bucket/key"));
+
+        Assert.Single((await s3.ListVersionsAsync("bucket")).Versions);
+        if (!raft)
+            Assert.Equal(
+                Errno.NotSupported,
+                (await Assert.ThrowsAsync<EosException>(() => command.AdministerAsync("backup", "", []))).Why
+            );
 
         await WriteTextAsync(node.Client, "/eos/dev/file", "hello");
         Assert.Equal("hello", await http.GetStringAsync($"http://127.0.0.1:{node.Ports.Dav}/eos/dev/file"));
@@ -87,7 +101,8 @@ public sealed class EmbeddedNodeTests : IDisposable
     [Fact]
     public async Task It_opens_no_port_that_it_was_not_asked_for_and_keeps_its_kind_of_store()
     {
-        var options = new EosOptions(_folder.Of("raft"));
+        await File.WriteAllTextAsync(_folder.Of("letter"), "no socket");
+        var options = new EosOptions(_folder.Of("raft")) { SocketPath = _folder.Of("letter") };
         options.UseRaft(voters: 1);
         using (var system = ActorSystem.Create("application", EmbeddedNode.Configuration(options)))
         {
@@ -95,6 +110,7 @@ public sealed class EmbeddedNodeTests : IDisposable
             Assert.Equal(new Host.NodePorts(ports.Remoting, 0, ports.Fst, 0), ports);
             await system.Terminate();
         }
+        Assert.Equal("no socket", await File.ReadAllTextAsync(_folder.Of("letter")));
         await (await StartAsync(akka => akka.WithEos(_folder.Of("journal")))).DisposeAsync();
 
         Assert.Contains("has a Raft group", await RefusalAsync(akka => akka.WithEos(_folder.Of("raft"))));
@@ -102,11 +118,10 @@ public sealed class EmbeddedNodeTests : IDisposable
             "has run without",
             await RefusalAsync(akka => akka.WithEos(_folder.Of("journal"), eos => eos.UseRaft(1)))
         );
-        Assert.Contains("lacks the role", await RefusalAsync(akka => akka.WithEos(_folder.Of("new"), eos =>
-                {
-                    eos.Role = "storage";
-                    eos.UseRaft(1);
-                })));
+        Assert.Contains(
+            "lacks the role",
+            await RefusalAsync(akka => akka.WithEos(_folder.Of("new"), eos => eos.Role = "storage"))
+        );
         Assert.Contains(
             "there is no setting eos.s3.prot",
             await RefusalAsync(akka =>
@@ -163,6 +178,42 @@ public sealed class EmbeddedNodeTests : IDisposable
             "hello",
             await ReadTextAsync(four.Files.WithoutTimeout(), "/eos/dev/file").WaitAsync(3 * Eventually.Timeout)
         );
+        Assert.EndsWith("one is given up.", await RunAsync(four.Files, "node replace one"));
+        await Eventually.Is(
+            () => RunAsync(four.Files, "qdb ls -m"),
+            members => Regex.Count(members, "role=(voter|leader)") == 3 && !members.Contains("name=one"),
+            "the new node votes"
+        );
+    }
+
+    [Fact]
+    public async Task A_slow_writer_keeps_its_upload_and_a_stalled_one_is_told_why_it_has_lost_it()
+    {
+        const string settings = "eos { http.client-timeout = 8s, client.transfer { replay = 0, timeout = 7s } }";
+        await using var application = await StartAsync(akka =>
+            akka.AddHocon(settings, HoconAddMode.Prepend).WithEos(_folder.Of("data"))
+        );
+        await using var slow = await application.Files.CreateAsync("/eos/dev/slow");
+        await using var stalled = await application.Files.CreateAsync("/eos/dev/stalled");
+        await slow.WriteAsync(new byte[2 << 20]);
+        await stalled.WriteAsync(new byte[2 << 20]);
+
+        await Eventually.Stays(
+            async () =>
+            {
+                await slow.WriteAsync(new byte[10]);
+                return true;
+            },
+            TimeSpan.FromSeconds(12),
+            ""
+        );
+
+        Assert.Equal((ulong)slow.Length, (await slow.CommitAsync()).Size);
+        Assert.Contains(
+            "its source had no bytes",
+            (await Assert.ThrowsAsync<EosException>(() => stalled.CommitAsync())).Message
+        );
+        Assert.Empty(application.Files.Suspects.Now);
     }
 
     [Fact]

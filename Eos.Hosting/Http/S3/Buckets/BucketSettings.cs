@@ -130,17 +130,25 @@ internal static class BucketSettings
     {
         try
         {
-            await (
-                value.Length > 0
-                    ? client.SetAttributesAsync(call.Bucket.Number, [new(key, value)], cancel: call.Cancel)
-                    : client.RemoveAttributeAsync(call.Bucket.Number, key, call.Cancel)
-            );
+            try
+            {
+                await StoreAtAsync(call.Bucket.Number);
+            }
+            catch (EosException noIndex) when (noIndex.Why == Errno.NotSupported)
+            {
+                await StoreAtAsync(call.Bucket.Path); // an embedded instance without Raft finds nothing by its id
+            }
         }
         catch (EosException refusal) when (refusal.Why is Errno.NoData or Errno.NoEntry)
         {
             if (refusal.Why == Errno.NoEntry)
                 throw Bucket.Missing();
         }
+
+        Task StoreAtAsync(string bucket) =>
+            value.Length > 0
+                ? client.SetAttributesAsync(bucket, [new(key, value)], cancel: call.Cancel)
+                : client.RemoveAttributeAsync(bucket, key, call.Cancel);
     }
 
     private static string Versioning(Bucket bucket, XElement body)
