@@ -22,6 +22,9 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
     private IRowFile? _rows;
     private bool _exists;
 
+    /// <summary>No row has a greater key. New files have, so their lookups need no query. Null: not known.</summary>
+    private long? _lastKey;
+
     public bool HasChecksums { get; private set; }
 
     public static uint ChecksumOf(long key, ReadOnlySpan<byte> value) =>
@@ -31,6 +34,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
     public byte[]? Open()
     {
         _exists = volume.Exists(path);
+        _lastKey = null;
         var summary = Use(rows => rows.Find(CheckedSummaryKey));
         HasChecksums = summary is not null;
         if (summary is not null)
@@ -44,6 +48,8 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
 
     public byte[]? Find(long key)
     {
+        if (key > _lastKey)
+            return null;
         if (Use(rows => rows.Find(key)) is { } value)
             return Verified(key, value);
         if (HasChecksums)
@@ -69,6 +75,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
                 .. changes.Select(row => (row.Key, WithChecksum(row.Key, row.Value))),
             ]
             : [(PlainSummaryKey, summary), .. changes];
+        _lastKey = null;
         _rows ??= volume.OpenRows(path, creates: !_exists);
         _exists = true;
         Use(file =>
@@ -84,6 +91,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
     {
         _rows?.Dispose();
         _rows = null;
+        _lastKey = null;
     }
 
     private static DiskFault OutOfOrder() => IRowFile.Damage("the rows of the index of packs are out of order");
@@ -114,8 +122,11 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
     /// <summary>A search that misses a row because of a damaged key ends next to that key.</summary>
     private void VerifyGap(long key)
     {
-        foreach (var (near, value) in Use(rows => rows.ReadNeighbours(key))!)
+        var neighbours = Use(rows => rows.ReadNeighbours(key))!;
+        foreach (var (near, value) in neighbours)
             Verified(near, value);
+        if (neighbours is [var (below, _)] && below < key)
+            _lastKey = below;
     }
 
     /// <summary>Null: there is no file yet. After a failure it is opened again.</summary>

@@ -24,6 +24,9 @@ public sealed partial class EntryPages
 
     private readonly ImmutableList<EntryPage> _pages;
 
+    /// <summary>The rules of one command look the same name up many times.</summary>
+    private Lookup? _lastFound;
+
     private EntryPages(ImmutableList<EntryPage> pages, int count, EntryNumbers? numbers = null)
     {
         _pages = pages;
@@ -62,9 +65,13 @@ public sealed partial class EntryPages
     {
         if (_pages.Count == 0)
             return null;
+        if (_lastFound is { } last && last.Name == name)
+            return last.Entry;
         var page = _pages[PageOf(name)];
         var index = page.Find(name);
-        return index >= 0 ? EntryRecord.Read(page.Records[index]) : null;
+        var entry = index >= 0 ? EntryRecord.Read(page.Records[index]) : null;
+        _lastFound = new Lookup(name, entry);
+        return entry;
     }
 
     /// <summary>The page that has the name or would have it; null if there is none.</summary>
@@ -159,6 +166,8 @@ public sealed partial class EntryPages
         };
         return Put(at, head, records, Count - 1);
     }
+
+    private sealed record Lookup(string Name, DirectoryEntry? Entry);
 
     private static bool Fits(int count, int weight) => count <= MaxEntries && (weight <= MaxWeight || count == 1);
 
