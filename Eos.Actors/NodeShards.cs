@@ -105,16 +105,29 @@ internal static class NodeShards
 
     public static ClusterShardingSettings SettingsOf(ActorSystem system)
     {
-        var own = EosNode.Configuration;
-        // The application's settings are for its own regions.
-        var settings = system.IsEmbedded()
-            ? ClusterShardingSettings.Create(
-                own.GetConfig("akka.cluster.sharding"),
-                own.GetConfig("akka.cluster.singleton")
-            )
-            : ClusterShardingSettings.Create(system);
+        var settings = system.IsEmbedded() ? EmbeddedSettingsOf(system) : ClusterShardingSettings.Create(system);
         var role = new Settings(system.Settings.Config, "eos.namespace").Text("role");
         return role.Length > 0 ? settings.WithRole(role) : settings;
+    }
+
+    /// <summary>
+    /// The application's settings are for its own regions. Nodes with a shared journal keep the locations of shards
+    /// there, as released ones do: a coordinator that did not know them would start a directory twice.
+    /// </summary>
+    private static ClusterShardingSettings EmbeddedSettingsOf(ActorSystem system)
+    {
+        var own = EosNode.Configuration;
+        var settings = ClusterShardingSettings.Create(
+            own.GetConfig("akka.cluster.sharding"),
+            own.GetConfig("akka.cluster.singleton")
+        );
+        var plugins = PersistencePlugins.Find(system);
+        return system.HasEmbeddedPeers()
+            ? settings
+                .WithStateStoreMode(StateStoreMode.Persistence)
+                .WithJournalPluginId(plugins.Journal)
+                .WithSnapshotPluginId(plugins.Snapshots)
+            : settings;
     }
 
     public static bool KeepsRows(ActorSystem system) => PersistencePlugins.Find(system).Journal == RaftJournal.Id;

@@ -11,6 +11,9 @@ public sealed class StreamBench : IBenchmark
 {
     private const string Remote = "/eos/dev/large";
 
+    /// <summary>That of PutAsync and GetAsync.</summary>
+    private const int BufferSize = 1 << 20;
+
     private static readonly string[] AnyPorts =
     [
         .. "http.mgm-port http.fst-port root.port root.fst-port dav.port s3.port resp.port"
@@ -37,7 +40,19 @@ public sealed class StreamBench : IBenchmark
                 async () => (await client.FilesystemsAsync()).Rows.Any(fs => fs.Serves),
                 "the disk"
             );
-            await CompareAsync("write", mebibytes, () => PutAsync(client, local), () => WriteAsync(client, local));
+            foreach (
+                var (name, length) in new[]
+                {
+                    ("write, size announced", (ulong?)mebibytes << 20),
+                    ("write, size unknown", null),
+                }
+            )
+                await CompareAsync(
+                    name,
+                    mebibytes,
+                    () => PutAsync(client, local, length),
+                    () => WriteAsync(client, local, length)
+                );
             await CompareAsync("read", mebibytes, () => client.GetAsync(Remote, Stream.Null), () => ReadAsync(client));
         }
         finally
@@ -65,7 +80,7 @@ public sealed class StreamBench : IBenchmark
             streams.Order().ElementAt(Report.Rounds / 2)
         );
         Console.WriteLine(
-            $"{name, -6} call {ofCall, 6:N0} MiB/s  stream {ofStream, 6:N0} MiB/s"
+            $"{name, -22} call {ofCall, 6:N0} MiB/s  stream {ofStream, 6:N0} MiB/s"
                 + $"  ratio {ofStream / ofCall:f2}  heap +{memory >> 20} MiB"
         );
 
@@ -77,24 +92,29 @@ public sealed class StreamBench : IBenchmark
         }
     }
 
-    private static async Task PutAsync(EosClient client, string local)
+    private static async Task PutAsync(EosClient client, string local, ulong? size)
     {
-        await using var source = File.OpenRead(local);
+        await using var source = size is null ? new WithoutLength(local) : File.OpenRead(local);
         await client.PutAsync(Remote, source);
     }
 
-    private static async Task WriteAsync(EosClient client, string local)
+    private static async Task WriteAsync(EosClient client, string local, ulong? size)
     {
         await using var source = File.OpenRead(local);
-        await using var output = await client.CreateAsync(Remote);
-        await source.CopyToAsync(output);
+        await using var output = await client.CreateAsync(Remote, new PutOptions(size));
+        await source.CopyToAsync(output, BufferSize);
         await output.CommitAsync();
     }
 
     private static async Task ReadAsync(EosClient client)
     {
         await using var input = await client.OpenReadAsync(Remote, CancellationToken.None);
-        var buffer = new byte[128 << 10];
+        var buffer = new byte[BufferSize];
         while (await input.ReadAsync(buffer) > 0) { }
+    }
+
+    private sealed class WithoutLength(string path) : FileStream(path, FileMode.Open, FileAccess.Read)
+    {
+        public override bool CanSeek => false;
     }
 }

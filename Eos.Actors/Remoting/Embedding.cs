@@ -35,6 +35,10 @@ internal static class Embedding
 
     public static bool IsEmbedded(this ActorSystem system) => Unprefixed.TryGetValue(system, out _);
 
+    /// <summary>Whether an embedded node shares its journal with other members.</summary>
+    public static bool HasEmbeddedPeers(this ActorSystem system) =>
+        Unprefixed.TryGetValue(system, out var kept) && kept.Contains(Singleton);
+
     /// <summary>The name that one of Eos's top-level actors or shard types has in this system.</summary>
     public static string NameOf(this ActorSystem system, string name) =>
         Unprefixed.TryGetValue(system, out var kept) && !kept.Contains(name) ? Prefix + name : name;

@@ -18,6 +18,9 @@ internal static class Program
             case ["streams", var remoting, var keytab]:
                 await Chaos.StreamServer.RunAsync(remoting, keytab);
                 return 0;
+            case ["embedded", var folder]:
+                await Application.RunWithoutHostAsync(folder);
+                return 0;
             case ["state", var file]:
                 await StateFeeder.Run(file);
                 return 0;

@@ -231,6 +231,9 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
             {
                 request.CancelAfter(timeout);
                 await stream.WriteAsync(buffer[..read], cancel);
+                // The connection would keep the few bytes of a slow source, and the server would see a silent client.
+                if (read < buffer.Length && (ulong)(Sent + read) != size)
+                    await stream.FlushAsync(cancel);
                 request.CancelAfter(Timeout.InfiniteTimeSpan);
                 Sent += read;
                 progress?.Report(Sent);

@@ -123,6 +123,14 @@ public sealed class HostingTests : IDisposable
         );
         Assert.DoesNotContain(health.Lines, line => line.Contains("repair begins"));
 
+        // after a restart, only the configuration knows the absent disk
+        await two.DisposeAsync();
+        await using var again = await StartAsync(akka => Share(akka, "host-b/data"));
+        Assert.Equal("\u0001", await ReadTextAsync(again.Files, "/eos/dev/letters/second"));
+        Assert.Contains((await again.Files.AdministerAsync("health", "", [])).Lines, line =>
+            line.Contains("1 file is unreadable")
+        );
+
         AkkaConfigurationBuilder Share(AkkaConfigurationBuilder akka, string node) =>
             akka.AddHocon(SqlitePlugins.Hocon(_folder.Of("shared.db")), HoconAddMode.Prepend)
                 .WithEos(_folder.Of(node), eos =>

@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
+using Akka.Configuration;
 using Akka.Hosting;
 using Eos.Client;
 using Eos.Hosting;
@@ -82,6 +83,24 @@ internal sealed class Application(IHost host) : IAsyncDisposable
         var errno = await Cli.CommandService.RunAsync(files, command.Split(' '), "", output, output, default);
         Assert.True(errno == 0, $"{command}: {output}");
         return output.ToString().Trim();
+    }
+
+    /// <summary>
+    /// A program that handles no signals itself. It prints a line when it serves, and ends with its input.
+    /// </summary>
+    public static async Task RunWithoutHostAsync(string folder)
+    {
+        var options = new EosOptions(folder) { HttpPort = 0 };
+        options.UseRaft(voters: 1);
+        var own = ConfigurationFactory.ParseString(
+            $"{Settings}\nakka {{ loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }}"
+        );
+        await EmbeddedNode.StartAsync(
+            ActorSystem.Create("application", own.WithFallback(EmbeddedNode.Configuration(options))),
+            options
+        );
+        Console.WriteLine("serves");
+        await Console.In.ReadToEndAsync();
     }
 
     public async ValueTask DisposeAsync()
