@@ -149,6 +149,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
             await context.AskDirectoryAsync(Lookup("b"));
         });
         var asked = ExpectMsg<DirectoryProtocol.Lookup>();
+        Pass(worker, TimeSpan.Zero); // the worker starts its timer after it has asked
         Pass(worker, Reference.PathPatience - TimeSpan.FromMilliseconds(1));
         Time.Advance(TimeSpan.FromMilliseconds(1));
         ExpectMsg("no answer");

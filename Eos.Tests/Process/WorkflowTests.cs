@@ -59,8 +59,13 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
             "closew.default.retry.max=3"
         );
         var second = await one.FolderAsync("once", $"closew.default=bash:obey:{once}");
+        // Both must be in one pass over the queue, because the next pass waits for the programs of this one.
+        await one.CliAsync("space", "config", "default", "space.wfe=paused");
         await _http.PutAsync(Http, $"{first}/f", Bytes);
         await _http.PutAsync(Http, $"{second}/f", Bytes);
+        await one.EntryAsync("q", $"{first}/f");
+        await one.EntryAsync("q", $"{second}/f");
+        await one.CliAsync("space", "config", "default", "space.wfe=on");
         await Eventually.True(() => File.Exists($"{retried}.runs") && File.Exists($"{once}.runs"), "both programs run");
 
         await one.Node.KillAsync();
