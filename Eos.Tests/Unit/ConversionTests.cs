@@ -76,7 +76,7 @@ public class ConversionTests
         Assert.Equal(Errno.Busy, _directory.Ask<FstProtocol.CommitRefused>(_directory.CommitOf(given)).Why);
 
         var lacking = _directory.CommitOf(open) with { Locations = open.Plan.Locations[..^1] };
-        Assert.Equal(Errno.TryAgain, _directory.Ask<FstProtocol.CommitRefused>(lacking).Why);
+        Assert.Equal(Errno.Busy, _directory.Ask<FstProtocol.CommitRefused>(lacking).Why);
 
         _directory.Ask<FstProtocol.Committed>(_directory.CommitOf(open) with { Locations = open.Plan.Locations });
         Assert.Equal((before.Id, before.Times, open.Id), (File.Id, File.Times, File.Open));

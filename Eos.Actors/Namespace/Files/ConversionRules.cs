@@ -52,7 +52,7 @@ public static class ConversionRules
             return Refuse(Errno.Invalid, "the bytes are not those of the file");
 
         if (c.Locations.Length < open.Plan.Locations.Length)
-            return Refuse(Errno.TryAgain, "not all new places have stored their stripes");
+            return Refuse(Errno.Busy, "not all new places have stored their stripes");
         ImmutableArray<FsId> left = [.. content.Locations.Except(c.Locations)];
         return Decision.Accept(
             new FileCommitted(new Stamp(c.Op, 0, facts.Now), c.Open, c.Size, c.Checksum, c.Locations, c.Modified),
